@@ -54,6 +54,7 @@ public final class Catalog {
   private int size;
   private PersistentMap<String, List<Routine>> routines = new PersistentMap<>();
   private PersistentMap<Integer, List<Trigger>> triggers = new PersistentMap<>();
+  private PersistentMap<Integer, Table> distributed = new PersistentMap<>();
   private @Nullable Catalog base;
   private @Nullable Touched touched;
 
@@ -108,6 +109,11 @@ public final class Catalog {
   /// Returns the tables that are time series.
   public List<Table> timeSeries() {
     return series.values();
+  }
+
+  /// Returns the distributed tables and the reference tables.
+  public List<Table> distributed() {
+    return distributed.values();
   }
 
   /// Returns the routines of all schemas that have a name.
@@ -207,6 +213,7 @@ public final class Catalog {
     copy.dependents = dependents;
     copy.references = references;
     copy.series = series;
+    copy.distributed = distributed;
     copy.tableOfIndex = tableOfIndex;
     copy.namespaces = namespaces;
     copy.size = size;
@@ -230,11 +237,13 @@ public final class Catalog {
     if (old != null && old.definition() instanceof Table table) {
       table.foreignKeys().forEach(key -> indexReferences(key.parentId(), id, null));
       series = series.with(id, null);
+      distributed = distributed.with(id, null);
       table.indexes().forEach(index -> tableOfIndex = tableOfIndex.with(index.id(), null));
     }
     if (entry != null && entry.definition() instanceof Table table) {
       table.foreignKeys().forEach(key -> indexReferences(key.parentId(), id, table));
       series = table.series() == null ? series : series.with(id, table);
+      distributed = table.distribution() == null ? distributed : distributed.with(id, table);
       table.indexes().forEach(index -> tableOfIndex = tableOfIndex.with(index.id(), id));
     }
   }

@@ -37,6 +37,16 @@ public final class TableCodec {
         : new ReleasedTableRecord(bytes).table();
   }
 
+  /// Encodes a foreign key as a record of its own.
+  public static byte[] encode(ForeignKey key) {
+    return TaggedRecord.encode(out -> writeForeignKey(out, key));
+  }
+
+  /// Reverses [#encode(ForeignKey)].
+  public static ForeignKey decodeForeignKey(byte[] bytes) {
+    return TaggedRecord.decode(bytes, TableCodec::readForeignKey);
+  }
+
   /// Writes a table's fields.
   public static void write(Writer out, Table table) {
     out.number(1, table.id())

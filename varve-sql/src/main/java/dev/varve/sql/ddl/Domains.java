@@ -11,7 +11,6 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.exec.RowExpression;
-import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.TypeCommand;
@@ -182,16 +181,17 @@ record Domains(DdlContext ddl) {
               + where
               + " has the domain inside its values");
     }
-    ddl.statement().advance();
-    int[] only = {table.columnIndex(column.name())};
-    try (RowCursor cursor = ddl.statement().scan(table, only)) {
-      while (cursor.next()) {
-        if (!holds.test(cursor.row()[0])) {
-          throw new SqlException(violation, where + " has values that violate the new constraint")
-              .withTable(ddl.schema().schemaName(table), table.name())
-              .withColumn(column.name());
-        }
-      }
-    }
+    int position = table.columnIndex(column.name());
+    ddl.editor()
+        .forEachOfAllShards(
+            table,
+            (_, row) -> {
+              if (!holds.test(row[position])) {
+                throw new SqlException(
+                        violation, where + " has values that violate the new constraint")
+                    .withTable(ddl.schema().schemaName(table), table.name())
+                    .withColumn(column.name());
+              }
+            });
   }
 }

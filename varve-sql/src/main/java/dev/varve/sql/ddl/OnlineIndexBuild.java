@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.storage.IndexBackfill;
 import dev.varve.sql.storage.Interrupts;
+import dev.varve.sql.storage.ShardRole;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
@@ -13,6 +14,7 @@ import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -24,6 +26,12 @@ public record OnlineIndexBuild(SqlStore store, FunctionRegistry functions, Inter
     transact(
             context -> {
               Privileges.check(context, create);
+              if (context.role() == ShardRole.COORDINATOR
+                  && context.schema().table(create.table()).distribution() != null) {
+                // The shards build it in this one transaction, and writers wait.
+                var _ = DdlExecutor.run(context, functions, create);
+                return Optional.<Table>empty();
+              }
               return new DdlExecutor(context, functions).addIndex(create, false);
             })
         .ifPresent(this::fill);

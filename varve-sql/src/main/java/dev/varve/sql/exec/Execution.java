@@ -4,6 +4,7 @@ import dev.varve.sql.exec.batch.Spool;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
 import dev.varve.sql.exec.operator.Correlation;
+import dev.varve.sql.exec.operator.Gather;
 import dev.varve.sql.exec.operator.Measurement;
 import dev.varve.sql.exec.operator.Operator;
 import dev.varve.sql.exec.operator.OperatorBuilder;
@@ -42,6 +43,10 @@ final class Execution {
       Runnable onUnusable) {
     this.onUnusable = onUnusable;
     builder = new OperatorBuilder(environment, measurements);
+    if (command.source() instanceof Rel.Gather gather && gather.change() != null) {
+      body = onShards(gather, gather.change());
+      return;
+    }
     Supplier<Result> direct =
         measurements == null && command.nested().isEmpty() ? direct(command) : null;
     body =
@@ -57,9 +62,18 @@ final class Execution {
   }
 
   Result run(StatementContext context, @Nullable Object[] parameters) {
+    return run(context, parameters, () -> {});
+  }
+
+  /// @param prepare runs once the environment has started
+  Result run(StatementContext context, @Nullable Object[] parameters, Runnable prepare) {
     idle = false;
     environment.start(context, parameters);
     try {
+      prepare.run();
+      if (!builder.gathers().isEmpty()) {
+        Gather.declare(context, builder.gathers());
+      }
       return body.get();
     } catch (RuntimeException | Error e) {
       end(false);
@@ -170,6 +184,24 @@ final class Execution {
     @Nullable Object[] row = Evaluator.values(outputs);
     environment.statement().checkReturned(row);
     return row;
+  }
+
+  private Supplier<Result> onShards(Rel.Gather gather, Rel.RemoteChange change) {
+    Gather rows = new Gather(environment, builder, gather, change.outputs());
+    Rel.Scan target =
+        change.change() instanceof Command.Update update
+            ? update.target()
+            : ((Command.Delete) change.change()).target();
+    root = rows;
+    return () -> {
+      // The table's lock on the coordinator orders the change with those of the schema.
+      var _ = environment.statement().writer(target.table());
+      rows.open(Operator.ALL_ROWS);
+      Spool returned = new Spool(environment.workspace, rows.types).addAll(rows);
+      return rows.types.isEmpty()
+          ? finished(null, rows.changed())
+          : new StreamResult(returned.read(), rows.changed(), this::end);
+    };
   }
 
   private Supplier<Result> query(Command command) {

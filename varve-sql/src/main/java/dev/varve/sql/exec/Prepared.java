@@ -1,5 +1,6 @@
 package dev.varve.sql.exec;
 
+import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
@@ -10,12 +11,15 @@ import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.CurrentRow;
 import dev.varve.sql.plan.ProcedureCall;
 import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Write;
 import dev.varve.sql.plan.bind.Binder;
+import dev.varve.sql.plan.distribute.Distributor;
 import dev.varve.sql.plan.optimize.Optimizer;
+import dev.varve.sql.storage.ShardRole;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableStatistics;
 import dev.varve.sql.syntax.Parser;
@@ -29,6 +33,10 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A planned query, `INSERT`, `UPDATE`, `DELETE` or `EXPLAIN`. It can run any number of times, with
@@ -98,7 +106,12 @@ public final class Prepared {
     procedure = binder.procedure();
     routines = binder.namedRoutines();
     keyed = statement instanceof Statement.Declare ? CurrentRow.sources(bound.source()) : List.of();
-    command = optimizer.optimize(keyed.isEmpty() ? bound : withKeys(bound, keyed));
+    bound = keyed.isEmpty() ? bound : withKeys(bound, keyed);
+    Set<Table> distributed = distributedTables(context, binder);
+    if (!distributed.isEmpty()) {
+      bound = new Distributor(context, binder, optimizer::estimate).distribute(bound);
+    }
+    command = optimizer.optimize(bound);
     currentRow = binder.currentRow();
     bytes = BASE_BYTES + binder.bytes();
 
@@ -113,7 +126,7 @@ public final class Prepared {
         || !(command.source() instanceof Rel.Scan scan && scan.access() instanceof Access.Lookup)) {
       optimizer.tableRows().forEach((table, rows) -> sizes.add(new Size(table, rows)));
     }
-    tables = List.copyOf(optimizer.tableRows().keySet());
+    tables = Rels.concat(optimizer.tableRows().keySet(), distributed);
     reusable = explain == null ? instantiate() : null;
   }
 
@@ -137,6 +150,35 @@ public final class Prepared {
           SqlState.STATEMENT_TOO_COMPLEX,
           "the statement is too deeply nested for this thread's stack");
     }
+  }
+
+  /// Returns the statement's tables that have rows on other shards, or throws if this database
+  /// cannot reach them.
+  private static Set<Table> distributedTables(StatementContext context, Binder binder) {
+    if (context.role() == ShardRole.STANDALONE) {
+      return Set.of();
+    }
+    List<Table> all =
+        Stream.concat(
+                binder.uses().stream().map(Use::relation),
+                binder.writes().stream().map(Write::relation))
+            .<Table>mapMulti(
+                (id, tables) ->
+                    Optional.ofNullable(context.schema().findTable(id)).ifPresent(tables))
+            .toList();
+    if (context.role() == ShardRole.DATA_SHARD && !all.isEmpty()) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "a function in a constraint, index or generated column of a distributed table cannot use"
+              + " a table");
+    }
+    Set<Table> found =
+        all.stream().filter(table -> Distribution.of(table) != null).collect(Collectors.toSet());
+    if (context.role() == ShardRole.FOLLOWER && !found.isEmpty()) {
+      throw new SqlException(
+          SqlState.READ_ONLY_SQL_TRANSACTION, "only the leader reads a distributed table");
+    }
+    return found;
   }
 
   private static Command withKeys(Command query, List<Rel.Scan> scans) {
@@ -245,11 +287,15 @@ public final class Prepared {
     for (int i = 0; i < sizes.size(); i++) {
       long then = sizes.get(i).rows;
       long now = context.rowCount(sizes.get(i).table);
-      if (Math.max(then, now) > DRIFT * (Math.min(then, now) + 16)) {
+      if (hasDrifted(then, now)) {
         return false;
       }
     }
     return true;
+  }
+
+  static boolean hasDrifted(long then, long now) {
+    return Math.max(then, now) > DRIFT * (Math.min(then, now) + 16);
   }
 
   /// Runs the statement. Changes are complete on return; a query's rows are computed as they are

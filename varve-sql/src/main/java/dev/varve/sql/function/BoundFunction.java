@@ -16,7 +16,8 @@ public final class BoundFunction {
   private final boolean[] converts;
   private final List<SqlType> argumentTypes;
 
-  BoundFunction(
+  /// Creates a call that converts its arguments to the parameters' types.
+  public BoundFunction(
       ScalarFunction function,
       SqlType type,
       List<SqlType> parameterTypes,
@@ -82,6 +83,11 @@ public final class BoundFunction {
   /// Returns the type to which each argument is converted.
   public List<SqlType> parameterTypes() {
     return parameterTypes;
+  }
+
+  /// Returns the type of each argument before its conversion.
+  public List<SqlType> argumentTypes() {
+    return argumentTypes;
   }
 
   /// Returns whether equal arguments always give the same result.

@@ -217,7 +217,16 @@ public final class FunctionRegistry {
     return builtIn(name).stream().filter(f -> ReservedFunctions.contains(name, f.parameters()));
   }
 
-  private List<ScalarFunction> overloads(String name) {
+  /// Returns the name of a built-in aggregate or window function, or null.
+  public @Nullable String nameOf(AggregateFunction function) {
+    return Builtins.ALL.keySet().stream()
+        .filter(name -> overloads(name).stream().anyMatch(f -> f.body().equals(function)))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /// Returns the functions that a call of a name chooses from.
+  public List<ScalarFunction> overloads(String name) {
     if (!isAdded(name)) {
       return builtIn(name);
     }

@@ -22,6 +22,14 @@ public final class PartialStates {
     void load(List<Object> fields);
   }
 
+  /// The step that summarizes rows for a function.
+  public record Partial(AggregateFunction function) implements Fold {
+    @Override
+    public State start() {
+      return requireNonNull(of(function.method())).new Saving(false);
+    }
+  }
+
   private final Fold fold;
 
   private PartialStates(Fold fold) {
@@ -47,11 +55,6 @@ public final class PartialStates {
         || method == Intrinsic.MIN
         || method == Intrinsic.MAX
         || (method instanceof Fold fold && fold.start() instanceof Aggregates.Combination);
-  }
-
-  /// Returns the aggregate that turns the function's arguments into a state.
-  public AggregateFunction partial() {
-    return AggregateFunction.folding(() -> new Saving(false));
   }
 
   /// Returns the aggregate that combines states.

@@ -56,10 +56,21 @@ public final class PlanText {
   private void add(Rel rel, int depth, boolean limited) {
     lines.add(
         new Line(depth, (limited && rel instanceof Rel.Sort ? "Top-K " : "") + title(rel), rel));
+    if (rel instanceof Rel.Gather gather) {
+      addFragment(gather.fragment(), depth + 1, false);
+    }
     for (Rel input : Rels.inputs(rel)) {
       add(input, depth + 1, rel instanceof Rel.Limit);
     }
     addSubqueries(Rels.expressions(rel), depth + 1);
+  }
+
+  /// Each shard chooses its own indexes and joins, so a fragment is shown as it was bound.
+  private void addFragment(Rel rel, int depth, boolean limited) {
+    String title =
+        rel instanceof Rel.Scan scan ? "Shard Scan on " + scan.table().name() : title(rel);
+    lines.add(new Line(depth, (limited && rel instanceof Rel.Sort ? "Top-K " : "") + title, null));
+    Rels.inputs(rel).forEach(input -> addFragment(input, depth + 1, rel instanceof Rel.Limit));
   }
 
   private void addSubqueries(List<Scalar> expressions, int depth) {
@@ -81,6 +92,11 @@ public final class PlanText {
     return switch (rel) {
       case Rel.Scan r -> scan(r);
       case Rel.Rows _ -> "Values";
+      case Rel.Gather r ->
+          (r.change() == null ? "Gather from " : "Run on ")
+              + (r.route().isPinned()
+                  ? "the shard of " + of(r.route().pins().getFirst())
+                  : r.route().bounds().isEmpty() ? "all shards" : "some shards");
       case Rel.FileScan r -> "File Scan on " + r.title();
       case Rel.Functions r -> "Function Scan on " + list(Rels.expressions(r), ", ");
       case Rel.CommonScan r -> "CTE Scan on " + r.table().name();

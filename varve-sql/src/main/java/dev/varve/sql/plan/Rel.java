@@ -1,6 +1,7 @@
 package dev.varve.sql.plan;
 
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Locking;
 import dev.varve.sql.table.FileRows;
@@ -54,6 +55,28 @@ public sealed interface Rel {
       List<Integer> positions,
       List<Scalar> operands)
       implements Rel {}
+
+  /// Runs a logical plan on the shards that may have rows for it, and concatenates the results.
+  ///
+  /// @param operands the fragment's expressions that the coordinator evaluates
+  /// @param inputs rows that the coordinator sends along
+  /// @param change if not null, the shards apply it to the fragment's rows
+  /// @param writes whether the statement changes or locks rows of the fragment
+  record Gather(
+      Rel fragment,
+      List<Scalar> operands,
+      List<Input> inputs,
+      Route route,
+      @Nullable RemoteChange change,
+      boolean writes,
+      FunctionRegistry functions)
+      implements Rel {}
+
+  /// The rows of a [Returned] in a fragment.
+  record Input(Var rows, Branch source) {}
+
+  /// An update or delete that runs on the shards, and the values that it returns.
+  record RemoteChange(Command.Change change, List<Scalar> outputs) {}
 
   /// Reads a `WITH` query.
   record CommonScan(CommonTable table, List<Var> columns) implements Rel {}

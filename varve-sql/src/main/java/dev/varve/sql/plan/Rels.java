@@ -48,6 +48,7 @@ public final class Rels {
       case Rel.Binary r -> List.of(r.left(), r.right());
       case Rel.Union r -> r.branches().stream().map(Rel.Branch::plan).toList();
       case Rel.Recursive r -> List.of(r.seed().plan(), r.step().plan());
+      case Rel.Gather r -> r.inputs().stream().map(input -> input.source().plan()).toList();
       default -> List.of();
     };
   }
@@ -60,6 +61,7 @@ public final class Rels {
       case Rel.Barrier r -> r.gate();
       case Rel.Lock r -> r.keys();
       case Rel.FileScan r -> r.operands();
+      case Rel.Gather r -> concat(r.operands(), r.route().expressions());
       case Rel.GapFill r -> r.expressions();
       case Rel.Compute r -> r.values();
       case Rel.Rows r when r.rows() instanceof LazyRows lazy -> lazy.sample();
@@ -86,13 +88,15 @@ public final class Rels {
     return columns;
   }
 
-  private static List<Var> introduced(Rel rel) {
+  /// Returns the columns that the operator itself introduces.
+  public static List<Var> introduced(Rel rel) {
     return switch (rel) {
       case Rel.Scan r -> r.columns();
       case Rel.Compute r -> r.columns();
       case Rel.Rows r -> r.columns();
       case Rel.Functions r -> r.columns();
       case Rel.FileScan r -> r.columns();
+      case Rel.Gather r -> List.copyOf(columns(r.fragment()));
       case Rel.CommonScan r -> r.columns();
       case Rel.WorkScan r -> r.columns();
       case Rel.Returned r -> r.columns();
@@ -129,7 +133,16 @@ public final class Rels {
   /// Returns whether two runs of a plan on the same data can differ.
   public static boolean isVolatile(Rel rel) {
     List<Scalar> all = new ArrayList<>();
-    visit(rel, r -> all.addAll(expressions(r)));
-    return all.stream().anyMatch(Scalars::isVolatile);
+    List<Rel> fragments = new ArrayList<>(0);
+    visit(
+        rel,
+        r -> {
+          all.addAll(expressions(r));
+          if (r instanceof Rel.Gather gather) {
+            fragments.add(gather.fragment());
+          }
+        });
+    return all.stream().anyMatch(Scalars::isVolatile)
+        || fragments.stream().anyMatch(Rels::isVolatile);
   }
 }

@@ -1,6 +1,7 @@
 package dev.varve.sql.plan;
 
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.SqlType;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,11 @@ public final class Var implements Scalar {
   /// Returns the table that stores this column, if any.
   public @Nullable Table table() {
     return table;
+  }
+
+  /// Returns whether a table whose rows are spread over shards stores this column.
+  public boolean isDistributed() {
+    return table != null && Distribution.of(table) != null;
   }
 
   /// Returns the position in [#table].

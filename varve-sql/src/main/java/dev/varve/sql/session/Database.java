@@ -12,6 +12,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.ddl.OnlineIndexBuild;
 import dev.varve.sql.ddl.Owners;
 import dev.varve.sql.ddl.TemporaryObjects;
+import dev.varve.sql.exec.Fragments;
 import dev.varve.sql.exec.RollUpWriter;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.function.FunctionRegistry;
@@ -64,6 +65,7 @@ public final class Database implements AutoCloseable {
           .forEach(extension -> extension.install(tables, functions));
       functions.addPlugins();
       tables.rollUps().writeWith((context, state) -> new RollUpWriter(context, functions, state));
+      tables.serveShardsWith(new Fragments(functions)::serve);
       tables.runRoutinesWith(() -> new RoutineRunner(functions, null));
       temporary = new TemporaryObjects(tables, functions);
       try {

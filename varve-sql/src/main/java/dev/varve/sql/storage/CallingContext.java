@@ -39,6 +39,9 @@ public abstract sealed class CallingContext implements FunctionContext permits S
   /// The numbers of the statements that this one's routines ran, counted from its own.
   private @Nullable BitSet nestedStatements;
 
+  /// The changes for other shards, once there are any.
+  @Nullable RemoteRows remoteRows;
+
   private @Nullable Variables variables;
 
   private @Nullable Set<Runnable> cleanups;
@@ -64,6 +67,20 @@ public abstract sealed class CallingContext implements FunctionContext permits S
   /// Returns the cluster's shards. The role must be [ShardRole#COORDINATOR].
   public ShardAccess shards() {
     throw new IllegalStateException("only a coordinator has shards");
+  }
+
+  RemoteRows remoteRows() {
+    if (remoteRows == null) {
+      remoteRows = new RemoteRows((StatementContext) this);
+    }
+    return remoteRows;
+  }
+
+  /// Waits until other shards have made the statement's changes so far.
+  public void flushRemoteRows() {
+    if (remoteRows != null) {
+      remoteRows.flush();
+    }
   }
 
   /// Returns a context that sees what this one sees, for a routine.
@@ -94,6 +111,7 @@ public abstract sealed class CallingContext implements FunctionContext permits S
 
   /// Returns what runs the users' routines.
   public Routines routines() {
+    flushRemoteRows();
     return transaction.interrupts.routines(transaction.store);
   }
 

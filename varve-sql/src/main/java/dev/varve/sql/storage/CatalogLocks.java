@@ -55,6 +55,18 @@ final class CatalogLocks {
     require(latest().find(id) == seen.find(id));
   }
 
+  /// Orders a change with those that copy the whole catalog to shards, which would otherwise miss
+  /// it.
+  ///
+  /// @param copies whether this is such a copy
+  void mirror(boolean copies) {
+    lock(new byte[] {'m'}, copies ? WriteSet.WRITE | WriteSet.REMOVE : WriteSet.REFERENCE);
+    require(
+        copies
+            ? latest() == seen
+            : latest().distributed().isEmpty() == seen.distributed().isEmpty());
+  }
+
   /// Keeps others from redefining or dropping an entry.
   private void shared(int id) {
     Entry known = seen.find(id);

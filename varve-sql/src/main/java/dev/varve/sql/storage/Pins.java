@@ -115,6 +115,10 @@ record Pins(StatementContext context) implements PinAccess {
   public void set(Table table, Range range, boolean pinned) {
     context.transaction.requireWritable();
     context.transaction.store.gate.checkSchemaChange();
+    if (table.distribution() != null) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED, "a distributed table cannot have pins");
+    }
     // The table's lock keeps it from being dropped.
     var _ = context.transaction.rows(table, context.schema());
     WriteSet.Node node = lock(table, WriteSet.WRITE);

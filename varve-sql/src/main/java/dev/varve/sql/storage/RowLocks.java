@@ -43,6 +43,9 @@ public final class RowLocks {
 
   /// Locks a row that the statement has read. Returns false if `SKIP LOCKED` leaves it out.
   public boolean lock(byte[] key) {
+    if (RemoteRows.isRemote(key)) {
+      return context.remoteRows().lock(rows.table, key, strength, policy);
+    }
     long before = transaction.lockCount();
     Node node = lock(rows.writes, key, flags());
     boolean changed = node != null && isChanged(node);

@@ -1,7 +1,10 @@
 package dev.varve.sql.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Schema;
@@ -14,6 +17,7 @@ import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Values;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -206,6 +210,7 @@ public final class RowRules {
           "permission denied for sequence " + context.schema().entry(column.sequenceId()).name());
     }
     long next = sequences.nextForRow(column.sequenceId());
+    keepPosition(context, column);
     if (column.autoIncrement()) {
       context.generatedId = next;
     }
@@ -224,10 +229,40 @@ public final class RowRules {
 
   /// Raises the sequences of the columns to which a stored row gave values of its own.
   void follow(StatementContext context, Object @Nullable [] old, @Nullable Object[] row) {
+    if (numbered.length > 0 && context.role() == ShardRole.DATA_SHARD) {
+      return;
+    }
     for (int i : numbered) {
       if (row[i] instanceof Long id && (old == null || !id.equals(old[i]))) {
         new Sequences(context).raise(columns[i].sequenceId(), id);
+        keepPosition(context, columns[i]);
       }
+    }
+  }
+
+  /// A commit on another shard cannot store the position of a sequence, so it is stored ahead.
+  private void keepPosition(StatementContext context, Column column) {
+    if (table.distribution() != null && context.role() == ShardRole.COORDINATOR) {
+      new Sequences(context).reserve(column.sequenceId());
+    }
+  }
+
+  /// Rejects a change that would move a row to another shard.
+  static void requireSameSlot(
+      Table from, @Nullable Object[] old, Table to, @Nullable Object[] row) {
+    if (Distribution.of(from) instanceof Distribution(int before)
+        && Distribution.of(to) instanceof Distribution(int after)
+        && (row[after] == null
+            || Values.compare(
+                    requireNonNull(old[before]),
+                    Casts.convert(requireNonNull(row[after]), to.columns().get(after).type()))
+                != 0)) {
+      throw new SqlException(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "the distribution column "
+                  + Names.quote(to.columns().get(after).name())
+                  + " of a row cannot change")
+          .withHint("Delete the row and insert a new one.");
     }
   }
 

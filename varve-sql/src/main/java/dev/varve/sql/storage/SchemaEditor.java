@@ -4,6 +4,7 @@ import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.DatabaseSettings;
+import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Namespace;
@@ -11,8 +12,10 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableCodec;
 import java.util.HashSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +56,9 @@ public final class SchemaEditor {
     transaction.store.gate.checkSchemaChange();
     context.advance();
     locks.cover(schema().catalog(), schema.catalog());
+    if (context.role() == ShardRole.COORDINATOR) {
+      ShardSchema.follow(context, locks, schema().catalog(), schema.catalog());
+    }
     context.schema(schema);
   }
 
@@ -109,7 +115,12 @@ public final class SchemaEditor {
 
   /// Allocates an empty space, optionally for rows that are stored by column.
   public Space newSpace(EngineKind engine, boolean columnar) {
-    Space space = transaction.store.open(new Space(newId(), engine, columnar)).space;
+    return open(new Space(newId(), engine, columnar));
+  }
+
+  /// Starts to use an empty space.
+  Space open(Space created) {
+    Space space = transaction.store.open(created).space;
     if (transaction.obsolete.isEmpty()) {
       transaction.obsolete = new HashSet<>();
     }
@@ -168,25 +179,54 @@ public final class SchemaEditor {
     TableRows rows = transaction.rows(to, schema());
     String owner = schema().entry(from.id()).grants().owner();
     boolean foreign = owner != null && !owner.equals(context.caller().user());
-    forEach(
+    RemoteRows remote = RemoteRows.of(context, to);
+    // A time series keeps its row ids, which are its order of arrival.
+    boolean series = from.series() != null && to.series() != null;
+    forEachOfAllShards(
         from,
         (key, old) -> {
           @Nullable Object[] row = convert.apply(old);
-          if (foreign) {
+          if (foreign || remote != null) {
             var _ = rows.rules.supply(context, rows.writes, row, RowRules.Purpose.REWRITE);
           }
-          // A time series keeps its row ids, which are its order of arrival.
-          boolean series = from.series() != null && to.series() != null;
-          if (series) {
-            rows.writes.space.lastRowId.accumulateAndGet(SeriesKey.of(key).id(), Math::max);
+          RowRules.requireSameSlot(from, old, to, row);
+          int shard = remote == null ? ShardAccess.LOCAL : remote.place(to, row);
+          if (shard == ShardAccess.LOCAL) {
+            store(to, series ? key : null, row);
           }
-          runAs(
-              owner,
-              () -> {
-                rows.rules.complete(context, rows.writes, row, RowRules.Purpose.REWRITE);
-                rows.add(context, rows.key(row, series ? key : null), row, true);
-              });
+          if (remote != null && shard != ShardAccess.LOCAL) {
+            RequestWriter out = remote.add(shard, ShardRows.Operation.COPY, to.id()).flag(series);
+            (series ? out.bytes(key) : out).values(row);
+          } else if (remote != null && Distribution.isReference(to)) {
+            remote.broadcast(ShardRows.Operation.COPY, to.id(), out -> out.flag(false).values(row));
+          }
         });
+  }
+
+  /// Checks and stores a converted row, as its table's owner.
+  ///
+  /// @param oldKey its former key in a time series
+  void store(Table table, byte @Nullable [] oldKey, @Nullable Object[] row) {
+    TableRows rows = transaction.rows(table, schema());
+    if (oldKey != null) {
+      rows.writes.space.lastRowId.accumulateAndGet(SeriesKey.of(oldKey).id(), Math::max);
+    }
+    runAs(
+        schema().entry(table.id()).grants().owner(),
+        () -> {
+          rows.rules.complete(context, rows.writes, row, RowRules.Purpose.REWRITE);
+          rows.add(context, rows.key(row, oldKey), row, true);
+        });
+  }
+
+  /// Has the other shards of a table do the same work on their rows.
+  private void repeat(
+      ShardRows.Operation operation, Table table, Consumer<RequestWriter> operands) {
+    RemoteRows remote = RemoteRows.of(context, table);
+    if (remote != null) {
+      remote.broadcast(operation, table.id(), operands);
+      remote.start();
+    }
   }
 
   /// Copies all rows into a table that differs only in its spaces and a new primary key. Where
@@ -200,6 +240,7 @@ public final class SchemaEditor {
       copy(from, to, row -> row);
       return;
     }
+    repeat(ShardRows.Operation.REKEY, to, out -> out.number(from.space().id()));
     int[] indexed =
         to.indexes().stream()
             .flatMap(index -> index.columns().stream())
@@ -226,6 +267,7 @@ public final class SchemaEditor {
 
   /// Fills a new index within this transaction. Its expressions run as the table's owner.
   public void fill(Table table, Index index) {
+    repeat(ShardRows.Operation.FILL_INDEX, table, out -> out.number(index.id()));
     TableRows rows = transaction.rows(table, schema());
     IndexKeys keys = rows.rules.keys(index);
     runAs(
@@ -235,6 +277,7 @@ public final class SchemaEditor {
 
   /// Checks that no row has a null in a column.
   public void validateNotNull(Table table, int position) {
+    repeat(ShardRows.Operation.VALIDATE_NOT_NULL, table, out -> out.number(position));
     context.advance();
     try (RowCursor cursor = context.scan(table, new int[] {position})) {
       while (cursor.next()) {
@@ -247,6 +290,8 @@ public final class SchemaEditor {
 
   /// Checks all rows against a `CHECK` constraint.
   public void validate(Table table, Check check) {
+    repeat(
+        ShardRows.Operation.VALIDATE_CHECK, table, out -> out.text(check.name()).text(check.sql()));
     RowRules.Expression condition =
         transaction.store.compiler(schema()).compile(check.sql(), table.columns());
     forEach(
@@ -261,6 +306,8 @@ public final class SchemaEditor {
   /// Checks that all rows have a parent.
   public void validate(Table table, ForeignKey key) {
     lock(schema().table(key.parentId()));
+    repeat(
+        ShardRows.Operation.VALIDATE_FOREIGN_KEY, table, out -> out.bytes(TableCodec.encode(key)));
     forEach(
         table,
         (_, row) -> {
@@ -268,6 +315,15 @@ public final class SchemaEditor {
             throw new Violations(context, table).noParent(key, row);
           }
         });
+  }
+
+  /// Passes the key and the values of each row of a table, on whichever shard it is.
+  public void forEachOfAllShards(Table table, BiConsumer<byte[], Object[]> action) {
+    forEach(table, action);
+    RemoteRows remote = RemoteRows.of(context, table);
+    if (remote != null && !Distribution.isReference(table)) {
+      remote.forEach(table, action);
+    }
   }
 
   private void forEach(Table table, BiConsumer<byte[], Object[]> action) {

@@ -74,6 +74,11 @@ record Sequences(StatementContext context) implements SequenceAccess {
     }
   }
 
+  /// Makes a sequence's position durable, without the transaction's commit.
+  void reserve(int id) {
+    records().makeDurable(records().counter(sequence(id)), true);
+  }
+
   /// Gives a new space its first position.
   void start(Sequence sequence, long last, boolean called) {
     records().create(sequence);

@@ -546,6 +546,9 @@ public sealed class StatementContext extends CallingContext implements AutoClose
     for (int i = 0; i < writers.size(); i++) {
       writers.get(i).checkDeferred();
     }
+    if (remoteRows != null) {
+      remoteRows.settle(writers.stream().anyMatch(writer -> writer.triggers() != null));
+    }
     transaction.deferred.checkImmediate(this);
     if (transaction.triggers.fire(this)) {
       transaction.deferred.checkImmediate(this);

@@ -2,6 +2,7 @@ package dev.varve.sql.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
@@ -48,6 +49,9 @@ public final class TableWriter {
   private final @Nullable ForeignKeys foreignKeys;
   private final @Nullable Triggers triggers;
 
+  /// Null unless other shards have rows of the table.
+  private final @Nullable RemoteRows remote;
+
   TableWriter(StatementContext context, TableRows rows) {
     this.context = context;
     this.rows = rows;
@@ -56,6 +60,7 @@ public final class TableWriter {
         !table.foreignKeys().isEmpty() || !context.schema().referencesTo(table).isEmpty();
     foreignKeys = related && enforcesKeys() ? new ForeignKeys(context, rows) : null;
     triggers = Triggers.of(context, table.id());
+    remote = RemoteRows.of(context, table);
   }
 
   /// In PostgreSQL triggers enforce foreign keys, so what turns all triggers off does that too.
@@ -92,7 +97,8 @@ public final class TableWriter {
     return triggers.fire(Timing.BEFORE, Event.INSERT, null, row);
   }
 
-  private boolean admits(Node node, Object[] old, @Nullable Object @Nullable [] row) {
+  /// `node` is null for a row on another shard.
+  private boolean admits(@Nullable Node node, Object[] old, @Nullable Object @Nullable [] row) {
     Event event = row == null ? Event.DELETE : Event.UPDATE;
     if (triggers == null || !triggers.hasBefore(event)) {
       return true;
@@ -100,9 +106,9 @@ public final class TableWriter {
     if (row != null) {
       rows.rules.supply(context, rows.writes, row, RowRules.Purpose.UPDATE);
     }
-    long before = node.lastWrite();
+    long before = node == null ? 0 : node.lastWrite();
     boolean admitted = triggers.fire(Timing.BEFORE, event, old, row);
-    if (admitted && node.lastWrite() != before) {
+    if (admitted && node != null && node.lastWrite() != before) {
       throw changedByRoutine();
     }
     return admitted;
@@ -124,13 +130,47 @@ public final class TableWriter {
   /// Inserts a row.
   public void insert(@Nullable Object[] row) {
     boolean givesNumber = complete(row);
-    add(row, givesNumber);
+    int shard = place(row);
+    if (shard == ShardAccess.LOCAL) {
+      add(row, givesNumber);
+    } else {
+      requireNonNull(remote).add(shard, ShardRows.Operation.INSERT, table.id()).values(row);
+      added(row, givesNumber);
+    }
+  }
+
+  private int place(@Nullable Object[] row) {
+    return remote == null ? ShardAccess.LOCAL : remote.place(table, row);
+  }
+
+  /// Repeats a change of a reference table on the other shards.
+  private void replicate(
+      ShardRows.Operation operation, byte @Nullable [] key, @Nullable Object @Nullable [] row) {
+    if (remote != null && Distribution.isReference(table)) {
+      remote.broadcast(
+          operation,
+          table.id(),
+          out -> {
+            if (key != null) {
+              out.bytes(key);
+            }
+            if (row != null) {
+              out.values(row);
+            }
+          });
+    }
   }
 
   /// Inserts a row unless it collides in one of the unique indexes `arbiters`.
   public @Nullable Conflict insertOrConflict(@Nullable Object[] row, List<Index> arbiters) {
     long lastId = context.generatedId;
     boolean givesNumber = complete(row);
+    int shard = place(row);
+    if (shard != ShardAccess.LOCAL) {
+      Conflict conflict = requireNonNull(remote).insertOrConflict(shard, table, row, arbiters);
+      var _ = addedIf(conflict == null, row, givesNumber, lastId);
+      return conflict;
+    }
     for (Index index : arbiters) {
       byte[] owner = rows.owner(context, rows.rules.keys(index), row);
       if (owner != null) {
@@ -148,6 +188,14 @@ public final class TableWriter {
   public boolean insertUnlessPresent(@Nullable Object[] row, List<Index> arbiters) {
     long lastId = context.generatedId;
     boolean givesNumber = complete(row);
+    int shard = place(row);
+    if (shard != ShardAccess.LOCAL) {
+      return addedIf(
+          requireNonNull(remote).insertUnlessPresent(shard, table, row, arbiters),
+          row,
+          givesNumber,
+          lastId);
+    }
     long locks = context.transaction.lockCount();
     for (Index index : arbiters) {
       IndexKeys keys = rows.rules.keys(index);
@@ -173,6 +221,21 @@ public final class TableWriter {
     if (foreignKeys != null) {
       foreignKeys.requireParents(null, row, false);
     }
+    replicate(ShardRows.Operation.INSERT, null, row);
+    added(row, givesNumber);
+  }
+
+  private boolean addedIf(
+      boolean inserted, @Nullable Object[] row, boolean givesNumber, long lastId) {
+    if (inserted) {
+      added(row, givesNumber);
+    } else {
+      context.generatedId = lastId;
+    }
+    return inserted;
+  }
+
+  private void added(@Nullable Object[] row, boolean givesNumber) {
     if (givesNumber) {
       rows.rules.follow(context, null, row);
     }
@@ -184,6 +247,9 @@ public final class TableWriter {
 
   /// Replaces a row that the statement has read. Returns false if it already changed that row.
   public boolean update(byte[] key, @Nullable Object[] row) {
+    if (RemoteRows.isRemote(key)) {
+      return changeRemote(key, row);
+    }
     Node node = claim(key, WriteSet.WRITE);
     if (node == null) {
       return false;
@@ -195,6 +261,30 @@ public final class TableWriter {
     return !skipped;
   }
 
+  /// Updates a row on another shard, or deletes it if `row` is null.
+  private boolean changeRemote(byte[] key, @Nullable Object @Nullable [] row) {
+    RemoteRows shards = requireNonNull(remote);
+    Object[] old = shards.claim(table, key, WriteSet.WRITE | (row == null ? WriteSet.REMOVE : 0));
+    skipped = false;
+    if (old == null || context.stale) {
+      return false;
+    }
+    skipped = !admits(null, old, row);
+    if (skipped) {
+      return false;
+    }
+    if (row != null) {
+      rows.rules.complete(context, rows.writes, row, RowRules.Purpose.UPDATE);
+      rows.rules.follow(context, old, row);
+      report(row);
+    }
+    shards.change(table, key, row);
+    if (triggers != null) {
+      triggers.changed(row == null ? Event.DELETE : Event.UPDATE, old, row);
+    }
+    return true;
+  }
+
   /// Returns the key of the row that was inserted or updated last.
   public byte @Nullable [] lastKey() {
     return rows.lastKey;
@@ -202,6 +292,9 @@ public final class TableWriter {
 
   /// Deletes a row that the statement has read. Returns false if it already changed that row.
   public boolean delete(byte[] key) {
+    if (RemoteRows.isRemote(key)) {
+      return changeRemote(key, null);
+    }
     Node node = claim(key, WriteSet.WRITE | WriteSet.REMOVE);
     if (node == null) {
       return false;
@@ -220,7 +313,7 @@ public final class TableWriter {
     claim(key, WriteSet.WRITE | WriteSet.REMOVE);
   }
 
-  private @Nullable Node claim(byte[] key, int locks) {
+  @Nullable Node claim(byte[] key, int locks) {
     Node node = rows.lock(context, rows.writes, key, locks);
     context.stale =
         context.stale
@@ -262,6 +355,7 @@ public final class TableWriter {
       foreignKeys.removeKeys(old, null);
     }
     rows.remove(context, node, old, false);
+    replicate(ShardRows.Operation.DELETE, node.key, null);
     if (triggers != null) {
       triggers.changed(Event.DELETE, old, null);
     }
@@ -274,6 +368,8 @@ public final class TableWriter {
     }
     rows.rules.complete(context, rows.writes, row, RowRules.Purpose.UPDATE);
 
+    RowRules.requireSameSlot(table, old, table, row);
+    replicate(ShardRows.Operation.UPDATE, node.key, row);
     boolean moves =
         table.series() != null && TableRows.differ(old, row, List.of(table.timeColumn()));
     for (IndexKeys keys : rows.rules.immediateKeys) {

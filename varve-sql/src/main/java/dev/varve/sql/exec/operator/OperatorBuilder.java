@@ -22,6 +22,7 @@ import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.TableCall;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.distribute.Distributor;
 import dev.varve.sql.table.FunctionRows;
 import dev.varve.sql.table.RowSource;
 import dev.varve.sql.type.SqlType;
@@ -50,6 +51,7 @@ public final class OperatorBuilder {
   private final @Nullable IdentityHashMap<Rel, Measurement> measurements;
   private final Map<CommonTable, StoredTable> commonTables = new HashMap<>();
   private final Map<Subquery, Operator> subqueries = new HashMap<>();
+  private final List<Gather> gathers = new ArrayList<>(0);
 
   /// Whether the operators being built see rows that are hidden from the reader.
   private boolean hidden;
@@ -60,6 +62,11 @@ public final class OperatorBuilder {
     this.environment = environment;
     this.measurements = measurements;
     workspace = environment.workspace;
+  }
+
+  /// Returns the operators built so far that read other shards.
+  public List<Gather> gathers() {
+    return gathers;
   }
 
   /// Returns a compiler for batches with these columns.
@@ -137,6 +144,10 @@ public final class OperatorBuilder {
             yield new Node(
                 new SourceScan(environment, r.source(), layout, columns, constants(r.operands())),
                 layout);
+          }
+          case Rel.Gather r -> {
+            List<Var> layout = among(Distributor.visible(r), needed);
+            yield new Node(new Gather(environment, this, r, layout), layout);
           }
           case Rel.Filter r -> filter(r, needed);
           case Rel.Barrier r -> barrier(r, needed);

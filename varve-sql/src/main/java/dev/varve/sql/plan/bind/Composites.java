@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserTypes;
-import dev.varve.sql.function.ArrayAccess;
 import dev.varve.sql.function.BoundFunction;
+import dev.varve.sql.function.Primitive;
 import dev.varve.sql.function.ScalarFunction;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rels;
@@ -16,7 +16,6 @@ import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Query;
-import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.RowValue;
 import dev.varve.sql.type.SqlException;
@@ -104,14 +103,7 @@ record Composites(Binder binder, Scope scope) {
                 : binder.types.castExplicitly(value, part));
     SqlType type = part.array();
     return call(
-        "ARRAY",
-        type,
-        values,
-        a ->
-            part.isArray()
-                ? ArrayAccess.stack(type, Arrays.asList(a.values()))
-                : ArrayValue.of(part, a.values()),
-        ACCEPTS_NULL);
+        "ARRAY", type, values, part.isArray() ? Primitive.STACK : Primitive.ARRAY, ACCEPTS_NULL);
   }
 
   private Scalar arrayOf(Query query) {
@@ -147,7 +139,7 @@ record Composites(Binder binder, Scope scope) {
   static Scalar row(List<String> names, List<Scalar> values) {
     Binder.checkWidth(values.size(), -1);
     RowType type = RowType.anonymous(names, values.stream().map(Scalar::type).toList());
-    return call("ROW", type.type(), values, a -> new RowValue(type, a.values()), ACCEPTS_NULL);
+    return call("ROW", type.type(), values, Primitive.ROW, ACCEPTS_NULL);
   }
 
   /// Binds a table's name as a value. The row is null where an outer join found no match.

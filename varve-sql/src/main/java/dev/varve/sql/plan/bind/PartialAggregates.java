@@ -15,19 +15,38 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Splits aggregates into three steps: *parts* that summarize some rows, *merges* that combine
 /// parts, and *finals* that compute each result from the merged parts. The order and the types of
 /// the parts are stored, so they must not change.
-final class PartialAggregates {
-  final List<SetCall> parts = new ArrayList<>();
-  final List<SetCall> merges = new ArrayList<>();
-  final List<Scalar> finals = new ArrayList<>();
+public final class PartialAggregates {
+  public final List<SetCall> parts = new ArrayList<>();
+  public final List<SetCall> merges = new ArrayList<>();
+  public final List<Scalar> finals = new ArrayList<>();
   private final Binder binder;
 
   PartialAggregates(Binder binder, List<SetCall> calls) {
     this.binder = binder;
     calls.forEach(call -> finals.add(Scalars.cast(split(call), call.result().type())));
+  }
+
+  /// Returns the steps, or null if a result cannot be combined from parts without losing digits.
+  public static @Nullable PartialAggregates find(Binder binder, List<SetCall> calls) {
+    return calls.stream().allMatch(PartialAggregates::splitsExactly)
+        ? new PartialAggregates(binder, calls)
+        : null;
+  }
+
+  private static boolean splitsExactly(SetCall call) {
+    AggregateFunction.Method method = call.function().method();
+    return !call.distinct()
+        && call.order().isEmpty()
+        && (call.is(Intrinsic.COUNT)
+            || call.is(Intrinsic.AVG)
+            || method instanceof Endpoint
+            || PartialStates.mergesItself(method)
+            || (PartialStates.of(method) != null && call.result().type().isFloat()));
   }
 
   private Scalar split(SetCall call) {
@@ -59,7 +78,12 @@ final class PartialAggregates {
         function.method() instanceof Intrinsic
             ? Rels.concat(call.args(), call.args())
             : call.args();
-    Var state = add(steps.partial(), args, SqlType.TEXT, steps.merge());
+    Var state =
+        add(
+            AggregateFunction.folding(new PartialStates.Partial(function)),
+            args,
+            SqlType.TEXT,
+            steps.merge());
     return Composites.call("finish", type, List.of(state), a -> steps.finish(a.text(0)));
   }
 

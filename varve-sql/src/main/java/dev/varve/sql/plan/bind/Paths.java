@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.function.Arguments;
 import dev.varve.sql.function.ArrayAccess;
+import dev.varve.sql.function.Primitive;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
@@ -60,11 +61,7 @@ record Paths(Binder binder, Scope scope) {
             array.type().base(),
             args,
             a -> ArrayAccess.slice(a.array(0), side(a, 0, a.count()), side(a, 1, a.count())))
-        : Composites.call(
-            "element",
-            value.type().element(),
-            args,
-            a -> ArrayAccess.element(a.array(0), subscripts(a, a.count())));
+        : Composites.call("element", value.type().element(), args, Primitive.ELEMENT);
   }
 
   /// Returns `container` with the part at the path replaced.
@@ -98,12 +95,7 @@ record Paths(Binder binder, Scope scope) {
               .map(each -> binder.types.cast(subscript(type, each), SqlType.TEXT))
               .toList();
       Scalar keys =
-          Composites.call(
-              "ARRAY",
-              SqlType.TEXT.array(),
-              path,
-              a -> ArrayValue.of(SqlType.TEXT, a.values()),
-              ACCEPTS_NULL);
+          Composites.call("ARRAY", SqlType.TEXT.array(), path, Primitive.ARRAY, ACCEPTS_NULL);
       return registered("[]=", container, keys, convert(part, type));
     }
     List<Expr> own = steps.subList(0, subscriptCount(steps));

@@ -4,6 +4,7 @@ import static dev.varve.sql.type.JsonbType.JSONB;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.varve.sql.function.BoundFunction;
+import dev.varve.sql.function.Primitive;
 import dev.varve.sql.function.ScalarFunction;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Scalar;
@@ -11,7 +12,6 @@ import dev.varve.sql.type.CharType;
 import dev.varve.sql.type.CitextType;
 import dev.varve.sql.type.CollatedType;
 import dev.varve.sql.type.Json;
-import dev.varve.sql.type.Jsonb;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
@@ -65,7 +65,7 @@ final class TextOperands {
   static Scalar beforeCast(Scalar value, SqlType target) {
     return value.type().isSame(JSONB)
             && (target.isNumeric() || target.kind() == SqlType.Kind.BOOLEAN)
-        ? call("not_json_null", value, JSONB, a -> a.get(0).equals(Jsonb.NULL) ? null : a.get(0))
+        ? call("not_json_null", value, JSONB, Primitive.NOT_JSON_NULL)
         : value;
   }
 
@@ -98,7 +98,7 @@ final class TextOperands {
           "characters", value, SqlType.TEXT, a -> new String((byte[]) a.get(0), ISO_8859_1));
     }
     return value.type().isSame(CharType.CHAR)
-        ? call("padded", value, SqlType.TEXT, a -> a.get(0).toString())
+        ? call("padded", value, SqlType.TEXT, Primitive.PADDED)
         : value;
   }
 

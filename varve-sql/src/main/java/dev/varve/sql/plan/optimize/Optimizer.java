@@ -16,6 +16,7 @@ import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.TableCall;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.distribute.Distributor;
 import dev.varve.sql.storage.StatementContext;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -71,6 +72,11 @@ public final class Optimizer {
     Rel plan = plan(logical, List.of(), goal).plan();
     Rels.visit(plan, rel -> optimizeSubqueries(Rels.expressions(rel)));
     return plan;
+  }
+
+  /// Estimates the rows of a logical plan.
+  public double estimate(Rel logical) {
+    return plan(logical, List.of(), Goal.NONE).rows();
   }
 
   /// Returns the table sizes on which the plan is based.
@@ -179,6 +185,7 @@ public final class Optimizer {
               leaf(r, r.calls().stream().mapToDouble(Optimizer::rows).max().orElse(1), filters);
           case Rel.Returned r ->
               withLookup(r.columns(), filters, applied -> leaf(r, UNKNOWN_LIMIT, applied));
+          case Rel.Gather r -> gather(r, filters);
           case Rel.WorkScan r -> leaf(r, 1, filters);
           case Rel.FileScan r ->
               withLookup(
@@ -219,6 +226,20 @@ public final class Optimizer {
 
   private Rel.Branch branch(Rel.Branch branch) {
     return new Rel.Branch(plan(branch.plan(), List.of(), Goal.NONE).plan(), branch.columns());
+  }
+
+  private Candidate gather(Rel.Gather gather, List<Scalar> filters) {
+    List<Scalar> rest = new ArrayList<>(filters);
+    Rel.Gather r = Distributor.narrowed(gather, rest);
+    List<Rel.Input> inputs =
+        r.inputs().stream()
+            .map(input -> new Rel.Input(input.rows(), branch(input.source())))
+            .toList();
+    return leaf(
+        new Rel.Gather(
+            r.fragment(), r.operands(), inputs, r.route(), r.change(), r.writes(), r.functions()),
+        Distributor.estimate(r),
+        rest);
   }
 
   private Candidate leaf(Rel rel, double rows, List<Scalar> filters) {

@@ -1,0 +1,225 @@
+package dev.varve.sql.storage;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Distribution;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.syntax.Locking;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A coordinator's statement changes the rows of other shards through this. [ShardRows] is the
+/// other end.
+///
+/// Defaults, sequences and triggers run on the coordinator, and keys are checked by the shard.
+/// Changes are sent in batches, before any routine runs and before the statement ends.
+///
+/// @threads the statement's
+public final class RemoteRows {
+  /// The size at which a message is sent.
+  public static final int MESSAGE_BYTES = 256 << 10;
+
+  /// Starts the key of a row on another shard. No stored key starts with it.
+  private static final byte REMOTE = -1;
+
+  private static final int PREFIX_BYTES = 1 + Integer.BYTES;
+
+  private static final class Outgoing {
+    @Nullable RequestWriter filling;
+    @Nullable CompletableFuture<byte[]> sent;
+  }
+
+  private final StatementContext context;
+  private final ShardAccess shards;
+  private final Map<Integer, Outgoing> outgoing = new TreeMap<>();
+  private final BitSet held = new BitSet();
+
+  RemoteRows(StatementContext context) {
+    this.context = context;
+    shards = context.shards();
+  }
+
+  /// Returns the way to a table's other shards, or null if all its rows are here.
+  static @Nullable RemoteRows of(StatementContext context, Table table) {
+    return table.distribution() != null && context.role() == ShardRole.COORDINATOR
+        ? context.remoteRows()
+        : null;
+  }
+
+  /// Returns the key by which the coordinator knows a row of a shard.
+  public static byte[] key(int shard, byte[] key) {
+    return shard == ShardAccess.LOCAL
+        ? key
+        : ByteBuffer.allocate(PREFIX_BYTES + key.length).put(REMOTE).putInt(shard).put(key).array();
+  }
+
+  static boolean isRemote(byte[] key) {
+    return key[0] == REMOTE;
+  }
+
+  private static int shardOf(byte[] key) {
+    return ByteBuffer.wrap(key).getInt(1);
+  }
+
+  /// Returns the shard of a new row. A reference table's rows count as local.
+  int place(Table table, @Nullable Object[] row) {
+    Distribution distribution = Distribution.of(table);
+    if (distribution == null) {
+      return ShardAccess.LOCAL;
+    }
+    int slot = distribution.slotOf(row);
+    if (!held.get(slot)) {
+      BitSet one = new BitSet();
+      one.set(slot);
+      shards.write(one);
+      held.set(slot);
+    }
+    return shards.shardOf(slot);
+  }
+
+  /// Returns all shards but the local one, and keeps more from joining.
+  List<Integer> others() {
+    shards.writeAll();
+    return shards.shards().stream().filter(shard -> shard != ShardAccess.LOCAL).toList();
+  }
+
+  /// Starts an operation, whose operands the caller adds.
+  RequestWriter add(int shard, ShardRows.Operation operation, int table) {
+    Outgoing out = outgoing.computeIfAbsent(shard, _ -> new Outgoing());
+    if (out.filling != null && out.filling.size() >= MESSAGE_BYTES) {
+      send(shard, out);
+    }
+    if (out.filling == null) {
+      out.filling = RequestWriter.request(context, true);
+    }
+    return out.filling.number(operation.code).number(table);
+  }
+
+  private RequestWriter add(byte[] key, ShardRows.Operation operation, Table table) {
+    return add(shardOf(key), operation, table.id())
+        .bytes(Arrays.copyOfRange(key, PREFIX_BYTES, key.length));
+  }
+
+  /// Adds an operation for each of [#others].
+  void broadcast(ShardRows.Operation operation, int table, Consumer<RequestWriter> operands) {
+    others().forEach(shard -> operands.accept(add(shard, operation, table)));
+  }
+
+  private void send(int shard, Outgoing out) {
+    RequestWriter request = out.filling;
+    if (request != null) {
+      out.filling = null;
+      var _ = await(out);
+      out.sent = shards.call(shard, request.toBytes(), false);
+    }
+  }
+
+  private byte[] await(Outgoing out) {
+    CompletableFuture<byte[]> sent = out.sent;
+    out.sent = null;
+    return sent == null ? new byte[0] : shards.await(sent);
+  }
+
+  /// Returns the result of the last operation for a shard.
+  RequestReader ask(int shard) {
+    Outgoing out = requireNonNull(outgoing.get(shard));
+    send(shard, out);
+    return new RequestReader(await(out), context.schema().catalog());
+  }
+
+  /// Sends all changes so far.
+  void start() {
+    outgoing.forEach(this::send);
+  }
+
+  /// Waits until the shards have made all changes so far.
+  void flush() {
+    start();
+    outgoing.values().forEach(this::await);
+  }
+
+  /// Like [#flush], at the statement's end.
+  ///
+  /// @param checked whether the shards must also have run their referential actions and checks
+  void settle(boolean checked) {
+    if (checked) {
+      outgoing.keySet().forEach(shard -> add(shard, ShardRows.Operation.SETTLE, 0));
+    }
+    flush();
+  }
+
+  /// Inserts a row unless it collides, as [TableWriter#insertOrConflict] does.
+  TableWriter.@Nullable Conflict insertOrConflict(
+      int shard, Table table, @Nullable Object[] row, List<Index> arbiters) {
+    RequestReader reply =
+        insertIfFree(shard, ShardRows.Operation.INSERT_OR_CONFLICT, table, row, arbiters);
+    return reply.flag()
+        ? null
+        : new TableWriter.Conflict(key(shard, reply.bytes()), reply.values(), reply.flag());
+  }
+
+  /// Inserts a row unless it collides, as [TableWriter#insertUnlessPresent] does.
+  boolean insertUnlessPresent(
+      int shard, Table table, @Nullable Object[] row, List<Index> arbiters) {
+    return insertIfFree(shard, ShardRows.Operation.INSERT_UNLESS_PRESENT, table, row, arbiters)
+        .flag();
+  }
+
+  private RequestReader insertIfFree(
+      int shard,
+      ShardRows.Operation operation,
+      Table table,
+      @Nullable Object[] row,
+      List<Index> arbiters) {
+    RequestWriter out = add(shard, operation, table.id()).values(row);
+    out.list(arbiters, (Index index) -> out.number(index.id()));
+    return ask(shard);
+  }
+
+  /// Locks a row that the statement has read, and returns it unless the statement must skip it.
+  Object @Nullable [] claim(Table table, byte[] key, int locks) {
+    add(key, ShardRows.Operation.CLAIM, table).number(locks);
+    RequestReader reply = ask(shardOf(key));
+    context.stale |= reply.flag();
+    return reply.hasMore() ? RowCodec.decode(table, reply.bytes()) : null;
+  }
+
+  /// Replaces a claimed row, or deletes it if `row` is null.
+  void change(Table table, byte[] key, @Nullable Object @Nullable [] row) {
+    if (row == null) {
+      add(key, ShardRows.Operation.DELETE, table);
+    } else {
+      add(key, ShardRows.Operation.UPDATE, table).values(row);
+    }
+  }
+
+  /// Takes the lock of a locking clause, as [RowLocks#lock] does.
+  boolean lock(Table table, byte[] key, Locking.Strength strength, Locking.Policy policy) {
+    add(key, ShardRows.Operation.LOCK, table).choice(strength).choice(policy);
+    return ask(shardOf(key)).flag();
+  }
+
+  /// Passes the key and the values of each row that other shards have in a table. The table may be
+  /// one that this statement has replaced.
+  void forEach(Table table, BiConsumer<byte[], Object[]> action) {
+    for (int shard : others()) {
+      for (boolean more = true; more; ) {
+        add(shard, ShardRows.Operation.SCAN, table.id()).number(table.space().id());
+        RequestReader reply = ask(shard);
+        more = reply.hasMore();
+        while (reply.hasMore()) {
+          action.accept(reply.bytes(), RowCodec.decode(table, reply.bytes()));
+        }
+      }
+    }
+  }
+}

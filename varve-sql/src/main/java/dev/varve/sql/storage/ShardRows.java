@@ -1,0 +1,169 @@
+package dev.varve.sql.storage;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Check;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableCodec;
+import dev.varve.sql.catalog.Validity;
+import dev.varve.sql.syntax.Locking;
+import dev.varve.sql.txn.WriteSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the operations of a statement's [RemoteRows] on a data shard.
+///
+/// @threads one at a time
+public final class ShardRows {
+  /// A step of a request. It starts with its code and the id of its table.
+  enum Operation {
+    INSERT(1),
+    INSERT_OR_CONFLICT(2),
+    INSERT_UNLESS_PRESENT(3),
+    CLAIM(4),
+    UPDATE(5),
+    DELETE(6),
+    LOCK(7),
+    SETTLE(8),
+    SCAN(9),
+    /// Stores a row that a schema change has converted.
+    COPY(10),
+    SET_ENTRIES(11),
+    FILL_INDEX(12),
+    VALIDATE_NOT_NULL(13),
+    VALIDATE_CHECK(14),
+    VALIDATE_FOREIGN_KEY(15),
+    REKEY(16);
+
+    private static final List<Operation> ALL = List.of(values());
+
+    final int code;
+
+    Operation(int code) {
+      this.code = code;
+    }
+
+    static Operation of(int code) {
+      if (code < 1 || code > ALL.size()) {
+        throw RequestReader.malformed();
+      }
+      return ALL.get(code - 1);
+    }
+  }
+
+  private final StatementContext context;
+
+  /// The tables that the statement has given new spaces, by the id of the old one.
+  private final Map<Integer, Table> replaced = new HashMap<>();
+
+  private @Nullable RowCursor scanning;
+
+  /// Creates the counterpart of one statement.
+  public ShardRows(StatementContext context) {
+    this.context = context;
+  }
+
+  /// Runs the rest of a request, and returns the result of its last operation.
+  public byte[] run(RequestReader in) {
+    RequestWriter out = new RequestWriter();
+    while (in.hasMore()) {
+      context.checkCancelled();
+      Operation operation = Operation.of(in.integer());
+      int table = in.integer();
+      switch (operation) {
+        case SETTLE -> context.advance();
+        case SET_ENTRIES ->
+            ShardSchema.apply(context, in, old -> replaced.put(old.space().id(), old));
+        default -> run(operation, context.schema().table(table), in, out);
+      }
+    }
+    return out.toBytes();
+  }
+
+  private void run(Operation operation, Table table, RequestReader in, RequestWriter out) {
+    switch (operation) {
+      case INSERT -> context.writer(table).insert(in.values());
+      case INSERT_OR_CONFLICT -> {
+        TableWriter.Conflict conflict =
+            context
+                .writer(table)
+                .insertOrConflict(in.values(), in.list(() -> table.index(in.integer())));
+        out.flag(conflict == null);
+        if (conflict != null) {
+          out.bytes(conflict.key()).values(conflict.row()).flag(conflict.writtenByThisStatement());
+        }
+      }
+      case INSERT_UNLESS_PRESENT ->
+          out.flag(
+              context
+                  .writer(table)
+                  .insertUnlessPresent(in.values(), in.list(() -> table.index(in.integer()))));
+      case CLAIM -> {
+        TableWriter writer = context.writer(table);
+        WriteSet.Node node = writer.claim(in.bytes(), in.integer());
+        out.flag(context.stale);
+        if (node != null) {
+          out.bytes(new RowCodec().encode(table, requireNonNull(writer.read(node)), true));
+        }
+      }
+      case UPDATE, DELETE ->
+          change(
+              context.writer(table),
+              in.bytes(),
+              operation == Operation.UPDATE ? in.values() : null);
+      case LOCK -> {
+        byte[] key = in.bytes();
+        out.flag(
+            new RowLocks(
+                    context,
+                    table,
+                    in.choice(Locking.Strength.class),
+                    in.choice(Locking.Policy.class))
+                .lock(key));
+      }
+      case SCAN -> scan(replaced.getOrDefault(in.integer(), table), out);
+      default -> define(operation, table, in);
+    }
+  }
+
+  /// The coordinator holds the row's lock. A referential action may already have deleted the row.
+  private void change(TableWriter writer, byte[] key, @Nullable Object @Nullable [] row) {
+    WriteSet.Node node = writer.rows.lock(context, writer.rows.writes, key);
+    Object[] old = writer.read(node);
+    if (old != null) {
+      var _ = row == null ? writer.remove(node, old) : writer.change(node, old, row);
+    }
+  }
+
+  /// Returns the next rows, or none at the end.
+  private void scan(Table table, RequestWriter out) {
+    if (scanning == null) {
+      context.advance();
+      scanning = context.scan(table, table.allColumns());
+    }
+    RowCodec codec = new RowCodec();
+    while (out.size() < RemoteRows.MESSAGE_BYTES && scanning.next()) {
+      out.bytes(scanning.key()).bytes(codec.encode(table, scanning.row(), true));
+    }
+    if (out.size() == 0) {
+      scanning.close();
+      scanning = null;
+    }
+  }
+
+  private void define(Operation operation, Table table, RequestReader in) {
+    SchemaEditor editor = new SchemaEditor(context);
+    switch (operation) {
+      case COPY -> editor.store(table, in.flag() ? in.bytes() : null, in.values());
+      case REKEY -> editor.rekey(requireNonNull(replaced.get(in.integer())), table);
+      case FILL_INDEX -> editor.fill(table, table.index(in.integer()));
+      case VALIDATE_NOT_NULL -> editor.validateNotNull(table, in.integer());
+      case VALIDATE_CHECK ->
+          editor.validate(table, new Check(in.text(), in.text(), Validity.VALID));
+      case VALIDATE_FOREIGN_KEY -> editor.validate(table, TableCodec.decodeForeignKey(in.bytes()));
+      default -> throw RequestReader.malformed();
+    }
+  }
+}
