@@ -77,6 +77,12 @@ public record AggregateFunction(Form form, Method method) implements ScalarFunct
     /// Takes the rows of another state of the same function, which come after its own.
     void merge(State later);
 
+    /// Returns whether the order of rows and merges affects at most the rounding, so that threads
+    /// may build states from any rows.
+    default boolean isOrderFree() {
+      return false;
+    }
+
     /// Returns the result so far.
     @Nullable Object result();
 

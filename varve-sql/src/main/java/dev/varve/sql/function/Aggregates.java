@@ -96,6 +96,11 @@ final class Aggregates {
       include(requireNonNull(later.result()));
     }
 
+    @Override
+    public boolean isOrderFree() {
+      return true;
+    }
+
     private void include(Object next) {
       value = value == null ? next : operator.apply(value, next);
     }

@@ -87,6 +87,11 @@ final class Statistics {
     }
 
     @Override
+    public boolean isOrderFree() {
+      return true;
+    }
+
+    @Override
     public void merge(State later) {
       ExactSpread other = (ExactSpread) later;
       count += other.count;
@@ -162,6 +167,11 @@ final class Statistics {
       xx += dx * dx * scale;
       yy += dy * dy * scale;
       xy += dx * dy * scale;
+    }
+
+    @Override
+    public boolean isOrderFree() {
+      return true;
     }
 
     @Override

@@ -50,6 +50,17 @@ public final class SettingTable {
   /// The number of candidates that a vector search keeps; 0 leaves it to the index.
   public static final Setting<Integer> EF_SEARCH = add("ef_search", 0, integer(0, 10_000));
 
+  /// The most threads that help the statement's own with one scan.
+  public static final Setting<Integer> MAX_PARALLEL_WORKERS_PER_GATHER =
+      add(
+          "max_parallel_workers_per_gather",
+          Math.min(1024, Runtime.getRuntime().availableProcessors() - 1),
+          integer(0, 1024));
+
+  /// The size in KiB from which a scan of a row table is divided among threads.
+  public static final Setting<Long> MIN_PARALLEL_TABLE_SCAN_SIZE =
+      add("min_parallel_table_scan_size", 2048L, KILOBYTES);
+
   /// The major version of PostgreSQL that clients are told. The dialect is that of 18, but
   /// `pg_dump` refuses a server that is newer than itself.
   public static final Setting<Integer> SERVER_VERSION =
@@ -287,7 +298,7 @@ public final class SettingTable {
         oneOf("on", "off", "local", "remote_write", "remote_apply", "true", "false"),
         "synchronous_commit");
     hints(4096L, KILOBYTES, "work_mem maintenance_work_mem temp_buffers effective_cache_size");
-    hints(0L, KILOBYTES, "min_parallel_table_scan_size min_parallel_index_scan_size");
+    hints(0L, KILOBYTES, "min_parallel_index_scan_size");
     hints(
         1.0,
         COST,
@@ -295,10 +306,7 @@ public final class SettingTable {
         seq_page_cost random_page_cost cpu_tuple_cost cpu_index_tuple_cost cpu_operator_cost
         parallel_setup_cost parallel_tuple_cost jit_above_cost hash_mem_multiplier\
         """);
-    hints(
-        0,
-        integer(0, 1024),
-        "max_parallel_workers max_parallel_workers_per_gather max_parallel_maintenance_workers");
+    hints(0, integer(0, 1024), "max_parallel_workers max_parallel_maintenance_workers");
     hints(8, integer(1, Integer.MAX_VALUE), "from_collapse_limit join_collapse_limit");
     hints(12, integer(2, Integer.MAX_VALUE), "geqo_threshold");
     hints(100, integer(1, 10_000), "default_statistics_target");

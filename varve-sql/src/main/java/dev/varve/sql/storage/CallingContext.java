@@ -98,6 +98,11 @@ public abstract sealed class CallingContext implements FunctionContext permits S
     return new ForkedContext((StatementContext) this);
   }
 
+  /// Returns the threads that help the database's statements.
+  public WorkerPool workers() {
+    return transaction.store.workers;
+  }
+
   /// Returns whether the transaction has changed a table.
   public boolean hasOwnWrites(Table table) {
     WriteSet own = transaction.findWrites(table.space());

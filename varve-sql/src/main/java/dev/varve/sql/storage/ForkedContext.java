@@ -4,13 +4,25 @@ import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.setting.Notice;
 import java.time.Instant;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The context of one of the threads that run a statement. The session's state does not change
 /// while forks work, so they read it freely, and take turns for the few things that they change.
 final class ForkedContext extends StatementContext {
+  private final Set<Runnable> parentCleanups;
+  private final Runnable closer = this::close;
+
   ForkedContext(StatementContext parent) {
     super(parent, parent.view.share(), parent.schema());
+    parentCleanups = parent.cleanups();
+    parentCleanups.add(closer);
+  }
+
+  @Override
+  public void close() {
+    parentCleanups.remove(closer);
+    super.close();
   }
 
   @Override

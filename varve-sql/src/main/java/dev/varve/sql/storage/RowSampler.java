@@ -103,7 +103,7 @@ final class RowSampler {
   }
 
   /// Returns a key that is greater than `first` and at most `last`.
-  private static byte[] middle(byte[] first, byte[] last) {
+  static byte[] middle(byte[] first, byte[] last) {
     int at = Arrays.mismatch(first, last);
     byte[] middle = Arrays.copyOf(last, at + 1);
     int low = at < first.length ? first[at] & 0xFF : -1;

@@ -81,6 +81,7 @@ public final class SqlStore {
   private final Map<String, IndexKind> indexKinds = new ConcurrentHashMap<>();
   private final Retention retention = new Retention(this);
   final RollUps rollUps = new RollUps(this, retention);
+  final WorkerPool workers = new WorkerPool();
   private final AtomicInteger lastId = new AtomicInteger();
   private volatile Schema schema = new Schema(Catalog.initial(), SearchPath.PUBLIC);
   private @Nullable Supplier<SystemRows> systemSources;
@@ -246,6 +247,7 @@ public final class SqlStore {
 
   /// Stops the background work of indexes. The store stays open.
   public void close() {
+    workers.close();
     rollUps.close();
     staged.close();
     retention.close();

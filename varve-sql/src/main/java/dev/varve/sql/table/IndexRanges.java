@@ -3,6 +3,7 @@ package dev.varve.sql.table;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.IndexRange;
+import dev.varve.sql.storage.KeyPieces;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.ZoneBound;
@@ -57,6 +58,40 @@ public record IndexRanges(
     return new Reader(request);
   }
 
+  @Override
+  public @Nullable Pieces split(Request request) {
+    StatementContext statement = request.statement();
+    List<IndexRange> ranges =
+        KeyPieces.isLarge(statement, table, statement.rowCount(table))
+            ? ranges(request.operands())
+            : List.of();
+    // The transaction's reads cover only the first range so far.
+    if (ranges.size() != 1) {
+      return null;
+    }
+    if (index.holdsRows()) {
+      return RowPieces.of(
+          KeyPieces.of(statement, table, index, ranges.getFirst(), reverse, request.columns()),
+          false);
+    }
+    return optional && isLarge(statement, ranges)
+        ? RowPieces.of(KeyPieces.of(statement, table, request.columns()), true)
+        : null;
+  }
+
+  private boolean isLarge(StatementContext statement, List<IndexRange> ranges) {
+    long rows = statement.rowCount(table);
+    return rows >= LARGE_TABLE_ROWS
+        && ranges.stream()
+                    .limit(8)
+                    .mapToLong(range -> statement.estimate(table, index, range))
+                    .average()
+                    .orElse(0)
+                * ranges.size()
+                * INDEX_SHARE
+            > rows;
+  }
+
   private final class Reader extends CursorRows {
     private final Request request;
     private final List<IndexRange> ranges;
@@ -89,26 +124,13 @@ public record IndexRanges(
     @Override
     public int read(ColumnVector[] into, int max) {
       int count = super.read(into, max);
-      if (mayAbandon && !isAtEnd() && isLarge(request.statement())) {
+      if (mayAbandon && !isAtEnd() && isLarge(request.statement(), ranges)) {
         abandoned = true;
         continueWith(() -> request.statement().scan(table, request.columns()));
         count = super.read(into, max);
       }
       mayAbandon = false;
       return count;
-    }
-
-    private boolean isLarge(StatementContext statement) {
-      long rows = statement.rowCount(table);
-      return rows >= LARGE_TABLE_ROWS
-          && ranges.stream()
-                      .limit(8)
-                      .mapToLong(range -> statement.estimate(table, index, range))
-                      .average()
-                      .orElse(0)
-                  * ranges.size()
-                  * INDEX_SHARE
-              > rows;
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.varve.sql.exec.batch;
 import dev.varve.sql.table.RowSource;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
-import dev.varve.sql.type.Values;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -132,23 +131,9 @@ public final class Batch {
 
   /// Estimates the heap that rows occupy in a growing batch, including its spare capacity.
   public long bytes(int start, int end) {
-    long bytes = (end - start) * (1 + 14L * columns.length);
+    long bytes = (long) end - start;
     for (ColumnVector column : columns) {
-      for (int row = start; column.layout == SqlType.Layout.OBJECT && row < end; row++) {
-        Object value = column.get(row);
-        bytes += value instanceof String text ? 40 + 2L * text.length() : Values.memoryBytes(value);
-      }
-    }
-    return bytes;
-  }
-
-  /// Returns the size of a row's text, JSON and binary values.
-  public long valueBytes(int row) {
-    long bytes = 0;
-    for (ColumnVector column : columns) {
-      if (column.layout == SqlType.Layout.OBJECT && !column.nulls[row]) {
-        bytes += Values.size(column.object(row));
-      }
+      bytes += Vectors.bytes(column, start, end);
     }
     return bytes;
   }

@@ -41,6 +41,11 @@ public final class RowOrder {
     return new RowOrder(IntStream.range(0, count).mapToObj(i -> new Key(i, false, false)).toList());
   }
 
+  /// Returns the first key.
+  public Key first() {
+    return keys[0];
+  }
+
   /// Compares two rows.
   public int compare(Batch a, int i, Batch b, int j) {
     for (Key key : keys) {

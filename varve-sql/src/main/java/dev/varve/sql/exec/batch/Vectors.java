@@ -1,6 +1,5 @@
 package dev.varve.sql.exec.batch;
 
-
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
@@ -102,6 +101,16 @@ public final class Vectors {
     vector.hasNulls = true;
   }
 
+  /// Estimates the heap that values occupy in a growing batch, including its spare capacity.
+  public static long bytes(ColumnVector column, int start, int end) {
+    long bytes = 14L * (end - start);
+    for (int row = start; column.layout == SqlType.Layout.OBJECT && row < end; row++) {
+      Object value = column.get(row);
+      bytes += value instanceof String text ? 40 + 2L * text.length() : Values.memoryBytes(value);
+    }
+    return bytes;
+  }
+
   /// Compares two values that are not null.
   public static int compare(ColumnVector a, int i, ColumnVector b, int j) {
     if (a.layout == SqlType.Layout.LONG) {
@@ -123,7 +132,7 @@ public final class Vectors {
   }
 
   /// Hashes the first `width` columns of each row. Different seeds give independent hashes.
-  static void hash(Batch batch, int width, int seed, int[] hashes) {
+  public static void hash(Batch batch, int width, int seed, int[] hashes) {
     int size = batch.size;
     Arrays.fill(hashes, 0, size, seed);
     for (int c = 0; c < width; c++) {

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Memory is charged to the store's budget. It is on the heap, which can be smaller than the
 /// budget, so all statements of the process together also stay within a third of the heap.
+///
+/// @threads safe, as are its accounts
 public final class Workspace {
   /// What each operator may use when the budget is exhausted.
   private static final long MINIMUM_BYTES = 512 << 10;
@@ -59,18 +61,22 @@ public final class Workspace {
 
   /// The memory of one data structure.
   public final class Account {
-    private long held;
+    private volatile long held;
 
     /// Records the structure's size, and returns false if it must stop growing.
     public boolean resize(long bytes) {
       if (bytes < held + STEP_BYTES) {
         return true;
       }
-      if (bytes > OPERATOR_LIMIT || !reserve(bytes - held, bytes <= MINIMUM_BYTES)) {
-        return false;
+      synchronized (Workspace.this) {
+        if (bytes > held) {
+          if (bytes > OPERATOR_LIMIT || !reserve(bytes - held, bytes <= MINIMUM_BYTES)) {
+            return false;
+          }
+          held = bytes;
+        }
+        return true;
       }
-      held = bytes;
-      return true;
     }
 
     /// Like [#resize], for a structure that cannot spill.
@@ -88,11 +94,16 @@ public final class Workspace {
 
     /// Returns the memory.
     public void release() {
-      if (held > 0 && reservation != null) {
-        reservation.release(held);
-        charge(-held);
+      if (held == 0) {
+        return;
       }
-      held = 0;
+      synchronized (Workspace.this) {
+        if (reservation != null) {
+          reservation.release(held);
+          charge(-held);
+        }
+        held = 0;
+      }
     }
   }
 
@@ -120,13 +131,13 @@ public final class Workspace {
     peakBytes = Math.max(peakBytes, reserved);
   }
 
-  SpillFile createFile() {
+  synchronized SpillFile createFile() {
     SpillFile file = store.get().createSpillFile();
     files.add(file);
     return file;
   }
 
-  void delete(SpillFile file) {
+  synchronized void delete(SpillFile file) {
     if (files.remove(file)) {
       spilledBytes += file.size();
       file.close();

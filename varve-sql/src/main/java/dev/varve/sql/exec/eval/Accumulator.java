@@ -5,11 +5,12 @@ import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.function.AggregateFunction.Intrinsic;
 import dev.varve.sql.plan.SetCall;
+import dev.varve.sql.type.ColumnVector;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The state of one aggregate function for any number of groups. This class itself is `count`.
-public class Accumulator {
+/// The state of one aggregate function for any number of groups.
+public abstract class Accumulator {
   /// The positions of the arguments in the input.
   final int[] args;
 
@@ -18,6 +19,9 @@ public class Accumulator {
 
   /// The heap used by values that the groups refer to.
   long valueBytes;
+
+  int[] present = {};
+  private int[] notNull = {};
 
   Accumulator(int[] args) {
     this.args = args;
@@ -40,9 +44,9 @@ public class Accumulator {
     }
     Intrinsic function = (Intrinsic) call.function().method();
     return switch (function) {
-      case COUNT -> new Accumulator(args);
+      case COUNT -> new Accumulators.Count(args);
       case SUM, AVG ->
-          new Accumulators.Sum(
+          new Sum(
               args, call.args().getFirst().type(), call.result().type(), function == Intrinsic.AVG);
       case MIN -> new Accumulators.Extreme(args, call.result().type(), -1);
       case MAX -> new Accumulators.Extreme(args, call.result().type(), 1);
@@ -62,16 +66,35 @@ public class Accumulator {
 
   /// Estimates the heap in use.
   public final long bytes() {
-    return 24L * counts.length + valueBytes;
+    return (long) groupBytes() * counts.length + valueBytes;
   }
 
-  /// Adds each row to its group, unless the group is negative.
+  /// Returns the size of the arrays' elements for one group.
+  int groupBytes() {
+    return 24;
+  }
+
+  /// Adds each row to its group.
   public void addAll(Batch batch, int[] groups) {
     for (int row = 0; row < batch.size; row++) {
-      if (groups[row] >= 0) {
-        add(batch, row, groups[row]);
-      }
+      add(batch, row, groups[row]);
     }
+  }
+
+  /// Adds all rows to group 0, of which `zeros` has one for each.
+  public void addToFirst(Batch batch, int[] zeros) {
+    addAll(batch, zeros);
+  }
+
+  /// Finds the rows that are not null, and returns their number. [#present] then lists them.
+  final int findPresent(ColumnVector column, int size) {
+    if (!column.hasNulls) {
+      present = Batch.allRows();
+      return size;
+    }
+    notNull = Batch.fit(notNull, size);
+    present = notNull;
+    return Selections.byNull(column, false, Batch.allRows(), size, notNull);
   }
 
   /// Adds one row.
@@ -87,9 +110,14 @@ public class Accumulator {
 
   /// Adds the values of group `from` after those of group `into`.
   public final void merge(int into, int from) {
-    if (counts[from] > 0) {
-      combine(into, from);
-      counts[into] += counts[from];
+    merge(into, this, from);
+  }
+
+  /// Likewise adds a group of another accumulator for the same call.
+  public final void merge(int into, Accumulator other, int from) {
+    if (other.counts[from] > 0) {
+      combine(into, other, from);
+      counts[into] += other.counts[from];
     }
   }
 
@@ -100,8 +128,13 @@ public class Accumulator {
 
   /// Returns a group's result. With `DISTINCT` or an order, read each group once, in ascending
   /// order.
-  public @Nullable Object result(int group) {
-    return counts[group];
+  public abstract @Nullable Object result(int group);
+
+  /// Stores the results of consecutive groups at the start of a cleared vector.
+  public void results(int first, int count, ColumnVector into) {
+    for (int i = 0; i < count; i++) {
+      into.set(i, result(first + i));
+    }
   }
 
   /// Releases memory and files.
@@ -113,5 +146,5 @@ public class Accumulator {
   void accept(Batch batch, int row, int group) {}
 
   /// Takes a group that is not empty, before it is counted.
-  void combine(int into, int from) {}
+  void combine(int into, Accumulator other, int from) {}
 }

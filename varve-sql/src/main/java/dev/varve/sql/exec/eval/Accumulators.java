@@ -6,13 +6,9 @@ import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.function.AggregateFunction.Intrinsic;
-import dev.varve.sql.type.Arithmetic;
-import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
-import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
-import java.math.BigDecimal;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -20,132 +16,45 @@ import org.jspecify.annotations.Nullable;
 final class Accumulators {
   private Accumulators() {}
 
-  /// `sum` and `avg`. An exact sum stays in a `long` and carries its overflow into a decimal.
-  static final class Sum extends Accumulator {
-    private final SqlType input;
-    private final SqlType output;
-    private final boolean average;
-    private long[] longs = {};
-    private double[] doubles = {};
-    private @Nullable Object[] boxed = {};
-
-    Sum(int[] args, SqlType input, SqlType output, boolean average) {
+  /// `count`.
+  static final class Count extends Accumulator {
+    Count(int[] args) {
       super(args);
-      this.input = input;
-      this.output = output;
-      this.average = average;
     }
 
     @Override
-    void grow(int groups) {
-      if (input.isFloat()) {
-        doubles = Arrays.copyOf(doubles, groups);
-      } else {
-        longs = Arrays.copyOf(longs, groups);
-        boxed = Arrays.copyOf(boxed, groups);
-        valueBytes = input.layout() == SqlType.Layout.OBJECT ? 40L * groups : 0;
-      }
+    int groupBytes() {
+      return Long.BYTES;
     }
 
     @Override
     public void addAll(Batch batch, int[] groups) {
-      ColumnVector column = batch.columns[args[0]];
-      for (int row = 0; row < batch.size; row++) {
-        if (groups[row] >= 0 && !column.nulls[row]) {
-          addValue(column, row, groups[row]);
-          counts[groups[row]]++;
+      long[] own = counts;
+      if (args.length == 0 || !batch.columns[args[0]].hasNulls) {
+        for (int row = 0; row < batch.size; row++) {
+          own[groups[row]]++;
+        }
+      } else {
+        int count = findPresent(batch.columns[args[0]], batch.size);
+        for (int i = 0; i < count; i++) {
+          own[groups[present[i]]]++;
         }
       }
     }
 
     @Override
-    void accept(Batch batch, int row, int group) {
-      addValue(batch.columns[args[0]], row, group);
-    }
-
-    private void addValue(ColumnVector column, int row, int group) {
-      if (column.layout == SqlType.Layout.LONG) {
-        if (column.longs[row] == Decimals.UNBOXED_NAN && !input.isInteger()) {
-          addBoxed(group, Decimals.NAN);
-        } else {
-          addLong(group, column.longs[row]);
-        }
-      } else if (column.layout == SqlType.Layout.DOUBLE) {
-        doubles[group] = Arithmetic.doubles('+', doubles[group], column.doubles[row]);
-      } else {
-        addBoxed(group, column.object(row));
-      }
-    }
-
-    private void addLong(int group, long value) {
-      long sum = longs[group] + value;
-      if (((longs[group] ^ sum) & (value ^ sum)) < 0) {
-        addBoxed(group, BigDecimal.valueOf(longs[group], input.scale()));
-        sum = value;
-      }
-      longs[group] = sum;
-    }
-
-    private void addBoxed(int group, @Nullable Object value) {
-      Object sum = boxed[group];
-      if (value != null) {
-        boxed[group] =
-            sum == null
-                ? value
-                : sum instanceof BigDecimal decimal
-                    ? Decimals.apply('+', decimal, (BigDecimal) value)
-                    : Arithmetic.apply('+', sum, value, output);
-      }
+    public void addToFirst(Batch batch, int[] zeros) {
+      counts[0] += args.length == 0 ? batch.size : findPresent(batch.columns[args[0]], batch.size);
     }
 
     @Override
-    void combine(int into, int from) {
-      if (input.isFloat()) {
-        doubles[into] = Arithmetic.doubles('+', doubles[into], doubles[from]);
-      } else {
-        addLong(into, longs[from]);
-        addBoxed(into, boxed[from]);
-      }
+    public Object result(int group) {
+      return counts[group];
     }
 
     @Override
-    public void clear(int group) {
-      super.clear(group);
-      if (input.isFloat()) {
-        doubles[group] = 0;
-      } else {
-        longs[group] = 0;
-        boxed[group] = null;
-      }
-    }
-
-    @Override
-    public @Nullable Object result(int group) {
-      if (counts[group] == 0) {
-        return null;
-      }
-      return average ? Arithmetic.apply('/', total(group), counts[group], output) : total(group);
-    }
-
-    private Object total(int group) {
-      if (input.isFloat()) {
-        return doubles[group];
-      }
-      Object carried = boxed[group];
-      if (carried == null) {
-        return output.isInteger()
-            ? (Object) longs[group]
-            : BigDecimal.valueOf(longs[group], input.scale());
-      }
-      return carried instanceof BigDecimal decimal
-          ? Casts.convert(
-              Decimals.apply(
-                  '+',
-                  decimal,
-                  BigDecimal.valueOf(
-                      longs[group], input.layout() == SqlType.Layout.LONG ? input.scale() : 0)),
-              output)
-          : carried;
+    public void results(int first, int count, ColumnVector into) {
+      System.arraycopy(counts, first, into.longs, 0, count);
     }
   }
 
@@ -167,22 +76,57 @@ final class Accumulators {
       best = larger;
     }
 
-    /// Rejects most floats with one comparison, which NaN never passes. Rejected values are not
+    /// Rejects most numbers with one comparison, which NaN never passes. Rejected values are not
     /// counted, because only whether a group is empty matters here.
     @Override
     public void addAll(Batch batch, int[] groups) {
       ColumnVector column = batch.columns[args[0]];
-      if (column.layout != SqlType.Layout.DOUBLE || column.hasNulls) {
+      int count = findPresent(column, batch.size);
+      int[] rows = present;
+      if (column.layout == SqlType.Layout.DOUBLE) {
+        double direction = sign;
+        for (int i = 0; i < count; i++) {
+          int group = groups[rows[i]];
+          if (!(counts[group] > 0
+              && direction * column.doubles[rows[i]] <= direction * best.doubles[group])) {
+            add(batch, rows[i], group);
+          }
+        }
+      } else if (column.layout == SqlType.Layout.LONG) {
+        long flip = sign >> 1;
+        for (int i = 0; i < count; i++) {
+          int group = groups[rows[i]];
+          if (counts[group] == 0 || (column.longs[rows[i]] ^ flip) > (best.longs[group] ^ flip)) {
+            best.longs[group] = column.longs[rows[i]];
+            counts[group] = 1;
+          }
+        }
+      } else {
         super.addAll(batch, groups);
+      }
+    }
+
+    @Override
+    public void addToFirst(Batch batch, int[] zeros) {
+      ColumnVector column = batch.columns[args[0]];
+      if (column.layout != SqlType.Layout.LONG || column.hasNulls) {
+        addAll(batch, zeros);
         return;
       }
-      double direction = sign;
-      for (int row = 0; row < batch.size; row++) {
-        int group = groups[row];
-        if (group >= 0
-            && !(counts[group] > 0
-                && direction * column.doubles[row] <= direction * best.doubles[group])) {
-          add(batch, row, group);
+      long value =
+          sign > 0 ? Numbers.max(column.longs, batch.size) : Numbers.min(column.longs, batch.size);
+      if (counts[0] == 0 || sign * Long.compare(value, best.longs[0]) > 0) {
+        best.longs[0] = value;
+        counts[0] = 1;
+      }
+    }
+
+    @Override
+    public void results(int first, int count, ColumnVector into) {
+      Vectors.copy(best, first, into, 0, count);
+      for (int i = 0; i < count; i++) {
+        if (counts[first + i] == 0) {
+          into.set(i, null);
         }
       }
     }
@@ -193,8 +137,8 @@ final class Accumulators {
     }
 
     @Override
-    void combine(int into, int from) {
-      offer(best, from, into);
+    void combine(int into, Accumulator other, int from) {
+      offer(((Extreme) other).best, from, into);
     }
 
     private void offer(ColumnVector column, int row, int group) {
@@ -242,14 +186,15 @@ final class Accumulators {
     }
 
     @Override
-    void combine(int into, int from) {
+    void combine(int into, Accumulator other, int from) {
+      Variance later = (Variance) other;
+      long count = later.counts[from];
       if (counts[into] > 0) {
-        double delta = sums[into] / counts[into] - sums[from] / counts[from];
-        squares[into] +=
-            (double) counts[into] * counts[from] * delta * delta / (counts[into] + counts[from]);
+        double delta = sums[into] / counts[into] - later.sums[from] / count;
+        squares[into] += (double) counts[into] * count * delta * delta / (counts[into] + count);
       }
-      sums[into] += sums[from];
-      squares[into] += squares[from];
+      sums[into] += later.sums[from];
+      squares[into] += later.squares[from];
     }
 
     @Override
@@ -299,9 +244,9 @@ final class Accumulators {
     }
 
     @Override
-    void combine(int into, int from) {
+    void combine(int into, Accumulator other, int from) {
       AggregateFunction.State state = take(into);
-      state.merge(requireNonNull(states[from]));
+      state.merge(requireNonNull(((Folding) other).states[from]));
       valueBytes += state.bytes();
     }
 

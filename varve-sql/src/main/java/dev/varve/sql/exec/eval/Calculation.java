@@ -16,6 +16,7 @@ class Calculation extends Evaluator {
   final char op;
   final Evaluator left;
   final Evaluator right;
+  private double[] converted = {};
 
   Calculation(Op op, SqlType type, Evaluator left, Evaluator right) {
     super(type);
@@ -26,8 +27,10 @@ class Calculation extends Evaluator {
 
   @Override
   public @Nullable Object value(Batch batch, int row) {
-    Object a = left.value(batch, row);
-    Object b = right.value(batch, row);
+    return apply(left.value(batch, row), right.value(batch, row));
+  }
+
+  final @Nullable Object apply(@Nullable Object a, @Nullable Object b) {
     if (owner != null && (Decimals.isLong(a) || Decimals.isLong(b))) {
       owner.functions().checkCancelled();
     }
@@ -45,6 +48,13 @@ class Calculation extends Evaluator {
     ColumnVector a = left.vector(batch, rows, count);
     ColumnVector b = right.vector(batch, rows, count);
     ColumnVector out = result(batch);
+    int size = rows[count - 1] + 1;
+    if (count >= MANY_ROWS
+        && (integers ? allIntegers(a, b, out, size) : allDoubles(a, b, out, size))) {
+      Numbers.addNulls(a, out, size);
+      Numbers.addNulls(b, out, size);
+      return out;
+    }
     for (int i = 0; i < count; i++) {
       int row = rows[i];
       if (a.nulls[row] || b.nulls[row]) {
@@ -56,6 +66,47 @@ class Calculation extends Evaluator {
       }
     }
     return out;
+  }
+
+  /// Computes all rows, selected or not, unless any of them might fail.
+  private boolean allIntegers(ColumnVector a, ColumnVector b, ColumnVector out, int size) {
+    if (op == '/' || op == '%') {
+      return false;
+    }
+    int aBits = Numbers.bits(a.longs, size);
+    int bBits = Numbers.bits(b.longs, size);
+    if ((op == '*' ? aBits + bBits : Math.max(aBits, bBits)) >= Long.SIZE - 2) {
+      return false;
+    }
+    Numbers.apply(op, a.longs, b.longs, out.longs, size);
+    return type.kind() == SqlType.Kind.BIGINT
+        || Numbers.bits(out.longs, size)
+            < (type.kind() == SqlType.Kind.INTEGER ? Integer.SIZE : Short.SIZE);
+  }
+
+  private boolean allDoubles(ColumnVector a, ColumnVector b, ColumnVector out, int size) {
+    if (op == '%' || !isFloatOrInteger(a) || !isFloatOrInteger(b)) {
+      return false;
+    }
+    if (converted.length < size && (a.type.isInteger() || b.type.isInteger())) {
+      converted = new double[out.capacity()];
+    }
+    return Numbers.apply(op, doubles(a, size), doubles(b, size), out.doubles, size);
+  }
+
+  private static boolean isFloatOrInteger(ColumnVector column) {
+    return column.layout == SqlType.Layout.DOUBLE || column.type.isInteger();
+  }
+
+  /// At most one operand is an integer.
+  private double[] doubles(ColumnVector column, int size) {
+    if (column.layout == SqlType.Layout.DOUBLE) {
+      return column.doubles;
+    }
+    for (int row = 0; row < size; row++) {
+      converted[row] = (double) column.longs[row];
+    }
+    return converted;
   }
 
   private static double asDouble(ColumnVector column, int row) {

@@ -10,9 +10,11 @@ import dev.varve.sql.plan.Var;
 import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Compiles expressions for batches with given columns.
 public final class Compiler {
+  private static final Set<String> LENGTH_NAMES =
+      Set.of("length", "len", "char_length", "character_length");
+
   private final Environment environment;
   private final List<Var> layout;
   private final Function<Subquery, Evaluator> subqueries;
@@ -36,6 +41,23 @@ public final class Compiler {
 
   /// Whether the evaluators are used once, so that the environment must not keep them.
   private boolean disposable;
+
+  /// Counts the volatile calls and the subqueries compiled so far.
+  private int impureParts;
+
+  /// The column that was read last, and how many of the last varying parts read it.
+  private int lastColumn;
+
+  private int lastColumnParts;
+
+  /// The evaluators that remember results, and have no enclosing one that does.
+  private final List<PerValue> memos = new ArrayList<>();
+
+  /// The computed parts that are the same for all rows.
+  private @Nullable IdentityHashMap<Scalar, Evaluator> fixed;
+
+  /// For copies, the compiler of the statement's own thread.
+  private @Nullable Compiler original;
 
   public Compiler(
       Environment environment, List<Var> layout, Function<Subquery, Evaluator> subqueries) {
@@ -58,9 +80,49 @@ public final class Compiler {
     return all;
   }
 
+  boolean reads(Scalar scalar, int position) {
+    return Scalars.reads(scalar, List.of(layout.get(position)));
+  }
+
+  boolean isPortable(Scalar scalar) {
+    return Portability.holds(scalar, part -> fixed != null && fixed.containsKey(part));
+  }
+
+  Compiler copyFor(Environment fork) {
+    Compiler copy =
+        new Compiler(
+            fork,
+            layout,
+            _ -> {
+              throw new IllegalStateException("a subquery is not portable");
+            });
+    copy.original = this;
+    return copy;
+  }
+
+  /// Takes the value of a fixed part. Its failure is raised only if a row needs the value.
+  private static Evaluator frozen(Evaluator part) {
+    try {
+      return new Once(part.type, part.value());
+    } catch (SqlException e) {
+      return Evaluator.of(
+          part.type,
+          (_, _) -> {
+            throw e;
+          });
+    }
+  }
+
   public Evaluator compile(Scalar scalar) {
     int varyingBefore = varyingParts;
     int outerBefore = outerParts;
+    int impureBefore = impureParts;
+    int memosBefore = memos.size();
+    Evaluator known =
+        original == null || original.fixed == null ? null : original.fixed.get(scalar);
+    if (known != null) {
+      return describe(frozen(known), scalar, true);
+    }
     Evaluator evaluator =
         switch (scalar) {
           case Var s -> column(s);
@@ -75,33 +137,68 @@ public final class Compiler {
           case Scalar.Apply s when s.op() == Op.ANY -> quantifier(s);
           case Scalar.Apply s when s.op() == Op.PLACEHOLDER -> placeholder(s);
           case Scalar.Apply s when isAlwaysNull(s) -> new Once(s.type(), null);
+          case Scalar.Apply s when s.op() == Op.CASE && s.arg(0).equals(Scalars.TRUE) -> {
+            Evaluator[] args = compileAll(s.args());
+            yield impureParts == impureBefore
+                ? new Choice(s.type(), args)
+                : apply(Op.CASE, s.type(), args);
+          }
           case Scalar.Apply s ->
               s.op() == Op.IN && !disposable
                   ? in(s)
                   : apply(s.op(), s.type(), compileAll(s.args()));
-          case Scalar.Call s
-              when s.name().equals("time_bucket")
-                  && s.args().size() == 2
-                  && s.type().isDateTime() -> {
-            Evaluator[] args = compileAll(s.args());
-            yield new TimeBucket(call(s.function(), args), args[0], args[1]);
-          }
-          case Scalar.Call s -> call(s.function(), compileAll(s.args()));
+          case Scalar.Call s -> call(s);
           case Subquery s -> {
             outerParts++;
+            impureParts++;
             varyingParts += Scalars.reads(s, layout) || Scalars.isVolatile(s) ? 1 : 0;
             yield subqueries.apply(s);
           }
         };
-    evaluator.owner = environment;
-    if (varyingParts == varyingBefore
-        && outerParts == outerBefore
-        && !scalar.args().isEmpty()
-        && !disposable) {
-      evaluator = once(evaluator);
+    int varying = varyingParts - varyingBefore;
+    describe(evaluator, scalar, varying == 0);
+    if (disposable || scalar instanceof Scalar.Constant || scalar instanceof Scalar.Parameter) {
+      return evaluator;
     }
-    evaluator.invariant = varyingParts == varyingBefore;
+    boolean computed = outerParts == outerBefore && !scalar.args().isEmpty();
+    if (varying == 0) {
+      evaluator = computed ? describe(once(evaluator), scalar, true) : evaluator;
+      fixed = fixed != null ? fixed : new IdentityHashMap<>(4);
+      fixed.put(scalar, evaluator);
+    } else if (computed
+        && varying <= lastColumnParts
+        && impureParts == impureBefore
+        && repeats(layout.get(lastColumn).type(), scalar, memos.size() > memosBefore)) {
+      return describe(remembering(evaluator, memosBefore), scalar, false);
+    }
     return evaluator;
+  }
+
+  private Evaluator describe(Evaluator evaluator, Scalar scalar, boolean invariant) {
+    evaluator.owner = environment;
+    evaluator.invariant = invariant;
+    evaluator.source = scalar;
+    evaluator.compiler = this;
+    return evaluator;
+  }
+
+  /// Returns whether a function of one column of this type is worth remembering for each value.
+  private static boolean repeats(SqlType column, Scalar function, boolean hasSuchPart) {
+    return column.kind() == SqlType.Kind.DATE
+        ? hasSuchPart || function instanceof Scalar.Call
+        : column.layout() == SqlType.Layout.OBJECT
+            && !column.isNumeric()
+            && (hasSuchPart || !(function.is(Op.IS_NULL) || function.is(Op.NOT)));
+  }
+
+  private Evaluator remembering(Evaluator function, int firstPart) {
+    while (memos.size() > firstPart) {
+      memos.removeLast().enabled = false;
+    }
+    PerValue memo = new PerValue(function, lastColumn);
+    environment.onFinish(memo::reset);
+    memos.add(memo);
+    return memo;
   }
 
   /// As in PostgreSQL, an operator with a constant null operand does not evaluate its other
@@ -151,9 +248,13 @@ public final class Compiler {
     Evaluator operand = compile(any.arg(0));
     Evaluator array = compile(any.arg(1));
     int varyingBefore = varyingParts;
+    int columnBefore = lastColumn;
+    int columnPartsBefore = lastColumnParts;
     placeholders = new Object[2];
     Evaluator test = compile(any.arg(2));
     varyingParts = varyingBefore;
+    lastColumn = columnBefore;
+    lastColumnParts = columnPartsBefore;
     SqlType element = array.type.element();
     boolean hashable =
         Scalars.isMembership(any)
@@ -167,6 +268,7 @@ public final class Compiler {
 
   private Evaluator placeholder(Scalar placeholder) {
     varyingParts++;
+    lastColumnParts = 0;
     @Nullable Object[] values = placeholders;
     int index = placeholder.arg(0).equals(Scalars.ZERO) ? 0 : 1;
     return Evaluator.of(placeholder.type(), (_, _) -> values[index]);
@@ -180,7 +282,21 @@ public final class Compiler {
       return Evaluator.of(column.type(), (_, _) -> slot.value);
     }
     varyingParts++;
+    lastColumnParts = index == lastColumn ? lastColumnParts + 1 : 1;
+    lastColumn = index;
     return new Evaluator(column.type()) {
+      @Override
+      public int column() {
+        return index;
+      }
+
+      @Override
+      int select(boolean wanted, Batch batch, int[] rows, int count, int[] selected) {
+        return batch.columns[index].layout == SqlType.Layout.LONG
+            ? Selections.byTruth(batch.columns[index], wanted, rows, count, selected)
+            : super.select(wanted, batch, rows, count, selected);
+      }
+
       @Override
       public @Nullable Object value(Batch batch, int row) {
         return batch.columns[index].get(row);
@@ -193,7 +309,24 @@ public final class Compiler {
     };
   }
 
+  private Evaluator call(Scalar.Call call) {
+    Evaluator[] args = compileAll(call.args());
+    Evaluator general = call(call.function(), args);
+    general.owner = environment;
+    if (call.function().routine() != 0) {
+      return general;
+    }
+    if (LENGTH_NAMES.contains(call.name())
+        && args.length == 1
+        && args[0].column() >= 0
+        && args[0].type.kind() == SqlType.Kind.TEXT) {
+      return new TextLength(general, args[0].column());
+    }
+    return TimeBucket.orGeneral(environment, call, general, args);
+  }
+
   private Evaluator call(BoundFunction function, Evaluator[] args) {
+    impureParts += function.stable() && function.routine() == 0 ? 0 : 1;
     varyingParts += function.stable() ? 0 : 1;
     boolean builds = ValueBuilder.applies(function.type(), args);
     Evaluator.Body body =
@@ -211,6 +344,7 @@ public final class Compiler {
   }
 
   private Evaluator cast(SqlType type, Evaluator operand) {
+    impureParts += type.domain() == null ? 0 : 1;
     boolean builds = ValueBuilder.applies(type, operand);
     Evaluator.Body body =
         (batch, row) -> {
@@ -223,7 +357,9 @@ public final class Compiler {
           }
           return Casts.convert(value, operand.type, type, true, environment.functions());
         };
-    return builds ? new ValueBuilder(type, body) : Evaluator.of(type, body);
+    return builds
+        ? new ValueBuilder(type, body)
+        : NumberCast.orGeneral(Evaluator.of(type, body), operand);
   }
 
   private Evaluator apply(Op op, SqlType type, Evaluator[] args) {
@@ -233,12 +369,12 @@ public final class Compiler {
       case EQ, NE, LT, LE, GT, GE -> new Comparison(op, first, args[1]);
       case ADD, SUBTRACT, MULTIPLY, DIVIDE, REMAINDER ->
           DecimalCalculation.orGeneral(op, type, first, args[1]);
-      case NOT -> strict(type, first, value -> !(Boolean) value);
+      case NOT -> new Conditions.Not(first);
       case NEGATE -> strict(type, first, value -> Arithmetic.negate(value, type));
       case CAST -> cast(type, first);
       case ELEMENTS -> Evaluator.of(type, first::value);
       case ANY, PLACEHOLDER -> throw new IllegalArgumentException(op.name());
-      case IS_NULL -> Evaluator.of(type, (batch, row) -> first.value(batch, row) == null);
+      case IS_NULL -> new Conditions.IsNull(first);
       case SAME ->
           Evaluator.of(
               type, (batch, row) -> same(first.value(batch, row), args[1].value(batch, row)));
@@ -258,7 +394,7 @@ public final class Compiler {
               type,
               (_, _) ->
                   first.value() instanceof String prefix ? LikePattern.prefixEnd(prefix) : null);
-      case LIKE, ILIKE -> like(new LikePattern(op == Op.ILIKE), args);
+      case LIKE, ILIKE -> new Like(environment, op == Op.ILIKE, args);
     };
   }
 
@@ -296,17 +432,6 @@ public final class Compiler {
     return value;
   }
 
-  private Evaluator like(LikePattern compiled, Evaluator[] args) {
-    return Evaluator.of(
-        SqlType.BOOLEAN,
-        (batch, row) ->
-            args[0].value(batch, row) instanceof String text
-                    && args[1].value(batch, row) instanceof String pattern
-                    && args[2].value(batch, row) instanceof String escape
-                ? compiled.use(pattern, escape).matches(text, environment.functions())
-                : null);
-  }
-
   private static @Nullable Object contains(Evaluator[] args, Batch batch, int row) {
     Object wanted = args[0].value(batch, row);
     boolean unknown = wanted == null;
@@ -335,23 +460,8 @@ public final class Compiler {
     if (!hashable) {
       return apply(Op.IN, SqlType.BOOLEAN, args);
     }
-    Set<@Nullable Object> set = new HashSet<>();
-    environment.onFinish(set::clear);
-    return Evaluator.of(
-        SqlType.BOOLEAN,
-        (batch, row) -> {
-          if (set.isEmpty()) {
-            for (int i = 1; i < args.length; i++) {
-              set.add(hashKey(args[i].value()));
-            }
-          }
-          Object wanted = hashKey(args[0].value(batch, row));
-          boolean found = set.contains(wanted);
-          return (wanted == null || (!found && set.contains(null))) ? null : found;
-        });
-  }
-
-  private static @Nullable Object hashKey(@Nullable Object value) {
-    return value == null || value instanceof String ? value : Values.hashKey(value);
+    Conditions.InSet set = new Conditions.InSet(args);
+    environment.onFinish(set::reset);
+    return set;
   }
 }

@@ -3,91 +3,89 @@ package dev.varve.sql.exec.eval;
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.type.ColumnVector;
-import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.SqlType;
-import java.math.BigDecimal;
+import dev.varve.sql.type.Values;
 
-/// `+`, `-` and `*` on decimals whose scales are known. A whole tree of them is computed on scaled
-/// `long`s and boxed once; a batch with an overflow or NaN is computed again with `BigDecimal`.
+/// `+`, `-` and `*` on unboxed decimals, with an unboxed result. A batch that could overflow or
+/// holds NaN is computed with `BigDecimal`.
 final class DecimalCalculation extends Calculation {
-  private static final int MAX_SCALE = 18;
+  /// Two terms of this size cannot overflow, or reach the value that stands for NaN.
+  private static final int BITS_MAX = 61;
 
-  private final int scale;
-  private ColumnVector unscaled = new ColumnVector(SqlType.BIGINT, 0);
-
-  private DecimalCalculation(Op op, Evaluator left, Evaluator right, int scale) {
+  private DecimalCalculation(Op op, Evaluator left, Evaluator right) {
     super(op, SqlType.DECIMAL, left, right);
-    this.scale = scale;
   }
 
   /// Returns this kind of calculation where it applies, and otherwise the general one.
   static Calculation orGeneral(Op op, SqlType type, Evaluator left, Evaluator right) {
-    int a = scaleOf(left);
-    int b = scaleOf(right);
-    int scale = op == Op.MULTIPLY ? a + b : Math.max(a, b);
     boolean applies =
         type.kind() == SqlType.Kind.DECIMAL
             && op != Op.DIVIDE
             && op != Op.REMAINDER
-            && a >= 0
-            && b >= 0
-            && scale <= MAX_SCALE;
+            && mayBeUnboxed(left)
+            && mayBeUnboxed(right);
     return applies
-        ? new DecimalCalculation(op, left, right, scale)
+        ? new DecimalCalculation(op, left, right)
         : new Calculation(op, type, left, right);
   }
 
-  private static int scaleOf(Evaluator operand) {
-    if (operand instanceof DecimalCalculation decimal) {
-      return decimal.scale;
-    }
-    return operand.type.layout() == SqlType.Layout.LONG ? operand.type.scale() : -1;
+  private static boolean mayBeUnboxed(Evaluator operand) {
+    return operand instanceof DecimalCalculation
+        || operand instanceof NumberCast
+        || operand.invariant
+        || operand.type.layout() == SqlType.Layout.LONG;
+  }
+
+  /// Returns the scale of a vector's `longs`, or -1 if the values are boxed.
+  static int scaleOf(ColumnVector vector) {
+    return vector.layout == SqlType.Layout.LONG ? vector.type.scale() : vector.unboxedScale;
   }
 
   @Override
   public ColumnVector vector(Batch batch, int[] rows, int count) {
-    try {
-      compute(batch, rows, count);
-    } catch (ArithmeticException _) {
+    if (invariant || count < MANY_ROWS) {
       return super.vector(batch, rows, count);
     }
+    ColumnVector a = left.vector(batch, rows, count);
+    ColumnVector b = right.vector(batch, rows, count);
     ColumnVector out = result(batch);
-    for (int i = 0; i < count; i++) {
-      int row = rows[i];
-      out.set(row, unscaled.nulls[row] ? null : BigDecimal.valueOf(unscaled.longs[row], scale));
+    if (!computeUnboxed(a, b, out, rows[count - 1] + 1)) {
+      long bytes = 0;
+      for (int i = 0; i < count; i++) {
+        Object value = apply(a.get(rows[i]), b.get(rows[i]));
+        out.set(rows[i], value);
+        bytes += Values.size(value);
+        hold(bytes);
+      }
     }
     return out;
   }
 
-  private ColumnVector compute(Batch batch, int[] rows, int count) {
-    ColumnVector a = operand(left, batch, rows, count);
-    ColumnVector b = operand(right, batch, rows, count);
-    if (unscaled.capacity() < batch.size) {
-      unscaled = new ColumnVector(SqlType.BIGINT, batch.size);
+  private boolean computeUnboxed(ColumnVector a, ColumnVector b, ColumnVector out, int size) {
+    int aScale = scaleOf(a);
+    int bScale = scaleOf(b);
+    int scale = op == '*' ? aScale + bScale : Math.max(aScale, bScale);
+    if (aScale < 0 || bScale < 0 || scale > UNBOXED_DIGITS) {
+      return false;
     }
-    long leftFactor = Math.powExact(10L, scale - scaleOf(left));
-    long rightFactor = Math.powExact(10L, scale - scaleOf(right)) * (op == '-' ? -1 : 1);
-    for (int i = 0; i < count; i++) {
-      int row = rows[i];
-      unscaled.nulls[row] = a.nulls[row] || b.nulls[row];
-      if (!unscaled.nulls[row]) {
-        if (a.longs[row] == Decimals.UNBOXED_NAN || b.longs[row] == Decimals.UNBOXED_NAN) {
-          throw new ArithmeticException();
-        }
-        unscaled.longs[row] =
-            op == '*'
-                ? Math.multiplyExact(a.longs[row], b.longs[row])
-                : Math.addExact(
-                    Math.multiplyExact(a.longs[row], leftFactor),
-                    Math.multiplyExact(b.longs[row], rightFactor));
+    int aBits = Numbers.bits(a.longs, size);
+    int bBits = Numbers.bits(b.longs, size);
+    if (op == '*') {
+      if (aBits + bBits > BITS_MAX) {
+        return false;
       }
+      Numbers.apply(op, a.longs, b.longs, out.unbox(scale), size);
+    } else {
+      // A decimal digit takes less than four bits.
+      if (Math.max(aBits + 4 * (scale - aScale), bBits + 4 * (scale - bScale)) > BITS_MAX) {
+        return false;
+      }
+      long aFactor = Math.powExact(10L, scale - aScale);
+      long bFactor = Math.powExact(10L, scale - bScale) * (op == '-' ? -1 : 1);
+      Numbers.addScaled(a.longs, aFactor, b.longs, bFactor, out.unbox(scale), size);
     }
-    return unscaled;
-  }
-
-  private static ColumnVector operand(Evaluator operand, Batch batch, int[] rows, int count) {
-    return operand instanceof DecimalCalculation decimal
-        ? decimal.compute(batch, rows, count)
-        : operand.vector(batch, rows, count);
+    Numbers.addNulls(a, out, size);
+    Numbers.addNulls(b, out, size);
+    return true;
   }
 }

@@ -3,10 +3,14 @@ package dev.varve.sql.exec.eval;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,14 +25,44 @@ public final class Environment {
     public @Nullable Object value;
   }
 
+  private static final int SMALL_BYTES = 32 << 10;
   private static final Object[] NO_PARAMETERS = {};
 
-  public final Workspace workspace = new Workspace(this::statement);
+  public final Workspace workspace;
   @Nullable Object[] parameters = NO_PARAMETERS;
   private final Map<Var, Slot> slots = new HashMap<>();
   private final List<Runnable> resets = new ArrayList<>();
   private @Nullable FunctionContext context;
   private long bytesSeen;
+
+  /// The size of the last row of the batch that a scan is reading.
+  private long lastRowBytes;
+
+  public Environment() {
+    workspace = new Workspace(this::statement);
+  }
+
+  private Environment(Workspace workspace) {
+    this.workspace = workspace;
+  }
+
+  /// Returns the environment for one of several threads of the run. It shares the workspace, and
+  /// has no slots.
+  public Environment fork() {
+    Environment fork = new Environment(workspace);
+    fork.start(statement().fork(), parameters);
+    bytesSeen += SMALL_BYTES;
+    return fork;
+  }
+
+  /// Ends a [#fork].
+  public void closeFork() {
+    try {
+      resets.forEach(Runnable::run);
+    } finally {
+      statement().close();
+    }
+  }
 
   /// Starts a run.
   public void start(FunctionContext running, @Nullable Object[] values) {
@@ -76,6 +110,27 @@ public final class Environment {
     return batch.size == 0 ? null : batch;
   }
 
+  /// Counts a column that a scan has read. A large row ends its batch, and is held as stored and as
+  /// decoded.
+  public void entered(ColumnVector column, int rows) {
+    if (isSmall()) {
+      bytesSeen +=
+          column.dictionary != null
+              ? 14L * rows + 64L * column.dictionary.size()
+              : Vectors.bytes(column, 0, rows);
+    }
+    if (column.layout == SqlType.Layout.OBJECT && !column.isEncoded() && rows > 0) {
+      lastRowBytes += Values.size(column.get(rows - 1));
+      functions().chargeScratch(2 * lastRowBytes);
+    }
+  }
+
+  /// Ends the columns of a scan's batch.
+  public void scanned(int rows) {
+    bytesSeen += rows;
+    lastRowBytes = 0;
+  }
+
   /// Counts values that stay in the slots after the run.
   public void keep(long bytes) {
     bytesSeen += bytes;
@@ -89,6 +144,6 @@ public final class Environment {
 
   /// Returns whether the run saw so little data that its buffers are worth keeping for the next.
   public boolean isSmall() {
-    return bytesSeen < (32 << 10);
+    return bytesSeen < SMALL_BYTES;
   }
 }

@@ -1,10 +1,17 @@
 package dev.varve.sql.exec.eval;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Vectors;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.math.BigDecimal;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// A compiled expression. Every evaluator works on one row; the common ones also have loops over
@@ -15,6 +22,12 @@ public abstract class Evaluator {
 
   /// Values are charged in steps of this size.
   static final int LARGE_BYTES = 64 << 10;
+
+  /// Fewer rows than this do not repay the setup of the faster loops.
+  static final int MANY_ROWS = 16;
+
+  /// The most digits, and the largest scale, of an unboxed decimal.
+  static final int UNBOXED_DIGITS = 18;
 
   /// The row-wise part of an evaluator.
   interface Body {
@@ -29,6 +42,12 @@ public abstract class Evaluator {
   /// Where buffers and large values are charged.
   @Nullable Environment owner;
 
+  /// The expression, and its compiler.
+  @Nullable Scalar source;
+
+  @Nullable Compiler compiler;
+
+  private @Nullable Boolean portable;
   private @Nullable ColumnVector result;
   private long held;
 
@@ -43,6 +62,50 @@ public abstract class Evaluator {
         return body.value(batch, row);
       }
     };
+  }
+
+  /// Returns the position of the input column that this is, or -1.
+  public int column() {
+    return -1;
+  }
+
+  /// Returns whether the expression reads the input column at a position.
+  public final boolean reads(int position) {
+    return requireNonNull(compiler).reads(requireNonNull(source), position);
+  }
+
+  /// Returns whether no row can make the expression fail or have an effect.
+  public final boolean cannotFail() {
+    return Scalars.cannotFail(requireNonNull(source));
+  }
+
+  /// Returns whether other threads may evaluate copies of the expression.
+  public final boolean isPortable() {
+    if (portable == null) {
+      portable = requireNonNull(compiler).isPortable(requireNonNull(source));
+    }
+    return portable;
+  }
+
+  /// Returns whether [#isPortable] holds for all.
+  public static boolean arePortable(Evaluator[] evaluators) {
+    for (Evaluator evaluator : evaluators) {
+      if (!evaluator.isPortable()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// Returns a copy of a portable expression for a forked environment. The parts that are the same
+  /// for all rows are evaluated now.
+  public final Evaluator copyFor(Environment fork) {
+    return requireNonNull(compiler).copyFor(fork).compile(requireNonNull(source));
+  }
+
+  /// Applies [#copyFor] to each.
+  public static Evaluator[] copies(Evaluator[] evaluators, Environment fork) {
+    return Arrays.stream(evaluators).map(each -> each.copyFor(fork)).toArray(Evaluator[]::new);
   }
 
   /// Evaluates one row.
@@ -62,24 +125,42 @@ public abstract class Evaluator {
     return values;
   }
 
-  /// Evaluates the first `count` of `rows`, at least one. Each result is at its row's position, and
-  /// is valid until the next call.
+  /// Evaluates the first `count` of the ascending `rows`, at least one. Each result is at its row's
+  /// position, and is valid until the next call.
   public ColumnVector vector(Batch batch, int[] rows, int count) {
     ColumnVector out = result(batch);
     long bytes = 0;
-    for (int i = 0; i < count; i++) {
-      if (invariant && i > 0) {
-        Vectors.copyValue(out, rows[0], out, rows[i]);
-      } else {
-        Object value = value(batch, rows[i]);
-        out.set(rows[i], value);
-        if (out.layout == SqlType.Layout.OBJECT) {
-          bytes += Values.size(value);
-          hold(bytes);
-        }
+    for (int i = 0; i < (invariant ? 1 : count); i++) {
+      Object value = value(batch, rows[i]);
+      out.set(rows[i], value);
+      if (out.layout == SqlType.Layout.OBJECT) {
+        bytes += Values.size(value);
+        hold(bytes);
       }
     }
+    if (invariant && count > 1) {
+      repeat(out, rows[0], rows[count - 1] + 1);
+    }
     return out;
+  }
+
+  private static void repeat(ColumnVector out, int row, int size) {
+    if (out.nulls[row]) {
+      Vectors.fillNulls(out, 0, size);
+    } else if (out.layout == SqlType.Layout.LONG) {
+      Arrays.fill(out.longs, 0, size, out.longs[row]);
+    } else if (out.layout == SqlType.Layout.DOUBLE) {
+      Arrays.fill(out.doubles, 0, size, out.doubles[row]);
+    } else if (out.objects[row] instanceof BigDecimal number
+        && size >= MANY_ROWS
+        && number.scale() >= 0
+        && number.scale() <= UNBOXED_DIGITS
+        && Decimals.isFinite(number)
+        && number.precision() <= UNBOXED_DIGITS) {
+      Arrays.fill(out.unbox(number.scale()), 0, size, number.unscaledValue().longValueExact());
+    } else {
+      Arrays.fill(out.objects, 0, size, out.objects[row]);
+    }
   }
 
   /// Charges the most that this evaluator's results have taken at one time. An instance that has
@@ -93,10 +174,15 @@ public abstract class Evaluator {
 
   /// Stores the rows for which the value is true in `selected`, which may be `rows`, and counts
   /// them.
-  public int select(Batch batch, int[] rows, int count, int[] selected) {
+  public final int select(Batch batch, int[] rows, int count, int[] selected) {
+    return select(true, batch, rows, count, selected);
+  }
+
+  /// Likewise selects the rows whose value is `wanted`.
+  int select(boolean wanted, Batch batch, int[] rows, int count, int[] selected) {
     int found = 0;
     for (int i = 0; i < count; i++) {
-      if (value(batch, rows[i]) instanceof Boolean holds && holds) {
+      if (value(batch, rows[i]) instanceof Boolean holds && holds == wanted) {
         selected[found++] = rows[i];
       }
     }

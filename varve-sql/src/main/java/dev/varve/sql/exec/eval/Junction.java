@@ -32,7 +32,10 @@ final class Junction extends Evaluator {
   }
 
   @Override
-  public int select(Batch batch, int[] rows, int count, int[] selected) {
+  int select(boolean wanted, Batch batch, int[] rows, int count, int[] selected) {
+    if (!wanted) {
+      return super.select(false, batch, rows, count, selected);
+    }
     int left = count;
     if (!or) {
       for (int i = 0; i < operands.length && left > 0; i++) {
@@ -47,20 +50,10 @@ final class Junction extends Evaluator {
     hits = Batch.fit(hits, count);
     for (int i = 0; i < operands.length && left > 0; i++) {
       int[] open = i == 0 ? rows : undecided;
-      left = subtract(open, left, hits, operands[i].select(batch, open, left, hits), undecided);
+      left =
+          Selections.subtract(
+              open, left, hits, operands[i].select(batch, open, left, hits), undecided);
     }
-    return subtract(rows, count, undecided, left, selected);
-  }
-
-  private static int subtract(int[] rows, int count, int[] removed, int removedCount, int[] rest) {
-    int kept = 0;
-    for (int i = 0, next = 0; i < count; i++) {
-      if (next < removedCount && removed[next] == rows[i]) {
-        next++;
-      } else {
-        rest[kept++] = rows[i];
-      }
-    }
-    return kept;
+    return Selections.subtract(rows, count, undecided, left, selected);
   }
 }

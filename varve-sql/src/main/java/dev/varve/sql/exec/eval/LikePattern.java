@@ -3,6 +3,7 @@ package dev.varve.sql.exec.eval;
 import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -59,6 +60,7 @@ final class LikePattern {
   private final List<Piece> pieces = new ArrayList<>();
   private @Nullable String pattern;
   private @Nullable String escape;
+  private String @Nullable [] literalBytes;
 
   LikePattern(boolean ignoreCase) {
     this.ignoreCase = ignoreCase;
@@ -90,6 +92,7 @@ final class LikePattern {
       throw new SqlException(SqlState.INVALID_ESCAPE_SEQUENCE, "ESCAPE takes one character");
     }
     pieces.clear();
+    literalBytes = null;
     IntStream.Builder piece = IntStream.builder();
     boolean escaped = false;
     for (int point : newPattern.codePoints().toArray()) {
@@ -113,6 +116,24 @@ final class LikePattern {
     pattern = newPattern;
     escape = newEscape;
     return this;
+  }
+
+  /// Returns the pieces with a character for each byte of their UTF-8, or null unless they are
+  /// short literals and case matters.
+  String @Nullable [] literalBytes() {
+    if (literalBytes == null && !ignoreCase) {
+      String[] all = new String[pieces.size()];
+      for (int i = 0; i < all.length; i++) {
+        String literal = pieces.get(i).literal;
+        byte[] utf8 = literal == null ? null : Selections.utf8(literal);
+        if (utf8 == null || utf8.length >= 256) {
+          return null;
+        }
+        all[i] = new String(utf8, StandardCharsets.ISO_8859_1);
+      }
+      literalBytes = all;
+    }
+    return literalBytes;
   }
 
   boolean matches(String original, FunctionContext context) {

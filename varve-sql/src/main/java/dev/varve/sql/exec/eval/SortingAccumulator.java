@@ -96,8 +96,7 @@ final class SortingAccumulator extends Accumulator {
     }
     int count = 0;
     for (int row = 0; row < batch.size; row++) {
-      if (groups[row] >= 0
-          && (positions.length == 0 || !view.columns[0].nulls[row])
+      if ((positions.length == 0 || !view.columns[0].nulls[row])
           && (rows[row] < 0 || rows[row] >= known)) {
         counts[groups[row]]++;
         rows[count++] = row;

@@ -1,30 +1,82 @@
 package dev.varve.sql.exec.eval;
 
 import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.type.CalendarUnit;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.SqlType;
+import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// `time_bucket` over unboxed timestamps. The general function supplies one bucket's start for each
-/// batch, and the others follow from the fixed width.
+/// `time_bucket`, `date_bin` and `date_trunc` over unboxed timestamps. The general function
+/// supplies one bucket's start for each batch, and the others follow from the fixed width.
 final class TimeBucket extends Evaluator {
   private static final int DAYS_MAX = 100_000;
 
   /// Half the distance from 1970 within which a time is finite and no difference overflows.
   private static final long NEAR_MAX = 1L << 60;
 
+  private final Environment environment;
+  private final boolean truncates;
   private final Evaluator general;
   private final Evaluator width;
   private final Evaluator time;
 
-  TimeBucket(Evaluator general, Evaluator width, Evaluator time) {
+  private TimeBucket(
+      Environment environment, Evaluator general, Evaluator[] args, boolean truncates) {
     super(general.type);
+    this.truncates = truncates;
+    this.environment = environment;
     this.general = general;
-    this.width = width;
-    this.time = time;
+    width = args[0];
+    time = args[1];
+  }
+
+  /// Returns this kind of evaluator for a built-in function where it applies, and otherwise the
+  /// general one.
+  static Evaluator orGeneral(
+      Environment environment, Scalar.Call call, Evaluator general, Evaluator[] args) {
+    List<SqlType> parameters = call.function().parameterTypes();
+    boolean applies =
+        (call.name().equals("time_bucket")
+                || call.name().equals("date_bin")
+                || call.name().equals("date_trunc"))
+            && general.type.isDateTime()
+            && args[0].invariant
+            && args[1].type.kind() == general.type.kind()
+            && (args.length == 2
+                || (args.length == 3 && args[2].invariant && !parameters.get(2).isString()));
+    return applies
+        ? new TimeBucket(environment, general, args, parameters.getFirst().isString())
+        : general;
+  }
+
+  /// Returns the width of all buckets in microseconds, or 0 if it varies.
+  private long micros() {
+    if (!truncates) {
+      return Casts.assign(width.value(), SqlType.INTERVAL) instanceof Interval step
+              && step.months() == 0
+              && step.wholeDays() <= DAYS_MAX
+          ? step.days() * DateTimes.MICROS_PER_DAY + step.micros()
+          : 0;
+    }
+    CalendarUnit unit =
+        width.value() instanceof String name
+            ? CalendarUnit.named(name.toLowerCase(Locale.ROOT))
+            : null;
+    if (unit == null
+        || (type.kind() == SqlType.Kind.TIMESTAMPTZ && !environment.functions().zone().isFixed())) {
+      return 0;
+    }
+    return switch (unit) {
+      case DAY -> DateTimes.MICROS_PER_DAY;
+      case WEEK -> 7 * DateTimes.MICROS_PER_DAY;
+      default -> unit.micros();
+    };
   }
 
   @Override
@@ -34,15 +86,11 @@ final class TimeBucket extends Evaluator {
 
   @Override
   public ColumnVector vector(Batch batch, int[] rows, int count) {
-    Object first =
-        width.invariant && time.type.kind() == type.kind() ? value(batch, rows[0]) : null;
-    if (first == null
-        || !(Casts.assign(width.value(batch, rows[0]), SqlType.INTERVAL) instanceof Interval step)
-        || step.months() != 0
-        || step.wholeDays() > DAYS_MAX) {
+    Object first = invariant || count < MANY_ROWS ? null : value(batch, rows[0]);
+    long micros = first == null ? 0 : micros();
+    if (first == null || micros <= 0) {
       return super.vector(batch, rows, count);
     }
-    long micros = step.days() * DateTimes.MICROS_PER_DAY + step.micros();
     long start = type.toLong(first);
     ColumnVector times = time.vector(batch, rows, count);
     ColumnVector out = result(batch);

@@ -1,142 +1,205 @@
 package dev.varve.sql.exec.operator;
 
 import dev.varve.sql.exec.batch.Batch;
-import dev.varve.sql.exec.batch.KeyTable;
-import dev.varve.sql.exec.batch.Partitions;
-import dev.varve.sql.exec.batch.Source;
 import dev.varve.sql.exec.batch.Vectors;
-import dev.varve.sql.exec.batch.Workspace;
-import dev.varve.sql.exec.eval.Accumulator;
+import dev.varve.sql.exec.eval.Environment;
+import dev.varve.sql.function.AggregateFunction;
+import dev.varve.sql.function.AggregateFunction.Intrinsic;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.SetCall;
-import java.util.ArrayDeque;
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Groups by the input's leading columns. When memory runs out, known groups are still updated, and
-/// rows of new groups go to partitions on disk that are aggregated afterwards.
+/// Groups by the input's leading columns, on several threads unless an aggregate depends on the
+/// order of its rows.
+///
+/// For `count(DISTINCT x)`, a second [Grouping] finds the distinct pairs of keys and `x`. They
+/// enter the main one as further rows, with `x` in an added column and nulls in all others.
+/// Aggregates skip nulls, so each sees only its own kind of rows.
 final class HashAggregate extends Operator.Pipe {
-  private record Spilled(Partitions partitions, int next, int level) {}
+  /// The pairs for the distinct count of an input column.
+  private record Pairs(int column, Grouping grouping) {}
 
-  private final Workspace workspace;
-  private final Workspace.Account memory;
+  private final Environment environment;
   private final int keyCount;
-  private final List<SetCall> calls;
-  private final List<int[]> arguments;
-  private final Batch out;
-  private final List<Accumulator> accumulators = new ArrayList<>();
-  private final Deque<Spilled> spilled = new ArrayDeque<>();
-  private @Nullable KeyTable groups;
-  private int[] numbers = {};
-  private int groupCount;
-  private int returned;
+  private final boolean orderFree;
+  private final List<Pairs> pairs = new ArrayList<>();
+  private final Grouping groups;
+
+  /// The input's columns. With distinct counts, one for each follows, and one that `count(*)`
+  /// reads.
+  private final List<SqlType> widened;
+
+  /// Whether any aggregate reads the input's own rows.
+  private boolean readsInput;
 
   HashAggregate(
-      Workspace workspace,
+      Environment environment,
       Operator input,
       int keyCount,
       List<SetCall> calls,
       List<int[]> arguments) {
-    super(
-        input,
-        Rels.concat(
-            input.types.subList(0, keyCount),
-            calls.stream().map(call -> call.result().type()).toList()));
-    this.workspace = workspace;
+    super(input, new Grouping.Shape(input.types, keyCount, calls, arguments).output());
+    this.environment = environment;
     this.keyCount = keyCount;
-    this.calls = calls;
-    this.arguments = arguments;
-    memory = workspace.account();
-    out = new Batch(types);
+    orderFree = calls.stream().allMatch(HashAggregate::isOrderFree);
+    widened = new ArrayList<>(input.types);
+    int marker = widened.size() + (int) calls.stream().filter(HashAggregate::isHashed).count();
+    List<SetCall> mainCalls = new ArrayList<>(calls);
+    List<int[]> mainArguments = new ArrayList<>(arguments);
+    boolean hashes = marker > widened.size();
+    for (int i = 0; hashes && i < calls.size(); i++) {
+      SetCall call = calls.get(i);
+      if (isHashed(call)) {
+        mainCalls.set(
+            i, new SetCall(call.result(), call.function(), call.args(), false, false, List.of()));
+        mainArguments.set(i, new int[] {widened.size()});
+        addPairs(arguments.get(i)[0]);
+      } else {
+        readsInput = true;
+        if (call.args().isEmpty()) {
+          mainArguments.set(i, new int[] {marker});
+        }
+      }
+    }
+    if (hashes) {
+      widened.add(SqlType.BOOLEAN);
+    }
+    groups =
+        new Grouping(
+            environment.workspace, new Grouping.Shape(widened, keyCount, mainCalls, mainArguments));
+  }
+
+  private void addPairs(int column) {
+    List<SqlType> pair =
+        Rels.concat(input.types.subList(0, keyCount), List.of(input.types.get(column)));
+    Grouping.Shape shape = new Grouping.Shape(pair, pair.size(), List.of(), List.of());
+    pairs.add(new Pairs(column, new Grouping(environment.workspace, shape)));
+    widened.add(pair.getLast());
+  }
+
+  private static boolean isHashed(SetCall call) {
+    return call.distinct()
+        && call.is(Intrinsic.COUNT)
+        && call.inputs().size() == 1
+        && !call.marked();
+  }
+
+  /// Returns whether the states of an aggregate can be built apart and merged in any order.
+  static boolean isOrderFree(SetCall call) {
+    if (call.distinct() || !call.order().isEmpty()) {
+      return isHashed(call);
+    }
+    return call.function().method() instanceof Intrinsic
+        || (call.function().method() instanceof AggregateFunction.Fold fold
+            && !fold.grows()
+            && fold.start().isOrderFree());
   }
 
   @Override
   public void open(long expectedRows) {
     input.open(ALL_ROWS);
-    aggregate(input, 0);
-    input.close();
-  }
-
-  private void aggregate(Source rows, int level) {
-    reset();
-    groups = keyCount == 0 ? null : new KeyTable(types.subList(0, keyCount));
-    groupCount = keyCount == 0 ? 1 : 0;
-    for (int i = 0; i < calls.size(); i++) {
-      accumulators.add(Accumulator.of(calls.get(i), arguments.get(i), workspace));
-      accumulators.getLast().reserve(groupCount);
-    }
-    Partitions overflow = null;
-    for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
-      long bytes = add(batch, overflow == null);
-      if (overflow != null) {
-        overflow.add(batch, row -> numbers[row] < 0);
-      } else if (keyCount > 0 && !memory.resize(bytes)) {
-        overflow = new Partitions(workspace, input.types, keyCount, level);
-        spilled.push(new Spilled(overflow, 0, level + 1));
+    Feed[] feeds;
+    try (Team team = orderFree ? Team.of(environment, input) : null) {
+      feeds = start(team == null ? 1 : team.size());
+      if (team == null) {
+        input.forEach(feeds[0]::addInput);
+      } else {
+        team.forEach((lane, batch) -> feeds[lane.number].addInput(batch));
       }
     }
+    input.close();
+    for (int i = 0; i < pairs.size(); i++) {
+      Grouping distinct = pairs.get(i).grouping;
+      distinct.finish();
+      for (Batch batch = distinct.next(); batch != null; batch = distinct.next()) {
+        feeds[0].addPairs(batch, input.types.size() + i);
+      }
+      distinct.close();
+    }
+    groups.finish();
   }
 
-  /// Adds a batch and returns the memory in use.
-  private long add(Batch batch, boolean newGroups) {
-    long bytes = 0;
-    numbers = Batch.fit(numbers, batch.size);
-    if (groups != null) {
-      groups.find(batch, numbers, newGroups);
-      groupCount = groups.keys().size;
-      bytes = groups.bytes();
+  private Feed[] start(int lanes) {
+    groups.start(lanes);
+    pairs.forEach(distinct -> distinct.grouping.start(lanes));
+    Feed[] feeds = new Feed[lanes];
+    for (int lane = 0; lane < lanes; lane++) {
+      feeds[lane] = new Feed(lane);
     }
-    for (Accumulator accumulator : accumulators) {
-      accumulator.reserve(groupCount);
-      accumulator.addAll(batch, numbers);
-      bytes += accumulator.bytes();
+    return feeds;
+  }
+
+  /// Passes one lane's rows to the groupings.
+  private final class Feed {
+    private final int lane;
+    private final Batch pair = new Batch(pairs.isEmpty() ? 0 : keyCount + 1);
+    private final Batch wide = new Batch(pairs.isEmpty() ? 0 : widened.size());
+    private final Batch nulls = new Batch(pairs.isEmpty() ? List.of() : widened);
+    private final Batch marks = new Batch(pairs.isEmpty() ? List.of() : List.of(SqlType.BOOLEAN));
+    private int prepared;
+
+    Feed(int lane) {
+      this.lane = lane;
     }
-    return bytes;
+
+    void addInput(Batch batch) {
+      if (pairs.isEmpty()) {
+        groups.add(lane, batch);
+        return;
+      }
+      System.arraycopy(batch.columns, 0, pair.columns, 0, keyCount);
+      pair.size = batch.size;
+      for (Pairs distinct : pairs) {
+        pair.columns[keyCount] = batch.columns[distinct.column];
+        distinct.grouping.add(lane, pair);
+      }
+      if (readsInput) {
+        widen(batch, input.types.size());
+        wide.columns[wide.columns.length - 1] = marks.columns[0];
+        groups.add(lane, wide);
+      }
+    }
+
+    void addPairs(Batch batch, int column) {
+      widen(batch, keyCount);
+      wide.columns[column] = batch.columns[keyCount];
+      groups.add(lane, wide);
+    }
+
+    /// Shows the first columns of a batch in [#wide], and nulls in the others.
+    private void widen(Batch batch, int columns) {
+      if (prepared < batch.size) {
+        prepared = batch.size;
+        marks.reserve(prepared);
+        nulls.reserve(prepared);
+        for (int row = 0; row < prepared; row++) {
+          marks.columns[0].set(row, true);
+        }
+        for (ColumnVector column : nulls.columns) {
+          Vectors.fillNulls(column, 0, prepared);
+        }
+      }
+      System.arraycopy(nulls.columns, 0, wide.columns, 0, wide.columns.length);
+      System.arraycopy(batch.columns, 0, wide.columns, 0, columns);
+      wide.size = batch.size;
+    }
   }
 
   @Override
   public @Nullable Batch next() {
-    workspace.checkCancelled();
-    while (returned == groupCount && !spilled.isEmpty()) {
-      Spilled rest = spilled.pop();
-      if (rest.next == Partitions.COUNT) {
-        rest.partitions.close();
-      } else {
-        spilled.push(new Spilled(rest.partitions, rest.next + 1, rest.level));
-        aggregate(rest.partitions.read(rest.next), rest.level);
-      }
-    }
-    int count = Math.min(Batch.MAX_ROWS, groupCount - returned);
-    out.clear().reserve(count);
-    for (int c = 0; groups != null && c < keyCount; c++) {
-      Vectors.copy(groups.keys().columns[c], returned, out.columns[c], 0, count);
-    }
-    for (long bytes = 0; out.size < count && bytes < Batch.TARGET_BYTES; returned++, out.size++) {
-      for (int i = 0; i < calls.size(); i++) {
-        out.columns[keyCount + i].set(out.size, accumulators.get(i).result(returned));
-      }
-      bytes += out.bytes(out.size, out.size + 1);
-    }
-    return out.size == 0 ? null : out;
-  }
-
-  private void reset() {
-    accumulators.forEach(Accumulator::close);
-    accumulators.clear();
-    memory.release();
-    groups = null;
-    groupCount = 0;
-    returned = 0;
+    return groups.next();
   }
 
   @Override
   public void close() {
     super.close();
-    reset();
-    while (!spilled.isEmpty()) {
-      spilled.pop().partitions.close();
+    groups.close();
+    for (Pairs distinct : pairs) {
+      distinct.grouping.close();
     }
   }
 }

@@ -2,39 +2,68 @@ package dev.varve.sql.exec.operator;
 
 import dev.varve.sql.exec.batch.Batch;
 import java.util.Locale;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /// The actual work of one operator and its inputs, for `EXPLAIN ANALYZE`.
 public final class Measurement {
-  private long rows;
+  private final LongAdder rows = new LongAdder();
   private long loops;
   private long nanos;
   private @Nullable SourceScan scan;
 
   Operator wrap(Operator measured) {
     scan = measured instanceof SourceScan sourceScan ? sourceScan : null;
-    return new Operator.Pipe(measured, measured.types) {
-      @Override
-      public void open(long expectedRows) {
-        long start = System.nanoTime();
-        loops++;
-        input.open(expectedRows);
-        nanos += System.nanoTime() - start;
-      }
+    return new Counter(measured, null);
+  }
 
-      @Override
-      public @Nullable Batch next() {
-        long start = System.nanoTime();
-        Batch batch = input.next();
-        nanos += System.nanoTime() - start;
-        rows += batch == null ? 0 : batch.size;
-        return batch;
+  /// Counts the rows of all lanes, and the time of the statement's own thread.
+  private final class Counter extends Operator.Transparent {
+    private final @Nullable Lane lane;
+
+    Counter(Operator input, @Nullable Lane lane) {
+      super(input);
+      this.lane = lane;
+    }
+
+    @Override
+    public void open(long expectedRows) {
+      long start = System.nanoTime();
+      if (lane == null) {
+        loops++;
       }
-    };
+      input.open(expectedRows);
+      addTime(start);
+    }
+
+    @Override
+    @Nullable Division divide() {
+      return Division.above(input.divide(), (own, copy) -> new Counter(copy, own));
+    }
+
+    @Override
+    public @Nullable Batch next() {
+      long start = System.nanoTime();
+      Batch batch = input.next();
+      addTime(start);
+      rows.add(batch == null ? 0 : batch.size);
+      return batch;
+    }
+
+    private void addTime(long start) {
+      if (lane == null || lane.number == 0) {
+        nanos += System.nanoTime() - start;
+      }
+    }
+  }
+
+  /// Returns the most threads among which a scan was divided, or 0.
+  public int threads() {
+    return scan == null ? 0 : scan.threads();
   }
 
   public long rows() {
-    return rows;
+    return rows.sum();
   }
 
   public long loops() {
@@ -50,10 +79,11 @@ public final class Measurement {
     return loops == 0
         ? "never run"
         : "actual rows="
-            + rows
+            + rows()
             + " loops="
             + loops
             + (timing ? String.format(Locale.ROOT, " time=%.2f ms", millis()) : "")
+            + (threads() > 0 ? ", threads=" + threads() : "")
             + (scan != null && scan.abandonedIndex() ? ", switched to a table scan" : "");
   }
 }

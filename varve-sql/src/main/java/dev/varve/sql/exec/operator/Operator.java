@@ -2,8 +2,10 @@ package dev.varve.sql.exec.operator;
 
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Source;
+import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A running operator. It can be opened again after it is closed, and keeps returning null at its
 /// end.
@@ -23,6 +25,28 @@ public abstract class Operator implements Source {
 
   /// Releases cursors, memory and files. Does nothing if the operator is not open.
   public abstract void close();
+
+  /// Hands the rows over to several threads, or returns null and keeps them. It is called after
+  /// [#open] and before [#next]. An operator first checks that it can be copied and then asks its
+  /// input, whose division it must use. It stays open, but unread, while the copies work.
+  @Nullable Division divide() {
+    return null;
+  }
+
+  /// Asks, after [#open] and before [#next], that batches leave out the columns that `late` marks.
+  /// If the operator agrees, the consumer calls [#fill] for those that it needs.
+  boolean defer(boolean[] late) {
+    return false;
+  }
+
+  /// Replaces the contents of `into` by a deferred column's values for some ascending rows of the
+  /// last batch. It is called at most once for a column and batch.
+  void fill(int column, int[] rows, int count, ColumnVector into) {
+    throw new IllegalStateException("no column was deferred");
+  }
+
+  /// Lets the operator skip later rows that are outside a bound, until it is closed.
+  void narrow(int column, RowBound bound) {}
 
   /// Returns the size of a first batch. Later ones grow, so that a limit wastes little work.
   static int firstBatch(long expectedRows) {
@@ -50,6 +74,33 @@ public abstract class Operator implements Source {
     @Override
     public void close() {
       input.close();
+    }
+  }
+
+  /// An operator whose rows are those of its input.
+  abstract static class Transparent extends Pipe {
+    Transparent(Operator input) {
+      super(input, input.types);
+    }
+
+    @Override
+    @Nullable Division divide() {
+      return input.divide();
+    }
+
+    @Override
+    boolean defer(boolean[] late) {
+      return input.defer(late);
+    }
+
+    @Override
+    void fill(int column, int[] rows, int count, ColumnVector into) {
+      input.fill(column, rows, count, into);
+    }
+
+    @Override
+    void narrow(int column, RowBound bound) {
+      input.narrow(column, bound);
     }
   }
 }

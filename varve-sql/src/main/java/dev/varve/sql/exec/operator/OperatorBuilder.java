@@ -2,6 +2,7 @@ package dev.varve.sql.exec.operator;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Column;
 import dev.varve.sql.exec.batch.RowOrder;
 import dev.varve.sql.exec.batch.Source;
 import dev.varve.sql.exec.batch.Spool;
@@ -205,13 +206,15 @@ public final class OperatorBuilder {
   private Node scan(Rel.Scan scan, List<Var> layout) {
     int[] columns = layout.stream().mapToInt(Var::ordinal).toArray();
     Access access = scan.access();
+    List<Column> declared = scan.table().columns();
     return new Node(
         new SourceScan(
-            environment,
-            access.source(scan.table()),
-            layout,
-            columns,
-            constants(access.operands())),
+                environment,
+                access.source(scan.table()),
+                layout,
+                columns,
+                constants(access.operands()))
+            .withRequired(c -> c >= 0 && c < declared.size() && declared.get(c).notNull()),
         layout);
   }
 
@@ -298,8 +301,12 @@ public final class OperatorBuilder {
             : new Pipes.Gate(
                 input.operator, compiler(List.of()).compile(Scalars.join(Op.AND, fixed)));
     return new Node(
-        new Pipes.Filter(
-            OneByOne.before(filter.conditions(), rows), condition, positions(layout, input.layout)),
+        new ParallelRows(
+            environment,
+            new Filter(
+                OneByOne.before(filter.conditions(), rows),
+                condition,
+                positions(layout, input.layout))),
         layout);
   }
 
@@ -339,10 +346,14 @@ public final class OperatorBuilder {
         Rels.concat(
             aggregate.keys(),
             calls.stream().flatMap(call -> call.inputs().stream()).distinct().toList());
-    List<int[]> arguments = calls.stream().map(call -> positions(call.inputs(), inputs)).toList();
+    // An argument that is also a key has its own column, which HashAggregate can set to null.
+    List<int[]> arguments =
+        calls.stream()
+            .map(call -> call.inputs().stream().mapToInt(inputs::lastIndexOf).toArray())
+            .toList();
     return new Node(
         new HashAggregate(
-            workspace,
+            environment,
             select(aggregate.input(), inputs),
             aggregate.keys().size(),
             calls,
@@ -352,9 +363,11 @@ public final class OperatorBuilder {
 
   private Node sort(Rel.Sort sort, Set<Var> needed, boolean limited) {
     Node input = narrow(sort.input(), plus(needed, SortKey.columns(sort.keys())));
-    return new Node(
-        new Pipes.Sort(workspace, input.operator, RowOrder.of(sort.keys(), input.layout), limited),
-        input.layout);
+    RowOrder order = RowOrder.of(sort.keys(), input.layout);
+    TopCandidates candidates =
+        limited && !sort.keys().isEmpty() ? new TopCandidates(input.operator, order.first()) : null;
+    Operator rows = candidates == null ? input.operator : new ParallelRows(environment, candidates);
+    return new Node(new Pipes.Sort(workspace, rows, order, candidates), input.layout);
   }
 
   private Node limit(Rel.Limit limit, Set<Var> needed) {

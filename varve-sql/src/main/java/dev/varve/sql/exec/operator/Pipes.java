@@ -7,6 +7,7 @@ import dev.varve.sql.exec.batch.Source;
 import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
+import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.Arrays;
@@ -25,6 +26,50 @@ final class Pipes {
       super(input, Arrays.stream(values).map(value -> value.type).toList());
       this.values = values;
       out = new Batch(values.length);
+    }
+
+    @Override
+    @Nullable Division divide() {
+      return Evaluator.arePortable(values)
+          ? Division.above(
+              input.divide(),
+              (lane, rows) -> new Project(rows, Evaluator.copies(values, lane.environment)))
+          : null;
+    }
+
+    /// Returns whether the columns are distinct columns of the input.
+    private boolean onlyReorders() {
+      return Arrays.stream(values)
+              .mapToInt(Evaluator::column)
+              .filter(c -> c >= 0)
+              .distinct()
+              .count()
+          == values.length;
+    }
+
+    @Override
+    boolean defer(boolean[] late) {
+      if (!onlyReorders()) {
+        return false;
+      }
+      boolean[] inputs = new boolean[input.types.size()];
+      Arrays.fill(inputs, true);
+      for (int i = 0; i < values.length; i++) {
+        inputs[values[i].column()] = late[i];
+      }
+      return input.defer(inputs);
+    }
+
+    @Override
+    void fill(int column, int[] rows, int count, ColumnVector into) {
+      input.fill(values[column].column(), rows, count, into);
+    }
+
+    @Override
+    void narrow(int column, RowBound bound) {
+      if (onlyReorders()) {
+        input.narrow(values[column].column(), bound);
+      }
     }
 
     @Override
@@ -67,6 +112,17 @@ final class Pipes {
     }
 
     @Override
+    @Nullable Division divide() {
+      return Evaluator.arePortable(values)
+          ? Division.above(
+              input.divide(),
+              (lane, copy) ->
+                  new WideProject(
+                      lane.environment, copy, Evaluator.copies(values, lane.environment)))
+          : null;
+    }
+
+    @Override
     public @Nullable Batch next() {
       if (batch == null || at == batch.size) {
         batch = input.next();
@@ -89,12 +145,12 @@ final class Pipes {
   }
 
   /// Runs its input only if a condition that reads no columns holds.
-  static final class Gate extends Operator.Pipe {
+  static final class Gate extends Operator.Transparent {
     private final Evaluator condition;
     private boolean passes;
 
     Gate(Operator input, Evaluator condition) {
-      super(input, input.types);
+      super(input);
       this.condition = condition;
     }
 
@@ -107,41 +163,18 @@ final class Pipes {
     }
 
     @Override
-    public @Nullable Batch next() {
-      return passes ? input.next() : null;
+    @Nullable Division divide() {
+      return passes ? super.divide() : null;
     }
-  }
 
-  /// Keeps the matching rows of some columns.
-  static final class Filter extends Operator.Pipe {
-    private final Evaluator condition;
-    private final int[] kept;
-    private final Batch view;
-    private final Batch out;
-    private int[] selected = {};
-
-    Filter(Operator input, Evaluator condition, int[] kept) {
-      super(input, Arrays.stream(kept).mapToObj(input.types::get).toList());
-      this.condition = condition;
-      this.kept = kept;
-      view = new Batch(kept.length);
-      out = new Batch(types);
+    @Override
+    boolean defer(boolean[] late) {
+      return passes && super.defer(late);
     }
 
     @Override
     public @Nullable Batch next() {
-      for (Batch batch = input.next(); batch != null; batch = input.next()) {
-        selected = Batch.fit(selected, batch.size);
-        int count = condition.select(batch, Batch.allRows(), batch.size, selected);
-        if (count > 0) {
-          for (int i = 0; i < kept.length; i++) {
-            view.columns[i] = batch.columns[kept[i]];
-          }
-          view.size = batch.size;
-          return count == batch.size ? view : out.select(view, selected, count);
-        }
-      }
-      return null;
+      return passes ? input.next() : null;
     }
   }
 
@@ -197,20 +230,24 @@ final class Pipes {
   static final class Sort extends Operator.Pipe {
     private final Workspace workspace;
     private final RowOrder order;
-    private final boolean limited;
+    private final @Nullable TopCandidates candidates;
     private @Nullable Sorter sorter;
     private Source sorted = EMPTY;
 
-    Sort(Workspace workspace, Operator input, RowOrder order, boolean limited) {
+    /// `candidates` is given below a limit, and is part of the input.
+    Sort(Workspace workspace, Operator input, RowOrder order, @Nullable TopCandidates candidates) {
       super(input, input.types);
       this.workspace = workspace;
       this.order = order;
-      this.limited = limited;
+      this.candidates = candidates;
     }
 
     @Override
     public void open(long expectedRows) {
-      sorter = new Sorter(workspace, types, order, limited ? expectedRows : ALL_ROWS);
+      sorter = new Sorter(workspace, types, order, candidates != null ? expectedRows : ALL_ROWS);
+      if (candidates != null) {
+        candidates.reset(expectedRows);
+      }
       input.open(ALL_ROWS);
       input.forEach(sorter::add);
       input.close();

@@ -1,0 +1,195 @@
+package dev.varve.sql.exec.batch;
+
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.Dictionary;
+import dev.varve.sql.type.SqlType;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Numbers keys through a [KeyTable], without hashing where it can. If each key column has
+/// dictionary codes or integers of a narrow range, they combine into the position of a *cell* that
+/// remembers the key's number.
+public final class GroupFinder {
+  private static final int CELLS_MAX = 1 << 16;
+
+  /// The cells are not set up before this many rows, nor again sooner than a quarter of their
+  /// number of rows.
+  private static final int ROWS_MIN = 2048;
+
+  private final KeyTable table;
+  private final List<SqlType> types;
+  private @Nullable Dictionary[] dictionaries = {};
+  private long[] bases = {};
+
+  /// The number of positions of each column, of which the last is for null.
+  private int[] spans = {};
+
+  /// A key's number plus 1, or 0 if it is unknown.
+  private int[] cells = {};
+
+  private boolean ready;
+
+  /// The rows seen, less the cost of earlier setups.
+  private long credit = -ROWS_MIN;
+
+  private @Nullable Batch missing;
+  private int[] positions = {};
+  private int[] missingRows = {};
+  private int[] missingNumbers = {};
+
+  public GroupFinder(KeyTable table, List<SqlType> types) {
+    this.table = table;
+    this.types = types;
+  }
+
+  /// Estimates the heap in use, without the table.
+  public long bytes() {
+    return 4L * cells.length;
+  }
+
+  /// Stores each row's key number in `numbers`, and adds the unknown keys.
+  public void find(Batch batch, int[] numbers) {
+    credit = Math.min(credit + batch.size, CELLS_MAX);
+    ready = (ready && locate(batch)) || (credit > 0 && setUp(batch) && locate(batch));
+    if (!ready) {
+      table.find(batch, numbers, true);
+      return;
+    }
+    int[] known = cells;
+    int[] at = positions;
+    int any = 0;
+    for (int row = 0; row < batch.size; row++) {
+      numbers[row] = known[at[row]] - 1;
+      any |= numbers[row];
+    }
+    if (any < 0) {
+      learn(batch, numbers);
+    }
+  }
+
+  /// Looks up one row for each unknown cell.
+  private void learn(Batch batch, int[] numbers) {
+    missingRows = Batch.fit(missingRows, batch.size);
+    missingNumbers = Batch.fit(missingNumbers, batch.size);
+    int count = 0;
+    for (int row = 0; row < batch.size; row++) {
+      if (cells[positions[row]] == 0) {
+        cells[positions[row]] = -1;
+        missingRows[count++] = row;
+      }
+    }
+    missing = missing != null ? missing : new Batch(types);
+    table.find(missing.select(batch, missingRows, count), missingNumbers, true);
+    for (int i = 0; i < count; i++) {
+      cells[positions[missingRows[i]]] = missingNumbers[i] + 1;
+    }
+    for (int row = 0; row < batch.size; row++) {
+      numbers[row] = cells[positions[row]] - 1;
+    }
+  }
+
+  /// Computes the rows' positions, unless a value has none.
+  private boolean locate(Batch batch) {
+    positions = Batch.fit(positions, batch.size);
+    Arrays.fill(positions, 0, batch.size, 0);
+    for (int c = 0; c < spans.length; c++) {
+      ColumnVector column = batch.columns[c];
+      if (column.dictionary != dictionaries[c]) {
+        return false;
+      }
+      if (column.dictionary != null) {
+        addCodes(column, spans[c], batch.size);
+      } else if (!addLongs(column, bases[c], spans[c], batch.size)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void addCodes(ColumnVector column, int span, int size) {
+    int[] at = positions;
+    int[] codes = column.codes;
+    if (column.hasNulls) {
+      for (int row = 0; row < size; row++) {
+        at[row] = at[row] * span + (column.nulls[row] ? span - 1 : codes[row]);
+      }
+    } else {
+      for (int row = 0; row < size; row++) {
+        at[row] = at[row] * span + codes[row];
+      }
+    }
+  }
+
+  private boolean addLongs(ColumnVector column, long base, int span, int size) {
+    int[] at = positions;
+    long[] values = column.longs;
+    long last = span - 2L;
+    long outside = 0;
+    if (column.hasNulls) {
+      for (int row = 0; row < size; row++) {
+        long offset = column.nulls[row] ? 0 : values[row] - base;
+        outside |= offset | (last - offset);
+        at[row] = at[row] * span + (column.nulls[row] ? span - 1 : (int) offset);
+      }
+    } else {
+      for (int row = 0; row < size; row++) {
+        long offset = values[row] - base;
+        outside |= offset | (last - offset);
+      }
+      for (int row = 0; row < size; row++) {
+        at[row] = at[row] * span + (int) (values[row] - base);
+      }
+    }
+    return outside >= 0;
+  }
+
+  /// Chooses positions that cover a batch, with a margin around the integers.
+  private boolean setUp(Batch batch) {
+    if (spans.length == 0) {
+      dictionaries = new Dictionary[types.size()];
+      bases = new long[types.size()];
+      spans = new int[types.size()];
+    }
+    long total = 1;
+    for (int c = 0; c < spans.length && total <= CELLS_MAX; c++) {
+      ColumnVector column = batch.columns[c];
+      dictionaries[c] = column.dictionary;
+      spans[c] =
+          column.dictionary != null
+              ? column.dictionary.size() + 1
+              : column.layout == SqlType.Layout.LONG ? cover(column, batch.size, c) : CELLS_MAX + 1;
+      total *= spans[c];
+    }
+    if (total > CELLS_MAX) {
+      Arrays.fill(dictionaries, null);
+      credit = -8 * ROWS_MIN;
+      return false;
+    }
+    credit -= total / 4;
+    if (cells.length < total) {
+      cells = new int[(int) total];
+    } else {
+      Arrays.fill(cells, 0, (int) total, 0);
+    }
+    return true;
+  }
+
+  private int cover(ColumnVector column, int size, int c) {
+    long min = Long.MAX_VALUE;
+    long max = Long.MIN_VALUE;
+    for (int row = 0; row < size; row++) {
+      if (!column.nulls[row]) {
+        min = Math.min(min, column.longs[row]);
+        max = Math.max(max, column.longs[row]);
+      }
+    }
+    long range = min > max ? 0 : max - min;
+    if (range < 0 || range > CELLS_MAX) {
+      return CELLS_MAX + 1;
+    }
+    long margin = 2 + range / 4;
+    bases[c] = min - margin;
+    return (int) (range + 2 * margin + 2);
+  }
+}

@@ -1,0 +1,145 @@
+package dev.varve.sql.exec.eval;
+
+import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The simple operators with a boolean result.
+final class Conditions {
+  private Conditions() {}
+
+  /// `NOT`.
+  static final class Not extends Evaluator {
+    private final Evaluator operand;
+
+    Not(Evaluator operand) {
+      super(SqlType.BOOLEAN);
+      this.operand = operand;
+    }
+
+    @Override
+    public @Nullable Object value(Batch batch, int row) {
+      return operand.value(batch, row) instanceof Boolean holds ? !holds : null;
+    }
+
+    @Override
+    int select(boolean wanted, Batch batch, int[] rows, int count, int[] selected) {
+      return operand.select(!wanted, batch, rows, count, selected);
+    }
+  }
+
+  /// `IS NULL`.
+  static final class IsNull extends Evaluator {
+    private final Evaluator operand;
+
+    IsNull(Evaluator operand) {
+      super(SqlType.BOOLEAN);
+      this.operand = operand;
+    }
+
+    @Override
+    public Object value(Batch batch, int row) {
+      return operand.value(batch, row) == null;
+    }
+
+    @Override
+    int select(boolean wanted, Batch batch, int[] rows, int count, int[] selected) {
+      return operand.column() < 0
+          ? super.select(wanted, batch, rows, count, selected)
+          : Selections.byNull(operand.vector(batch, rows, count), wanted, rows, count, selected);
+    }
+  }
+
+  /// `IN` with a list of fixed values of the operand's own kind.
+  static final class InSet extends Evaluator {
+    /// Up to this many numbers are all compared, which is faster than a search.
+    private static final int FEW = 8;
+
+    private final Evaluator[] args;
+    private final Set<@Nullable Object> set = new HashSet<>();
+
+    /// The sorted values in the operand's representation, if all have one.
+    private long @Nullable [] numbers;
+
+    private boolean converted;
+
+    InSet(Evaluator[] args) {
+      super(SqlType.BOOLEAN);
+      this.args = args;
+    }
+
+    void reset() {
+      set.clear();
+      numbers = null;
+      converted = false;
+    }
+
+    @Override
+    public @Nullable Object value(Batch batch, int row) {
+      if (set.isEmpty()) {
+        for (int i = 1; i < args.length; i++) {
+          set.add(hashKey(args[i].value()));
+        }
+      }
+      Object wanted = hashKey(args[0].value(batch, row));
+      boolean found = set.contains(wanted);
+      return (wanted == null || (!found && set.contains(null))) ? null : found;
+    }
+
+    private static @Nullable Object hashKey(@Nullable Object value) {
+      return value == null || value instanceof String ? value : Values.hashKey(value);
+    }
+
+    @Override
+    int select(boolean wanted, Batch batch, int[] rows, int count, int[] selected) {
+      if (!converted && count >= MANY_ROWS && args[0].type.layout() == SqlType.Layout.LONG) {
+        numbers = convert();
+        converted = true;
+      }
+      long[] list = numbers;
+      if (list == null) {
+        return super.select(wanted, batch, rows, count, selected);
+      }
+      ColumnVector column = args[0].vector(batch, rows, count);
+      int present = Selections.byNull(column, false, rows, count, selected);
+      int flip = wanted ? 1 : 0;
+      int found = 0;
+      for (int i = 0; i < present; i++) {
+        int row = selected[i];
+        selected[found] = row;
+        found += absent(list, column.longs[row]) ^ flip;
+      }
+      return found;
+    }
+
+    private static int absent(long[] list, long value) {
+      if (list.length > FEW) {
+        return Arrays.binarySearch(list, value) >>> 31;
+      }
+      long differs = -1;
+      for (long number : list) {
+        differs &= (number - value) | (value - number);
+      }
+      return (int) (differs >>> 63);
+    }
+
+    private long @Nullable [] convert() {
+      long[] list = new long[args.length - 1];
+      for (int i = 0; i < list.length; i++) {
+        Object value = args[i + 1].value();
+        Long number = value == null ? null : Selections.unbox(value, args[0].type);
+        if (number == null) {
+          return null;
+        }
+        list[i] = number;
+      }
+      Arrays.sort(list);
+      return list;
+    }
+  }
+}

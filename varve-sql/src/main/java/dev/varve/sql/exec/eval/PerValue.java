@@ -1,0 +1,195 @@
+package dev.varve.sql.exec.eval;
+
+import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.exec.batch.Vectors;
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.Dictionary;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// Evaluates a function of one column once for each dictionary code, or for each date of a range.
+/// Only values that occur in the selected rows are evaluated, so it raises no additional error.
+final class PerValue extends Evaluator {
+  private static final int DATES = 1 << 14;
+  private static final int RESULT_BYTES_MAX = 2 << 20;
+
+  /// Dates are not remembered before this many rows.
+  private static final int DATE_ROWS_MIN = 4096;
+
+  // The states of a code. Bit 0 says that it is selected.
+  private static final byte UNKNOWN = -2;
+  private static final byte KNOWN = 0;
+  private static final byte SELECTED = 1;
+
+  private final Evaluator function;
+  private final int input;
+
+  /// False if an enclosing expression remembers its own results.
+  boolean enabled = true;
+
+  private @Nullable Dictionary dictionary;
+  private long firstDate;
+  private long dateRows;
+
+  /// What the states describe: 0 for nothing, 1 for values, 2 and 3 for selections.
+  private int purpose;
+
+  private int size;
+  private byte[] states = {};
+  private @Nullable ColumnVector results;
+  private long resultBytes;
+  private int[] codes = {};
+  private int[] missing = {};
+
+  PerValue(Evaluator function, int input) {
+    super(function.type);
+    this.function = function;
+    this.input = input;
+  }
+
+  void reset() {
+    purpose = 0;
+    dictionary = null;
+    results = null;
+    dateRows = 0;
+  }
+
+  @Override
+  public @Nullable Object value(Batch batch, int row) {
+    return function.value(batch, row);
+  }
+
+  @Override
+  int select(boolean wanted, Batch batch, int[] rows, int count, int[] selected) {
+    int[] code = codes(batch, rows, count, wanted ? 2 : 3);
+    if (code == null) {
+      return function.select(wanted, batch, rows, count, selected);
+    }
+    byte[] state = states;
+    int unknown = findMissing(code, rows, count);
+    int hits = unknown == 0 ? 0 : function.select(wanted, batch, missing, unknown, missing);
+    for (int i = 0; i < hits; i++) {
+      state[code[missing[i]]] = SELECTED;
+    }
+    int found = 0;
+    for (int i = 0; i < count; i++) {
+      int row = rows[i];
+      selected[found] = row;
+      found += state[code[row]];
+    }
+    return found;
+  }
+
+  @Override
+  public ColumnVector vector(Batch batch, int[] rows, int count) {
+    purpose = resultBytes > RESULT_BYTES_MAX ? 0 : purpose;
+    int[] code = codes(batch, rows, count, 1);
+    if (code == null) {
+      return function.vector(batch, rows, count);
+    }
+    if (results == null || results.capacity() < size) {
+      results = new ColumnVector(type, states.length);
+    }
+    ColumnVector known = results;
+    int unknown = findMissing(code, rows, count);
+    if (unknown > 0) {
+      ColumnVector computed = function.vector(batch, missing, unknown);
+      for (int i = 0; i < unknown; i++) {
+        Vectors.copyValue(computed, missing[i], known, code[missing[i]]);
+        if (known.layout == SqlType.Layout.OBJECT) {
+          resultBytes += Values.memoryBytes(known.get(code[missing[i]]));
+        }
+      }
+      hold(resultBytes + 10L * known.capacity());
+    }
+    ColumnVector out = result(batch);
+    if (rows[count - 1] == count - 1) {
+      Vectors.gather(known, code, 0, count, out, 0);
+    } else {
+      for (int i = 0; i < count; i++) {
+        Vectors.copyValue(known, code[rows[i]], out, rows[i]);
+      }
+    }
+    return out;
+  }
+
+  /// Lists the first row of each unknown code in [#missing], and marks the code as known.
+  private int findMissing(int[] code, int[] rows, int count) {
+    byte[] state = states;
+    missing = Batch.fit(missing, count);
+    int any = 0;
+    for (int i = 0; i < count && any >= 0; i++) {
+      any = state[code[rows[i]]];
+    }
+    int unknown = 0;
+    for (int i = 0; any < 0 && i < count; i++) {
+      int row = rows[i];
+      int before = state[code[row]];
+      missing[unknown] = row;
+      unknown += before >>> 31;
+      state[code[row]] = (byte) (KNOWN | (before & SELECTED));
+    }
+    return unknown;
+  }
+
+  /// Returns the code of each row, with the last one for null, or null if the rows have none.
+  private int @Nullable [] codes(Batch batch, int[] rows, int count, int wanted) {
+    ColumnVector column = batch.columns[input];
+    if (!enabled || batch.size < MANY_ROWS) {
+      return null;
+    }
+    if (column.layout == SqlType.Layout.LONG) {
+      dateRows += count;
+      return dateRows < DATE_ROWS_MIN ? null : dateCodes(column, rows, count, wanted);
+    }
+    if (column.dictionary == null) {
+      return null;
+    }
+    if (column.dictionary != dictionary || purpose != wanted) {
+      dictionary = column.dictionary;
+      forget(column.dictionary.size() + 1, wanted);
+    }
+    if (!column.hasNulls) {
+      return column.codes;
+    }
+    codes = Batch.fit(codes, batch.size);
+    for (int i = 0; i < count; i++) {
+      codes[rows[i]] = column.nulls[rows[i]] ? size - 1 : column.codes[rows[i]];
+    }
+    return codes;
+  }
+
+  private int @Nullable [] dateCodes(ColumnVector column, int[] rows, int count, int wanted) {
+    if (purpose != wanted) {
+      if (column.nulls[rows[0]]) {
+        return null;
+      }
+      firstDate = column.longs[rows[0]] - DATES / 2;
+      forget(DATES + 1, wanted);
+    }
+    codes = Batch.fit(codes, rows[count - 1] + 1);
+    for (int i = 0; i < count; i++) {
+      int row = rows[i];
+      long offset = column.longs[row] - firstDate;
+      if (!column.nulls[row] && (offset < 0 || offset >= DATES)) {
+        return null;
+      }
+      codes[row] = column.nulls[row] ? DATES : (int) offset;
+    }
+    return codes;
+  }
+
+  private void forget(int codeCount, int wanted) {
+    purpose = wanted;
+    size = codeCount;
+    if (states.length < size) {
+      hold(size);
+      states = new byte[size + size / 4];
+    }
+    Arrays.fill(states, 0, size, UNKNOWN);
+    results = resultBytes > 0 ? null : results;
+    resultBytes = 0;
+  }
+}

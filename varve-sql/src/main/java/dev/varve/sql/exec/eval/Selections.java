@@ -1,0 +1,308 @@
+package dev.varve.sql.exec.eval;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.exec.batch.RowOrder;
+import dev.varve.sql.exec.batch.Vectors;
+import dev.varve.sql.plan.Op;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.Decimals;
+import dev.varve.sql.type.Dictionary;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// Loops that select rows by comparison. Each takes the first `count` of the ascending `rows`,
+/// stores those that pass in `selected`, which may be `rows`, and returns their number. The loops
+/// over numbers have no branch that depends on the data.
+///
+/// An instance serves one column, and remembers the forms of its last constant.
+public final class Selections {
+  private @Nullable Object constant;
+  private @Nullable SqlType constantType;
+  private @Nullable Long unboxed;
+  private byte @Nullable [] utf8;
+
+  /// Whether the last batch passed or failed as a whole, or nearly failed.
+  private boolean uniform;
+
+  /// Selects the rows for which `value op constant` is true.
+  public int compare(
+      ColumnVector column, Op op, Object value, int[] rows, int count, int[] selected) {
+    int present = column.hasNulls ? byNull(column, false, rows, count, selected) : count;
+    int[] from = column.hasNulls ? selected : rows;
+    if (present == 0) {
+      return 0;
+    }
+    prepare(column, value);
+    if (unboxed != null) {
+      return longs(column.longs, Range.of(op, unboxed), from, present, selected);
+    }
+    if (column.layout == SqlType.Layout.DOUBLE) {
+      long bits = RowOrder.orderedBits(Decimals.toDouble((Number) value));
+      return doubles(column.doubles, Range.of(op, bits), from, present, selected);
+    }
+    if (utf8 != null && column.dictionary != null && column.dictionary.utf8() != null) {
+      return texts(column, column.dictionary, op, utf8, from, present, selected);
+    }
+    return objects(column, op, value, from, present, selected);
+  }
+
+  /// Like [#compare], and also selects the nulls.
+  public int compareOrNull(
+      ColumnVector column, Op op, Object value, int[] rows, int count, int[] selected) {
+    int[] failed = new int[count];
+    return subtract(
+        rows, count, failed, compare(column, op.negated(), value, rows, count, failed), selected);
+  }
+
+  private void prepare(ColumnVector column, Object value) {
+    SqlType type =
+        column.unboxedScale >= 0 ? SqlType.decimal(18, column.unboxedScale) : column.type;
+    if (value != constant || !type.equals(constantType)) {
+      constant = value;
+      constantType = type;
+      unboxed = type.layout() == SqlType.Layout.LONG ? unbox(value, type) : null;
+      utf8 = null;
+    }
+    if (utf8 == null && column.dictionary != null && value instanceof String text) {
+      utf8 = utf8(text);
+    }
+  }
+
+  /// Returns a text's bytes, or null if it has an unpaired surrogate.
+  static byte @Nullable [] utf8(String text) {
+    byte[] bytes = text.getBytes(UTF_8);
+    return new String(bytes, UTF_8).equals(text) ? bytes : null;
+  }
+
+  /// Returns a value in the representation of a type, or null if it has no exact one.
+  static @Nullable Long unbox(Object value, SqlType type) {
+    if (value instanceof Long number && type.isInteger()) {
+      return number;
+    }
+    if (value instanceof Double d && !(Math.abs(d) * Math.pow(10, type.scale()) < 1e15)) {
+      return null;
+    }
+    try {
+      Object converted = Casts.convert(value, type);
+      return Values.compare(converted, value) == 0 ? type.toLong(converted) : null;
+    } catch (SqlException _) {
+      return null;
+    }
+  }
+
+  /// The numbers from `low` to `low + span`, wrapping around, or all others. The span is not
+  /// negative unless the range is empty.
+  ///
+  /// @param inside 1 for the former, and 0 for the latter
+  private record Range(long low, long span, int inside) {
+    static Range of(Op op, long value) {
+      return switch (op) {
+        case EQ -> new Range(value, 0, 1);
+        case NE -> new Range(value, 0, 0);
+        case LE -> atMost(value, 1);
+        case GT -> atMost(value, 0);
+        case GE -> atLeast(value, 1);
+        case LT -> atLeast(value, 0);
+        default -> throw new IllegalArgumentException(op.name());
+      };
+    }
+
+    private static Range atMost(long value, int inside) {
+      return value < 0
+          ? new Range(Long.MIN_VALUE, value - Long.MIN_VALUE, inside)
+          : new Range(value + 1, Long.MAX_VALUE - value - 1, 1 - inside);
+    }
+
+    private static Range atLeast(long value, int inside) {
+      return value >= 0
+          ? new Range(value, Long.MAX_VALUE - value, inside)
+          : new Range(Long.MIN_VALUE, value - Long.MIN_VALUE - 1, 1 - inside);
+    }
+  }
+
+  private static long outside(long offset, long span) {
+    return (offset | (span - offset)) >>> 63;
+  }
+
+  private int longs(long[] values, Range range, int[] rows, int count, int[] selected) {
+    long low = range.low;
+    long span = range.span;
+    int inside = range.inside;
+    int found = 0;
+    if (rows[count - 1] != count - 1) {
+      for (int i = 0; i < count; i++) {
+        int row = rows[i];
+        selected[found] = row;
+        found += (int) outside(values[row] - low, span) ^ inside;
+      }
+      return found;
+    }
+    if (uniform) {
+      int outside = countOutside(values, low, span, count);
+      if (outside == (inside == 1 ? count : 0)) {
+        return 0;
+      }
+      if (outside == (inside == 1 ? 0 : count)) {
+        System.arraycopy(Batch.allRows(), 0, selected, 0, count);
+        return count;
+      }
+    }
+    for (int row = 0; row < count; row++) {
+      selected[found] = row;
+      found += (int) outside(values[row] - low, span) ^ inside;
+    }
+    uniform = found <= 1 || found == count;
+    return found;
+  }
+
+  /// Unlike a selection, this loop is compiled to vector instructions.
+  private static int countOutside(long[] values, long low, long span, int count) {
+    long outside = 0;
+    for (int row = 0; row < count; row++) {
+      outside += outside(values[row] - low, span);
+    }
+    return (int) outside;
+  }
+
+  private static int doubles(double[] values, Range range, int[] rows, int count, int[] selected) {
+    int found = 0;
+    for (int i = 0; i < count; i++) {
+      int row = rows[i];
+      selected[found] = row;
+      found +=
+          (int) outside(RowOrder.orderedBits(values[row]) - range.low, range.span) ^ range.inside;
+    }
+    return found;
+  }
+
+  /// Bits 0, 1 and 2 say whether less, equal and greater satisfy the operator.
+  private static int accepted(Op op) {
+    return (op.holds(-1) ? 1 : 0) | (op.holds(0) ? 2 : 0) | (op.holds(1) ? 4 : 0);
+  }
+
+  private static int accepts(int accepted, int order) {
+    return (accepted >> (Integer.signum(order) + 1)) & 1;
+  }
+
+  private static int texts(
+      ColumnVector column,
+      Dictionary entries,
+      Op op,
+      byte[] text,
+      int[] rows,
+      int count,
+      int[] selected) {
+    byte[] bytes = entries.utf8();
+    int accepted = accepted(op);
+    boolean equality = op == Op.EQ || op == Op.NE;
+    int found = 0;
+    for (int i = 0; i < count; i++) {
+      int row = rows[i];
+      int start = entries.offset(column.codes[row]);
+      int end = entries.offset(column.codes[row] + 1);
+      int order =
+          equality && end - start != text.length
+              ? 1
+              : Arrays.compareUnsigned(bytes, start, end, text, 0, text.length);
+      selected[found] = row;
+      found += accepts(accepted, order);
+    }
+    return found;
+  }
+
+  private static int objects(
+      ColumnVector column, Op op, Object value, int[] rows, int count, int[] selected) {
+    int accepted = accepted(op);
+    String text = (op == Op.EQ || op == Op.NE) && value instanceof String s ? s : null;
+    int found = 0;
+    for (int i = 0; i < count; i++) {
+      int row = rows[i];
+      Object own =
+          column.layout == SqlType.Layout.LONG
+              ? column.type.fromLong(column.longs[row])
+              : column.object(row);
+      selected[found] = row;
+      found +=
+          accepts(accepted, text == null ? Values.compare(own, value) : text.equals(own) ? 0 : 1);
+    }
+    return found;
+  }
+
+  /// Selects the rows for which `a op b` is true. The vectors have the same representation.
+  static int pairs(ColumnVector a, Op op, ColumnVector b, int[] rows, int count, int[] selected) {
+    int accepted = accepted(op);
+    int found = 0;
+    if (a.layout == SqlType.Layout.LONG && !a.hasNulls && !b.hasNulls) {
+      for (int i = 0; i < count; i++) {
+        int row = rows[i];
+        selected[found] = row;
+        found += (accepted >> (compareWithoutBranch(a.longs[row], b.longs[row]) + 1)) & 1;
+      }
+      return found;
+    }
+    for (int i = 0; i < count; i++) {
+      int row = rows[i];
+      selected[found] = row;
+      found +=
+          a.nulls[row] || b.nulls[row] ? 0 : accepts(accepted, Vectors.compare(a, row, b, row));
+    }
+    return found;
+  }
+
+  /// Like `Long.compare`, whose branch would be mispredicted on unsorted data.
+  private static int compareWithoutBranch(long a, long b) {
+    long difference = a - b;
+    return (int) ((difference ^ ((a ^ b) & (difference ^ a))) >> 63)
+        | (int) ((difference | -difference) >>> 63);
+  }
+
+  /// Selects the rows that are null, or those that are not.
+  static int byNull(ColumnVector column, boolean wanted, int[] rows, int count, int[] selected) {
+    if (!column.hasNulls) {
+      System.arraycopy(rows, 0, selected, 0, wanted ? 0 : count);
+      return wanted ? 0 : count;
+    }
+    boolean[] nulls = column.nulls;
+    int flip = wanted ? 0 : 1;
+    int found = 0;
+    for (int i = 0; i < count; i++) {
+      int row = rows[i];
+      selected[found] = row;
+      found += (nulls[row] ? 1 : 0) ^ flip;
+    }
+    return found;
+  }
+
+  /// Selects the rows of a boolean column that have a value.
+  static int byTruth(ColumnVector column, boolean wanted, int[] rows, int count, int[] selected) {
+    int flip = wanted ? 0 : 1;
+    int found = 0;
+    for (int i = 0; i < count; i++) {
+      int row = rows[i];
+      selected[found] = row;
+      found += ((int) column.longs[row] & 1) ^ flip;
+    }
+    return column.hasNulls ? byNull(column, false, selected, found, selected) : found;
+  }
+
+  /// Selects the rows that are not among `removed`, which is a part of them.
+  static int subtract(int[] rows, int count, int[] removed, int removedCount, int[] selected) {
+    int kept = 0;
+    int i = 0;
+    for (int next = 0; next < removedCount; i++) {
+      int row = rows[i];
+      int stays = (row - removed[next]) >>> 31;
+      selected[kept] = row;
+      kept += stays;
+      next += 1 - stays;
+    }
+    System.arraycopy(rows, i, selected, kept, count - i);
+    return kept + count - i;
+  }
+}

@@ -1,0 +1,120 @@
+package dev.varve.sql.exec.operator;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.exec.batch.Vectors;
+import dev.varve.sql.exec.eval.Evaluator;
+import dev.varve.sql.type.ColumnVector;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the matching rows of some columns. If the input allows, the columns that the condition
+/// does not read are fetched only for those rows.
+final class Filter extends Operator.Pipe {
+  private static final boolean[] NONE = {};
+
+  private final Evaluator condition;
+  private final int[] kept;
+  private final Batch buffers;
+  private final Batch out;
+
+  /// The input columns that the condition does not read.
+  private final boolean[] unread;
+
+  private boolean started;
+  private boolean inputDefers;
+  private boolean[] deferred = NONE;
+  private @Nullable Batch current;
+  private int[] selected = {};
+  private int[] wanted = {};
+
+  Filter(Operator input, Evaluator condition, int[] kept) {
+    super(input, Arrays.stream(kept).mapToObj(input.types::get).toList());
+    this.condition = condition;
+    this.kept = kept;
+    buffers = new Batch(types);
+    out = new Batch(kept.length);
+    unread = new boolean[input.types.size()];
+    for (int column : kept) {
+      unread[column] = !condition.reads(column);
+    }
+  }
+
+  @Override
+  public void open(long expectedRows) {
+    super.open(expectedRows);
+    started = false;
+    deferred = NONE;
+  }
+
+  @Override
+  @Nullable Division divide() {
+    return condition.isPortable()
+        ? Division.above(
+            input.divide(),
+            (lane, rows) -> new Filter(rows, condition.copyFor(lane.environment), kept))
+        : null;
+  }
+
+  @Override
+  boolean defer(boolean[] late) {
+    deferred = late;
+    return true;
+  }
+
+  @Override
+  void narrow(int column, RowBound bound) {
+    if (condition.cannotFail()) {
+      input.narrow(kept[column], bound);
+    }
+  }
+
+  @Override
+  public @Nullable Batch next() {
+    if (!started) {
+      started = true;
+      inputDefers = input.defer(unread);
+    }
+    for (Batch batch = input.next(); batch != null; batch = input.next()) {
+      selected = Batch.fit(selected, batch.size);
+      int count = condition.select(batch, Batch.allRows(), batch.size, selected);
+      if (count > 0) {
+        current = batch;
+        buffers.reserve(count);
+        for (int i = 0; i < kept.length; i++) {
+          out.columns[i] = buffers.columns[i];
+          if (count == batch.size && !isLate(i)) {
+            out.columns[i] = batch.columns[kept[i]];
+          } else if (deferred == NONE || !deferred[i]) {
+            fetch(i, selected, count, out.columns[i]);
+          }
+        }
+        out.size = count;
+        return out;
+      }
+    }
+    return null;
+  }
+
+  private boolean isLate(int column) {
+    return inputDefers && unread[kept[column]];
+  }
+
+  @Override
+  void fill(int column, int[] rows, int count, ColumnVector into) {
+    wanted = Batch.fit(wanted, count);
+    for (int i = 0; i < count; i++) {
+      wanted[i] = selected[rows[i]];
+    }
+    fetch(column, wanted, count, into);
+  }
+
+  private void fetch(int column, int[] rows, int count, ColumnVector into) {
+    if (isLate(column)) {
+      input.fill(kept[column], rows, count, into);
+    } else {
+      Vectors.select(requireNonNull(current).columns[kept[column]], rows, count, into);
+    }
+  }
+}

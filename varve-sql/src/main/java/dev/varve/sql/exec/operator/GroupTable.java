@@ -1,0 +1,156 @@
+package dev.varve.sql.exec.operator;
+
+import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.exec.batch.GroupFinder;
+import dev.varve.sql.exec.batch.KeyTable;
+import dev.varve.sql.exec.batch.Vectors;
+import dev.varve.sql.exec.batch.Workspace;
+import dev.varve.sql.exec.eval.Accumulator;
+import dev.varve.sql.type.SqlType;
+import java.util.function.BiConsumer;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// Groups in memory, with the states of their aggregates.
+final class GroupTable {
+  private final Grouping.Shape shape;
+  private final KeyTable keys;
+  private final GroupFinder finder;
+  private final Accumulator[] accumulators;
+  private @Nullable Batch known;
+  private int[] numbers = {};
+  private int[] rows = {};
+  private long reported;
+
+  GroupTable(Grouping.Shape shape, Workspace workspace) {
+    this.shape = shape;
+    keys = new KeyTable(shape.keyTypes());
+    finder = new GroupFinder(keys, shape.keyTypes());
+    accumulators = new Accumulator[shape.calls().size()];
+    for (int i = 0; i < accumulators.length; i++) {
+      accumulators[i] = Accumulator.of(shape.calls().get(i), shape.arguments().get(i), workspace);
+      accumulators[i].reserve(size());
+    }
+  }
+
+  /// Returns the number of groups. Without keys there is always one.
+  int size() {
+    return shape.keyCount() == 0 ? 1 : keys.keys().size;
+  }
+
+  Batch keys() {
+    return keys.keys();
+  }
+
+  /// Adds rows, and creates their groups.
+  void add(Batch batch) {
+    numbers = Batch.fit(numbers, batch.size);
+    if (shape.keyCount() == 0) {
+      for (Accumulator accumulator : accumulators) {
+        accumulator.addToFirst(batch, numbers);
+      }
+    } else {
+      finder.find(batch, numbers);
+      accumulate(batch, numbers);
+    }
+  }
+
+  /// Like [#add], with the keys' hashes, which it overwrites.
+  void addHashed(Batch batch, int[] hashes) {
+    keys.findHashed(batch, hashes, true);
+    accumulate(batch, hashes);
+  }
+
+  /// Adds the rows whose groups exist, and passes the batch on with a test for the others.
+  void addKnown(Batch batch, BiConsumer<Batch, IntPredicate> others) {
+    numbers = Batch.fit(numbers, batch.size);
+    rows = Batch.fit(rows, batch.size);
+    keys.find(batch, numbers, false);
+    others.accept(batch, row -> numbers[row] < 0);
+    int count = 0;
+    for (int row = 0; row < batch.size; row++) {
+      if (numbers[row] >= 0) {
+        rows[count] = row;
+        numbers[count++] = numbers[row];
+      }
+    }
+    if (count > 0 && accumulators.length > 0) {
+      known = known != null ? known : new Batch(shape.input());
+      accumulate(known.select(batch, rows, count), numbers);
+    }
+  }
+
+  private void accumulate(Batch batch, int[] groups) {
+    for (Accumulator accumulator : accumulators) {
+      accumulator.reserve(size());
+      accumulator.addAll(batch, groups);
+    }
+  }
+
+  /// Adds another table's groups, whose keys are `from` and whose numbers are in `groups`.
+  void merge(GroupTable other, Batch from, int[] groups) {
+    numbers = Batch.fit(numbers, from.size);
+    if (shape.keyCount() > 0) {
+      keys.find(from, numbers, true);
+    }
+    for (int i = 0; i < accumulators.length; i++) {
+      accumulators[i].reserve(size());
+      for (int row = 0; row < from.size; row++) {
+        accumulators[i].merge(numbers[row], other.accumulators[i], groups[row]);
+      }
+    }
+  }
+
+  /// Returns by how much the estimate of the heap in use has changed since the last call.
+  long growth() {
+    long bytes = keys.bytes() + finder.bytes();
+    for (Accumulator accumulator : accumulators) {
+      bytes += accumulator.bytes();
+    }
+    long growth = bytes - reported;
+    reported = bytes;
+    return growth;
+  }
+
+  /// Returns the sum of the results of [#growth].
+  long reportedBytes() {
+    return reported;
+  }
+
+  /// Replaces the rows of `out` by the keys and results of some groups from `first` on.
+  void read(int first, Batch out) {
+    int count = Math.min(Batch.MAX_ROWS, size() - first);
+    int keyCount = shape.keyCount();
+    out.clear().reserve(count);
+    for (int c = 0; c < keyCount; c++) {
+      Vectors.copy(keys.keys().columns[c], first, out.columns[c], 0, count);
+    }
+    if (hasSmallResults(out)) {
+      for (int i = 0; i < accumulators.length; i++) {
+        accumulators[i].results(first, count, out.columns[keyCount + i]);
+      }
+      out.size = count;
+    }
+    for (long bytes = 0; out.size < count && bytes < Batch.TARGET_BYTES; out.size++) {
+      for (int i = 0; i < accumulators.length; i++) {
+        out.columns[keyCount + i].set(out.size, accumulators[i].result(first + out.size));
+      }
+      bytes += out.bytes(out.size, out.size + 1);
+    }
+  }
+
+  private boolean hasSmallResults(Batch out) {
+    for (int c = shape.keyCount(); c < out.columns.length; c++) {
+      if (out.columns[c].layout == SqlType.Layout.OBJECT && !out.columns[c].type.isNumeric()) {
+        return false;
+      }
+    }
+    return keys.bytes() <= 1024L * size();
+  }
+
+  void close() {
+    for (Accumulator accumulator : accumulators) {
+      accumulator.close();
+    }
+  }
+}
