@@ -26,7 +26,9 @@ public interface Storage {
     return switch (name) {
       // Rows and index entries are small, and each leaf costs memory even when it is not cached.
       case "btree" -> KeyspaceOptions.of(EngineKind.BTREE).withOrder(256);
-      case "lsm", StagedCommits.KEYSPACE -> KeyspaceOptions.of(EngineKind.LSM);
+      case "lsm" -> KeyspaceOptions.of(EngineKind.LSM);
+      // Most staged entries are read once and in order, so compacting them early is wasted work.
+      case StagedCommits.KEYSPACE -> KeyspaceOptions.of(EngineKind.LSM).withLevelZeroFiles(24);
       default -> KeyspaceOptions.of(EngineKind.RBTREE);
     };
   }
