@@ -70,7 +70,7 @@ public abstract class Evaluator {
   }
 
   /// Returns whether the expression reads the input column at a position.
-  public final boolean reads(int position) {
+  public boolean reads(int position) {
     return requireNonNull(compiler).reads(requireNonNull(source), position);
   }
 

@@ -1,5 +1,7 @@
 package dev.varve.sql.exec.operator;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Partitions;
 import dev.varve.sql.exec.batch.RowTable;
@@ -13,25 +15,36 @@ import dev.varve.sql.plan.Rels;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;
+import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A hash join. Both inputs start with their keys; the output has the other columns of both.
 ///
+/// All threads probe a table that holds the whole right input.
+///
 /// If the right input does not fit in memory, both are partitioned on disk and joined pair by pair.
 /// If partitioning cannot help, the right input is loaded in pieces and the left is read for each.
 final class HashJoin extends Operator {
   private static final int MAX_LEVELS = 4;
 
+  private final Environment environment;
   private final Workspace workspace;
   private final JoinType type;
   private final Operator left;
   private final Operator right;
   private final int keyCount;
+  private final List<JoinFilter> filters;
   private final JoinProbe probe;
 
-  /// The remaining steps. A step may start the probe and push further steps.
+  /// Joins the left input with [#table], if that is the whole right input.
+  private final Operator inMemory;
+
+  private JoinProbe.@Nullable Table table;
+  private Source current = EMPTY;
+
+  /// The remaining steps. A step may set [#current] and push further steps.
   private final Deque<Runnable> steps = new ArrayDeque<>();
 
   private final Deque<Runnable> openFiles = new ArrayDeque<>();
@@ -42,52 +55,125 @@ final class HashJoin extends Operator {
       Operator left,
       Operator right,
       int keyCount,
-      @Nullable Evaluator condition) {
+      @Nullable Evaluator condition,
+      List<JoinFilter> filters) {
     super(
         Rels.concat(
             left.types.subList(keyCount, left.types.size()),
             right.types.subList(keyCount, right.types.size())));
+    this.environment = environment;
     workspace = environment.workspace;
+    this.filters = filters;
     this.type = type;
     this.left = left;
-    this.right = right;
+    this.right = new ParallelRows(environment, right);
     this.keyCount = keyCount;
     probe =
         new JoinProbe(environment, type, types, keyCount, left.types.size() - keyCount, condition);
+    inMemory = new ParallelRows(environment, new Probing(left, probe));
+  }
+
+  /// One thread's part of [#inMemory].
+  private final class Probing extends Operator.Pipe {
+    private final JoinProbe own;
+
+    Probing(Operator input, JoinProbe own) {
+      super(input, HashJoin.this.types);
+      this.own = own;
+    }
+
+    @Override
+    public void open(long expectedRows) {
+      input.open(ALL_ROWS);
+      own.start(requireNonNull(table), input, null, true);
+    }
+
+    @Override
+    @Nullable Division divide() {
+      return own.isPortable()
+          ? Division.above(
+              input.divide(), (lane, rows) -> new Probing(rows, own.copyFor(lane.environment)))
+          : null;
+    }
+
+    @Override
+    public @Nullable Batch next() {
+      return own.next();
+    }
   }
 
   @Override
   public void open(long expectedRows) {
     right.open(ALL_ROWS);
-    join(
-        right,
-        () -> {
-          left.open(ALL_ROWS);
-          return left;
-        },
-        keyCount == 0 ? MAX_LEVELS : 0);
+    RowTable rows = new RowTable(workspace, right.types, keyCount);
+    if (!rows.load(right)) {
+      Supplier<Source> probing =
+          () -> {
+            left.open(ALL_ROWS);
+            return left;
+          };
+      spill(rows, right, probing, keyCount == 0 ? MAX_LEVELS : 0);
+      return;
+    }
+    right.close();
+    if (rows.rows().size > 0 || type.keepsLeft(false)) {
+      use(rows);
+      filters.forEach(filter -> filter.fill(rows, environment));
+      inMemory.open(expectedRows);
+      current = inMemory;
+    }
+  }
+
+  /// The right rows without a match are known only when all threads have ended, so such a join
+  /// gathers their rows itself.
+  @Override
+  @Nullable Division divide() {
+    return current == inMemory && !probe.tracksRight ? inMemory.divide() : null;
+  }
+
+  /// Makes rows the table to probe, and schedules what follows the probing.
+  private JoinProbe.Table use(RowTable rows) {
+    JoinProbe.Table loaded = probe.table(rows);
+    table = loaded;
+    steps.push(this::release);
+    if (probe.tracksRight) {
+      steps.push(() -> current = probe.rightAlone(loaded));
+    }
+    return loaded;
+  }
+
+  private void release() {
+    probe.close();
+    current = EMPTY;
+    filters.forEach(filter -> filter.values = null);
+    if (table != null) {
+      table.rows().close();
+      table = null;
+    }
   }
 
   private void join(Source build, Supplier<Source> probing, int level) {
-    RowTable table = new RowTable(workspace, right.types, keyCount);
-    if (table.load(build)) {
-      if (build == right) {
-        right.close();
-      }
-      if (table.rows().size > 0 || type.keepsLeft(false)) {
-        probe.start(table.index(), probing.get(), null, true);
-      }
-    } else if (level < MAX_LEVELS) {
+    RowTable rows = new RowTable(workspace, right.types, keyCount);
+    if (!rows.load(build)) {
+      spill(rows, build, probing, level);
+    } else if (rows.rows().size > 0 || type.keepsLeft(false)) {
+      current = probe.start(use(rows), probing.get(), null, true);
+    }
+  }
+
+  /// Continues after `head` has taken all memory.
+  private void spill(RowTable head, Source build, Supplier<Source> probing, int level) {
+    if (level < MAX_LEVELS) {
       Partitions builds =
-          new Partitions(workspace, right.types, keyCount, level).addAll(table.rows().read());
-      table.close();
+          new Partitions(workspace, right.types, keyCount, level).addAll(head.rows().read());
+      head.close();
       closeAfterSteps(builds::close);
       // A separate step, so that the table is garbage before more input is read.
       steps.push(() -> partition(builds.addAll(build), probing.get(), level));
     } else {
       Spool rows = new Spool(workspace, left.types).addAll(probing.get());
       closeAfterSteps(rows::close);
-      joinPiece(table, false, build, rows, new BitSet());
+      joinPiece(head, false, build, rows, new BitSet());
     }
   }
 
@@ -106,7 +192,6 @@ final class HashJoin extends Operator {
   }
 
   private void joinPiece(RowTable piece, boolean last, Source build, Spool rows, BitSet matched) {
-    probe.start(piece.index(), rows.read(), matched, last);
     if (!last) {
       steps.push(
           () -> {
@@ -114,6 +199,7 @@ final class HashJoin extends Operator {
             joinPiece(next, next.load(build), build, rows, matched);
           });
     }
+    current = probe.start(use(piece), rows.read(), matched, last);
   }
 
   /// Closes a file once all steps pushed after this call are done.
@@ -125,7 +211,7 @@ final class HashJoin extends Operator {
   @Override
   public @Nullable Batch next() {
     Batch batch;
-    while ((batch = probe.next()) == null && !steps.isEmpty()) {
+    while ((batch = current.next()) == null && !steps.isEmpty()) {
       steps.pop().run();
     }
     return batch;
@@ -133,12 +219,12 @@ final class HashJoin extends Operator {
 
   @Override
   public void close() {
-    probe.close();
+    inMemory.close();
+    release();
     steps.clear();
     while (!openFiles.isEmpty()) {
       openFiles.pop().run();
     }
-    left.close();
     right.close();
   }
 }

@@ -7,28 +7,34 @@ import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
 import dev.varve.sql.plan.JoinType;
+import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Joins a stream of left rows with one hash table of right rows.
+/// Joins a stream of left rows with one hash table of right rows. Several probes may share a table.
 final class JoinProbe implements Source {
   private static final int FIRST_BURST = 16;
 
+  /// A table, with a mark for each row that has met a match if the join needs those. Threads only
+  /// set marks, so they need no lock.
+  record Table(RowTable rows, boolean[] matched) {}
+
   private final Environment environment;
   private final JoinType type;
+  private final List<SqlType> types;
   private final int keyCount;
   private final int leftWidth;
   private final @Nullable Evaluator condition;
   private final boolean tracksLeft;
-  private final boolean tracksRight;
+  final boolean tracksRight;
+  private final Batch buffers;
   private final Batch out;
-  private final BitSet rightMatched = new BitSet();
   private BitSet leftMatched = new BitSet();
   private boolean inPieces;
   private boolean lastPiece;
-  private @Nullable RowTable table;
+  private @Nullable Table table;
   private Source input = EMPTY;
   private @Nullable Batch batch;
 
@@ -36,7 +42,6 @@ final class JoinProbe implements Source {
   private int base;
 
   private int leftRow;
-  private int rightRow;
 
   /// How many pairs of one row a semi or anti join tests at a time. It grows until a pair passes.
   private int burst = FIRST_BURST;
@@ -57,26 +62,49 @@ final class JoinProbe implements Source {
       @Nullable Evaluator condition) {
     this.environment = environment;
     this.type = type;
+    this.types = types;
     this.keyCount = keyCount;
     this.leftWidth = leftWidth;
     this.condition = condition;
     tracksLeft = type.keepsLeft(true) || type.keepsLeft(false);
     tracksRight = type.mirrored().keepsLeft(true) || type.mirrored().keepsLeft(false);
-    out = new Batch(types);
+    buffers = new Batch(types);
+    out = new Batch(types.size());
   }
 
-  /// Takes over a table. If it is one of several pieces, `matched` remembers left rows across them.
-  void start(RowTable rows, Source probing, @Nullable BitSet matched, boolean last) {
-    table = rows;
+  /// Returns whether [#copyFor] is possible.
+  boolean isPortable() {
+    return condition == null || condition.isPortable();
+  }
+
+  /// Returns a probe for another thread.
+  JoinProbe copyFor(Environment other) {
+    return new JoinProbe(
+        other,
+        type,
+        types,
+        keyCount,
+        leftWidth,
+        condition == null ? null : condition.copyFor(other));
+  }
+
+  /// Prepares rows that have been loaded for probing.
+  Table table(RowTable rows) {
+    return new Table(rows.index(), new boolean[tracksRight ? rows.rows().size : 0]);
+  }
+
+  /// Starts to probe a table. If it is one of several pieces, `matched` remembers left rows across
+  /// them.
+  JoinProbe start(Table right, Source probing, @Nullable BitSet matched, boolean last) {
+    table = right;
     input = probing;
     inPieces = matched != null;
     leftMatched = matched == null ? new BitSet() : matched;
     lastPiece = last;
-    rightMatched.clear();
     batch = null;
     base = 0;
-    rightRow = 0;
-    reserve(Math.min(Batch.MAX_ROWS, rows.rows().size));
+    reserve(Math.min(Batch.MAX_ROWS, right.rows.rows().size));
+    return this;
   }
 
   private void reserve(int rows) {
@@ -88,43 +116,58 @@ final class JoinProbe implements Source {
 
   @Override
   public @Nullable Batch next() {
-    out.clear();
+    out.size = 0;
     while (out.size == 0 && table != null) {
       if (batch == null) {
-        advance(table);
+        advance(table.rows);
       } else if (leftRow < batch.size) {
         pairs(batch, table);
       } else {
         leftAlone(batch);
       }
-      environment.workspace.checkCancelled();
+      environment.functions().checkCancelled();
     }
-    return environment.produced(out);
+    return out.size == 0 ? null : environment.produced(out);
   }
 
   private void advance(RowTable rows) {
     batch = input.next();
-    if (batch != null) {
+    if (batch == null) {
+      close();
+    } else {
       reserve(batch.size);
       rows.find(batch, candidates);
       leftRow = 0;
-    } else if (tracksRight && rightRow < rows.rows().size) {
-      int count = 0;
-      for (; rightRow < rows.rows().size && count < rights.length; rightRow++) {
-        if (type.mirrored().keepsLeft(rightMatched.get(rightRow))) {
-          rights[count++] = rightRow;
-        }
-      }
-      emit(null, rows.rows(), count);
-    } else {
-      close();
     }
   }
 
-  private void pairs(Batch left, RowTable rows) {
-    int count = collect(left.size, rows);
+  /// Returns the right rows that the join returns on their own, once all probes have ended.
+  Source rightAlone(Table right) {
+    boolean wanted = type.mirrored().keepsLeft(true);
+    reserve(Math.min(Batch.MAX_ROWS, right.matched.length));
+    return new Source() {
+      private int row;
+
+      @Override
+      public @Nullable Batch next() {
+        int count = 0;
+        for (; row < right.matched.length && count < rights.length; row++) {
+          rights[count] = row;
+          count += right.matched[row] == wanted ? 1 : 0;
+        }
+        emit(null, right.rows.rows(), count, false);
+        return count == 0 ? null : environment.produced(out);
+      }
+    };
+  }
+
+  private void pairs(Batch left, Table right) {
+    boolean unique = right.rows.isUnique();
+    int count = unique ? collectUnique(left.size) : collect(left.size, right);
+    int tested = -1;
     if (condition != null && count > 0) {
-      emit(left, rows.rows(), count);
+      emit(left, right.rows.rows(), count, unique);
+      tested = count;
       count = condition.select(out, Batch.allRows(), count, selected);
       for (int i = 0; i < count; i++) {
         lefts[i] = lefts[selected[i]];
@@ -135,21 +178,39 @@ final class JoinProbe implements Source {
       leftMatched.set(base + lefts[i]);
     }
     for (int i = 0; tracksRight && i < count; i++) {
-      rightMatched.set(rights[i]);
+      right.matched[rights[i]] = true;
     }
-    emit(left, rows.rows(), type.returnsPairs() ? count : 0);
+    if (!type.returnsPairs()) {
+      out.size = 0;
+    } else if (count != tested) {
+      emit(left, right.rows.rows(), count, unique);
+    }
+  }
+
+  /// Collects all pairs of a batch whose rows have at most one match each.
+  private int collectUnique(int size) {
+    int count = 0;
+    for (int row = 0; row < size; row++) {
+      lefts[count] = row;
+      rights[count] = candidates[row];
+      count += ~candidates[row] >>> 31;
+    }
+    leftRow = size;
+    return count;
   }
 
   /// Collects pairs with equal keys. A semi or anti join skips those that cannot change its result.
-  private int collect(int size, RowTable rows) {
+  private int collect(int size, Table right) {
+    RowTable rows = right.rows;
     boolean leftOnly = !type.returnsPairs() && tracksLeft;
     boolean rightOnly = !type.returnsPairs() && tracksRight && condition == null;
     int count = 0;
     for (; leftRow < size; leftRow++, burst = FIRST_BURST) {
       int match = candidates[leftRow];
+      // Whoever marks a key's first row goes on to mark the others.
       if (match < 0
           || (leftOnly && leftMatched.get(base + leftRow))
-          || (rightOnly && rightMatched.get(match))) {
+          || (rightOnly && right.matched[match])) {
         continue;
       }
       int limit = leftOnly ? Math.min(lefts.length, count + burst) : lefts.length;
@@ -173,7 +234,7 @@ final class JoinProbe implements Source {
         lefts[count++] = row;
       }
     }
-    emit(left, null, count);
+    emit(left, null, count, true);
     if (inPieces) {
       base += left.size;
     } else {
@@ -182,29 +243,31 @@ final class JoinProbe implements Source {
     batch = null;
   }
 
-  private void emit(@Nullable Batch left, @Nullable Batch right, int count) {
-    out.clear().reserve(count);
-    for (int c = 0; count > 0 && c < out.columns.length; c++) {
+  /// @param distinct whether no left row occurs twice, so that a full batch of them needs no copy
+  private void emit(@Nullable Batch left, @Nullable Batch right, int count, boolean distinct) {
+    out.size = count;
+    if (count == 0) {
+      return;
+    }
+    buffers.reserve(count);
+    for (int c = 0; c < out.columns.length; c++) {
       Batch side = c < leftWidth ? left : right;
+      ColumnVector own = buffers.columns[c];
+      out.columns[c] = own;
       if (side == null) {
-        Vectors.fillNulls(out.columns[c], 0, count);
+        own.clear();
+        Vectors.fillNulls(own, 0, count);
+      } else if (c >= leftWidth) {
+        Vectors.select(side.columns[keyCount + c - leftWidth], rights, count, own);
+      } else if (distinct && count == side.size) {
+        out.columns[c] = side.columns[keyCount + c];
       } else {
-        Vectors.gather(
-            side.columns[keyCount + (c < leftWidth ? c : c - leftWidth)],
-            c < leftWidth ? lefts : rights,
-            0,
-            count,
-            out.columns[c],
-            0);
+        Vectors.select(side.columns[keyCount + c], lefts, count, own);
       }
     }
-    out.size = count;
   }
 
   void close() {
-    if (table != null) {
-      table.close();
-    }
     table = null;
     input = EMPTY;
   }

@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The actual work of one operator and its inputs, for `EXPLAIN ANALYZE`.
 public final class Measurement {
+  /// The rows of a scan that join filters have dropped.
+  final LongAdder dropped = new LongAdder();
+
   private final LongAdder rows = new LongAdder();
   private long loops;
   private long nanos;
@@ -83,6 +86,7 @@ public final class Measurement {
             + " loops="
             + loops
             + (timing ? String.format(Locale.ROOT, " time=%.2f ms", millis()) : "")
+            + (dropped.sum() > 0 ? ", dropped by joins=" + dropped : "")
             + (threads() > 0 ? ", threads=" + threads() : "")
             + (scan != null && scan.abandonedIndex() ? ", switched to a table scan" : "");
   }

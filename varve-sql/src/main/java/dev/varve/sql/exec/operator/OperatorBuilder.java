@@ -54,6 +54,9 @@ public final class OperatorBuilder {
   private final Map<Subquery, Operator> subqueries = new HashMap<>();
   private final List<Gather> gathers = new ArrayList<>(0);
 
+  /// The join filters whose scans have not been built yet, from the outermost join inwards.
+  private final List<JoinFilter.Target> prefilters = new ArrayList<>(0);
+
   /// Whether the operators being built see rows that are hidden from the reader.
   private boolean hidden;
 
@@ -237,12 +240,25 @@ public final class OperatorBuilder {
     return row -> Evaluator.values(compiled.get(row));
   }
 
+  /// Adds an operator's measurement, and the join filters of a scan.
   private Node measured(Rel rel, Node node) {
-    return measurements == null || hidden
-        ? node
-        : new Node(
-            measurements.computeIfAbsent(rel, _ -> new Measurement()).wrap(node.operator),
-            node.layout);
+    Measurement measurement =
+        measurements == null || hidden
+            ? null
+            : measurements.computeIfAbsent(rel, _ -> new Measurement());
+    Operator rows = measurement == null ? node.operator : measurement.wrap(node.operator);
+    for (int i = prefilters.size() - 1; i >= 0; i--) {
+      if (prefilters.get(i).scan() == rel) {
+        JoinFilter.Target target = prefilters.remove(i);
+        rows =
+            new Prefilter(
+                rows,
+                target.filter(),
+                node.layout.indexOf(target.column()),
+                measurement == null ? null : measurement.dropped);
+      }
+    }
+    return rows == node.operator ? node : new Node(rows, node.layout);
   }
 
   private static Set<Var> plus(Set<Var> needed, List<? extends Scalar> read) {
@@ -415,6 +431,8 @@ public final class OperatorBuilder {
 
   private Node hashJoin(Rel.HashJoin join, Set<Var> needed) {
     Set<Var> carried = plus(needed, join.conditions());
+    List<JoinFilter> filters = JoinFilter.of(join);
+    filters.forEach(filter -> prefilters.addAll(filter.targets));
     Node left = keyed(join.left(), join.leftKeys(), carried);
     Node right = keyed(join.right(), join.rightKeys(), carried);
     List<Var> layout = Rels.concat(left.layout, right.layout);
@@ -429,7 +447,8 @@ public final class OperatorBuilder {
             left.operator,
             right.operator,
             join.leftKeys().size(),
-            condition),
+            condition,
+            filters),
         layout);
   }
 
