@@ -21,6 +21,8 @@ import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.IndexKind;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.Outbox;
+import dev.varve.sql.storage.ShardCoordinator;
+import dev.varve.sql.storage.ShardHost;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.Storage;
@@ -159,6 +161,16 @@ public final class Database implements AutoCloseable {
   /// user may not connect.
   public Session session(Settings settings, String database, Caller user, Activity activity) {
     return session(settings, Zone.UTC, database, user, activity);
+  }
+
+  /// Returns the coordinator of the distributed tables, or null unless this leads a cluster.
+  public @Nullable ShardCoordinator coordinator() {
+    return shared.tables.coordinator();
+  }
+
+  /// Starts to serve a coordinator as a data shard. The caller closes the result first.
+  public ShardHost hostShard() {
+    return new ShardHost(shared.tables, Failures::translate);
   }
 
   /// Returns the channels of `LISTEN` and `NOTIFY`.

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -73,6 +74,10 @@ public final class Settings implements TypeContext {
       Object[] changed = slots.clone();
       changed[setting.slot] = value;
       return new Snapshot(changed, custom);
+    }
+
+    <T> Snapshot withText(Setting<T> setting, String text) {
+      return with(setting, setting.parse(text, get(setting)));
     }
 
     Snapshot withCustom(String name, String value) {
@@ -426,6 +431,30 @@ public final class Settings implements TypeContext {
   /// Returns the current state. It is the same object until something is set.
   public Mark mark() {
     return state;
+  }
+
+  /// Returns, as text, the values that differ from the built-in ones and that a session can set.
+  public Map<String, String> changed() {
+    Map<String, String> values = new TreeMap<>(state.current.custom);
+    for (Setting<?> setting : SettingTable.all()) {
+      if (!get(setting).equals(setting.initial) && !setting.is(Trait.READ_ONLY)) {
+        values.put(setting.name(), show(setting));
+      }
+    }
+    return values;
+  }
+
+  /// Returns the state that has another session's [#changed] values, which it has checked.
+  public static Mark markOf(Map<String, String> changed) {
+    Snapshot values = Snapshot.DEFAULTS;
+    for (Map.Entry<String, String> each : changed.entrySet()) {
+      Setting<?> setting = SettingTable.find(each.getKey());
+      values =
+          setting == null
+              ? values.withCustom(each.getKey(), each.getValue())
+              : values.withText(setting, each.getValue());
+    }
+    return new Mark(values, values);
   }
 
   /// Undoes the changes after a mark.

@@ -1,5 +1,7 @@
 package dev.varve.sql.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Space;
@@ -10,6 +12,7 @@ import dev.varve.sql.function.Variables;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.txn.WriteSet;
+import dev.varve.sql.type.DomainType;
 import dev.varve.sql.type.Names;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -35,6 +38,9 @@ public abstract sealed class CallingContext implements FunctionContext permits S
 
   /// Whether the snapshot and the statement number are those of an enclosing statement.
   final boolean borrows;
+
+  /// The statement's counterparts on data shards, once it has asked for them.
+  @Nullable StatementShards shards;
 
   /// The numbers of the statements that this one's routines ran, counted from its own.
   private @Nullable BitSet nestedStatements;
@@ -66,7 +72,27 @@ public abstract sealed class CallingContext implements FunctionContext permits S
 
   /// Returns the cluster's shards. The role must be [ShardRole#COORDINATOR].
   public ShardAccess shards() {
-    throw new IllegalStateException("only a coordinator has shards");
+    return statementShards();
+  }
+
+  StatementShards statementShards() {
+    if (shards == null) {
+      shards =
+          new StatementShards(
+              (StatementContext) this, requireNonNull(transaction.store.coordinator));
+    }
+    return shards;
+  }
+
+  /// Returns the session's `ef_search`, or 0 if each vector index uses its own.
+  public int efSearch() {
+    int pgvector = settings().get(SettingTable.HNSW_EF_SEARCH);
+    return pgvector > 0 ? pgvector : settings().get(SettingTable.EF_SEARCH);
+  }
+
+  @Override
+  public void checkDomain(DomainType domain, @Nullable Object value) {
+    transaction.interrupts.names.domains.check((StatementContext) this, domain, domain, value);
   }
 
   RemoteRows remoteRows() {

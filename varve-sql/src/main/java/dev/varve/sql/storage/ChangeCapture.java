@@ -50,7 +50,8 @@ final class ChangeCapture {
 
   /// Returns null if the table is not synced. The transaction must have locked the table.
   static @Nullable ChangeCapture of(SqlTransaction transaction, Table table, WriteSet rows) {
-    SyncedTable synced = SyncedTable.find(transaction.store, table.id());
+    SyncedTable synced =
+        transaction.movesRows ? null : SyncedTable.find(transaction.store, table.id());
     if (synced != null && synced.identity != RowIdentity.of(table)) {
       throw SyncedTable.keyChanged(table);
     }

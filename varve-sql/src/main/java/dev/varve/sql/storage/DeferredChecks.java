@@ -77,6 +77,31 @@ final class DeferredChecks {
     return pending.size();
   }
 
+  boolean hasUnchecked() {
+    return !pending.isEmpty() && pending.reversed().stream().anyMatch(check -> check.passed == 0);
+  }
+
+  /// Returns the modes for the transaction's branches on data shards.
+  byte[] encodeModes() {
+    if (modes.isEmpty() && !suspended) {
+      return ShardMessage.EMPTY;
+    }
+    ShardMessage out = new ShardMessage().flag(suspended);
+    modes.forEach(mode -> out.integer(mode.tableId).text(mode.name).flag(mode.deferred));
+    return out.toBytes();
+  }
+
+  /// Takes over the coordinator's modes. No rollback in the branch undoes them.
+  void adoptModes(byte[] encoded) {
+    ShardMessage.Reader in = new ShardMessage.Reader(encoded);
+    suspended = in.hasMore() && in.flag();
+    modes = Lazy.list();
+    while (in.hasMore()) {
+      modes = Lazy.add(modes, new Mode(0, in.integer(), in.optionalText(), in.flag()));
+    }
+    examined = 0;
+  }
+
   private boolean isDeferred(Pending check) {
     return isDeferred(check.table, check.name, check.deferral);
   }

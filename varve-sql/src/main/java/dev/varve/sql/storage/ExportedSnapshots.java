@@ -6,7 +6,9 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// The snapshots that `pg_export_snapshot` has offered to other transactions.
 ///
@@ -18,11 +20,29 @@ final class ExportedSnapshots {
   private final Map<String, ReadView> views = new HashMap<>();
   private long exported;
 
-  /// Returns the identifier.
-  synchronized String add(ReadView view) {
+  /// Returns a transaction's identifiers, followed by a new one.
+  synchronized List<String> add(List<String> earlier, ReadView view) {
+    if (earlier.size() == PER_TRANSACTION_MAX) {
+      throw new SqlException(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "a transaction can export at most " + earlier.size() + " snapshots");
+    }
     String id = "%08X-%08X-1".formatted(view.commit, ++exported);
     views.put(id, view.share());
-    return id;
+    return Stream.concat(earlier.stream(), Stream.of(id)).toList();
+  }
+
+  static void checkImport(boolean started, boolean onlyReadsOneSnapshot) {
+    if (started) {
+      throw new SqlException(
+          SqlState.ACTIVE_SQL_TRANSACTION, "SET TRANSACTION SNAPSHOT must come before any query");
+    }
+    if (!onlyReadsOneSnapshot) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "a transaction that imports a snapshot must be READ ONLY, and REPEATABLE READ or"
+              + " SERIALIZABLE");
+    }
   }
 
   /// Returns a view that the caller releases.

@@ -35,6 +35,7 @@ public final class Interrupts implements LockOwner {
   final SessionSchema names = new SessionSchema();
   final ZoneLags zoneLags = new ZoneLags();
   private @Nullable Routines routines;
+  private @Nullable ShardSession shardSession;
 
   /// The last commit that the session's results may depend on, and the last known to be durable.
   long observed;
@@ -167,6 +168,11 @@ public final class Interrupts implements LockOwner {
   Routines routines(SqlStore store) {
     routines = routines != null ? routines : store.routines.get();
     return routines;
+  }
+
+  ShardSession shardSession() {
+    shardSession = shardSession != null ? shardSession : new ShardSession();
+    return shardSession;
   }
 
   boolean tracksReads() {

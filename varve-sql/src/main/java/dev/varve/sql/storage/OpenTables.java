@@ -2,6 +2,7 @@ package dev.varve.sql.storage;
 
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
@@ -66,6 +67,11 @@ final class OpenTables {
       }
     }
     return due;
+  }
+
+  /// Returns whether one of the tables is not spread by slot.
+  boolean anyLocal() {
+    return tables.values().stream().anyMatch(rows -> Distribution.of(rows.table) == null);
   }
 
   /// Notifies the tables' derived indexes of the commit.

@@ -93,7 +93,7 @@ final class ReadView {
         : new Entries.Stored(of(space).cursor(range), reverse);
   }
 
-  private KeyspaceView atSnapshot(Keyspace keyspace) {
+  KeyspaceView atSnapshot(Keyspace keyspace) {
     try {
       return keyspace.at(snapshot);
     } catch (UsageException _) {

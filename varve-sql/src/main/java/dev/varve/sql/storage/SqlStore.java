@@ -72,6 +72,10 @@ public final class SqlStore {
   final AtomicInteger analyses = new AtomicInteger();
 
   final SubmittedCommits pipeline;
+
+  /// Null unless the role is [ShardRole#COORDINATOR].
+  final @Nullable ShardCoordinator coordinator;
+
   final UpgradeGate gate;
   final StagedCommits staged;
   private final SqlMemory memory;
@@ -107,6 +111,15 @@ public final class SqlStore {
             .map(CatalogRecords::new);
     gate = new UpgradeGate(storage, records.isPresent() && !records.get().isReleased());
     records.ifPresent(this::load);
+    coordinator =
+        storage.role() == ShardRole.COORDINATOR
+            ? new ShardCoordinator(this, requireNonNull(storage.link()))
+            : null;
+  }
+
+  /// Returns the coordinator of the distributed tables, or null in any other role.
+  public @Nullable ShardCoordinator coordinator() {
+    return coordinator;
   }
 
   /// Reads a role from a store whose tables need not be open, or returns null.
@@ -384,6 +397,15 @@ public final class SqlStore {
     }
   }
 
+  /// Throws if a serializable transaction's reads are outdated.
+  synchronized void validate(SqlTransaction transaction) {
+    pipeline.drain();
+    transaction.validateReads();
+  }
+
+  /// Waits for the commit that holds the lock.
+  synchronized void awaitCommitLock() {}
+
   /// Validates a transaction and applies its batch, adding counters and catalog changes.
   ///
   /// @param decision the transaction's staged writes, if the batch does not hold them
@@ -396,7 +418,7 @@ public final class SqlStore {
     CompletableFuture<Void> durable;
     boolean pipelined;
     synchronized (this) {
-      pipelined = decision == null && pipeline.admits(transaction);
+      pipelined = decision == null && transaction.vote == null && pipeline.admits(transaction);
       if (!pipelined) {
         pipeline.drain();
       }
@@ -472,9 +494,11 @@ public final class SqlStore {
       flight = pipelined ? pipeline.submit(number, batch) : null;
       CompletableFuture<Void> durable = flight;
       if (durable == null) {
+        boolean alone = changed == null && writers.get() == 1 && lastDurable.isDone();
         durable =
-            Removals.commit(
-                storage, batch, changed == null && writers.get() == 1 && lastDurable.isDone());
+            transaction.vote == null
+                ? Removals.commit(storage, batch, alone)
+                : transaction.vote.apply(batch);
         unsynced.applied(number, durable);
       }
       lastDurable = durable;

@@ -16,7 +16,6 @@ import dev.varve.sql.txn.Channels;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.Signals;
 import dev.varve.sql.txn.Spill;
-import dev.varve.sql.txn.Transaction;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.time.Instant;
@@ -33,17 +32,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads one at a time
 /// @lifetime until [#commit] or [#close]
-public final class SqlTransaction extends Transaction implements AutoCloseable {
+public final class SqlTransaction extends DistributedTransaction implements AutoCloseable {
   /// A point to which the transaction can be rolled back.
   public record Mark(
       int statement,
       long writes,
       long locks,
       TransactionLocks.Mark others,
-      @Nullable Schema schema) {}
+      @Nullable Schema schema,
+      long shards) {}
 
   /// Signals that the statement must run again on a newer snapshot.
-  private static final class Restart extends RuntimeException {
+  static final class Restart extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     Restart() {
@@ -54,9 +54,6 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   final SqlStore store;
   final Interrupts interrupts;
   final @Nullable ReadSet reads;
-
-  /// The schema with this transaction's changes, if it has made any.
-  @Nullable Schema changedSchema;
 
   /// The spaces to forget at the end: those created here, or after a commit those it dropped.
   Set<Space> obsolete = Set.of();
@@ -171,11 +168,6 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     return ended;
   }
 
-  /// Returns whether a commit would change rows or the schema.
-  public boolean hasChanges() {
-    return hasWrites() || changedSchema != null;
-  }
-
   /// Returns the schema that the next statement would see.
   public Schema schema() {
     return schemaOver(view != null && hasFixedSnapshot() ? view.schema : store.schema());
@@ -198,7 +190,8 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   /// changed after its snapshot. The context is then closed, unless [StatementContext#keepOpen] was
   /// called.
   public <T> T run(long lastInsertId, Function<StatementContext, T> body) {
-    Mark start = mark();
+    Mark start = point();
+    startStatement(nesting.isActive());
     int notices = interrupts.notices().count();
     while (true) {
       interrupts.check();
@@ -223,7 +216,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     String code = failure instanceof SqlException e ? e.state().code() : "";
     if (failure instanceof Restart || (context.stale && code.startsWith("2"))) {
       // The locks are kept, so the same rows cannot cause another restart.
-      undo(start);
+      undo(start, false);
       return true;
     }
     if (code.startsWith("40") && !context.isNested()) {
@@ -236,41 +229,29 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   private ReadView currentView() {
     if (view == null || (!hasFixedSnapshot() && view.commit != store.commits())) {
-      ReadView fresh = store.view();
-      if (view != null) {
-        view.release();
-      }
-      view = fresh;
+      boolean cuts = store.coordinator != null && hasFixedSnapshot();
+      replaceView(cuts ? requireNonNull(store.coordinator).firstView(this) : store.view());
     }
-    return view;
+    return requireNonNull(view);
+  }
+
+  void replaceView(ReadView fresh) {
+    releaseView();
+    view = fresh;
   }
 
   /// Offers the running statement's snapshot to other transactions until this one ends.
   String exportSnapshot() {
     requireOpen();
-    if (exports.size() == ExportedSnapshots.PER_TRANSACTION_MAX) {
-      throw new SqlException(
-          SqlState.PROGRAM_LIMIT_EXCEEDED,
-          "a transaction can export at most " + exports.size() + " snapshots");
-    }
-    exports = new ArrayList<>(exports);
-    exports.add(store.exportedSnapshots.add(requireNonNull(view)));
+    exports = store.exportedSnapshots.add(exports, requireNonNull(view));
     return exports.getLast();
   }
 
   /// Makes this transaction read a snapshot that another has exported.
   public void importSnapshot(String id) {
-    if (isStarted() || view != null) {
-      throw new SqlException(
-          SqlState.ACTIVE_SQL_TRANSACTION, "SET TRANSACTION SNAPSHOT must come before any query");
-    }
-    if (!hasFixedSnapshot() || !readOnly) {
-      throw new SqlException(
-          SqlState.FEATURE_NOT_SUPPORTED,
-          "a transaction that imports a snapshot must be READ ONLY, and REPEATABLE READ or"
-              + " SERIALIZABLE");
-    }
+    ExportedSnapshots.checkImport(isStarted() || view != null, hasFixedSnapshot() && readOnly);
     view = store.exportedSnapshots.open(id);
+    importedSnapshot = true;
     nextStatement();
   }
 
@@ -303,14 +284,20 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   /// Returns the current point, for [#rollbackTo].
   public Mark mark() {
+    pinBranches();
+    return point();
+  }
+
+  private Mark point() {
     requireOpen();
-    return new Mark(statement, writeCount(), lockCount(), locks.mark(), changedSchema);
+    long shards = branches == null ? 0 : branches.position;
+    return new Mark(statement, writeCount(), lockCount(), locks.mark(), changedSchema, shards);
   }
 
   /// Undoes later changes, and releases the locks taken for them.
   public void rollbackTo(Mark mark) {
     requireOpen();
-    undo(mark);
+    undo(mark, true);
     deferred.suspended &= nesting.isActive();
     unlockAfter(mark.locks());
     locks.rollbackTo(mark.others());
@@ -318,7 +305,8 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     trimMemory();
   }
 
-  private void undo(Mark mark) {
+  void undo(Mark mark, boolean releasesLocks) {
+    undoBranches(mark.shards(), releasesLocks);
     undoAfter(mark.writes());
     if (signals != null) {
       signals.undoAfter(mark.statement());
@@ -389,6 +377,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   @Override
   public void observe(byte[] key) {
+    hasRead = true;
     if (interrupts.tracksReads()) {
       interrupts.observe(store.unsynced.lastWriter(key));
     }
@@ -396,6 +385,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   /// Notes that a result depends on any keys of a space.
   void observe(Space space) {
+    hasRead = true;
     if (interrupts.tracksReads()) {
       SpaceState state = store.find(space);
       interrupts.observe(state == null ? store.unsynced.last : state.lastCommit);
@@ -404,7 +394,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   /// Returns whether a bulk operation should commit now to stay well within the memory limit.
   public boolean isLarge() {
-    return spilled() != null || reserves(1.0 / 16);
+    return spilled() != null || reserves(1.0 / 16) || (branches != null && branches.isLarge());
   }
 
   private boolean reserves(double share) {
@@ -465,7 +455,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
       }
       deferred.checkBeforeCommit(this);
       takeTicket();
-      durable = apply();
+      durable = branches == null ? apply() : branches.commit(this::apply);
     } catch (OutOfMemoryError e) {
       if (!submitted) {
         throw e;
@@ -495,6 +485,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     if (retentionDue || changedSchema != null) {
       store.enforceRetention();
     }
+    if (changedSchema != null && store.coordinator != null) {
+      store.coordinator.mover().schemaChanged();
+    }
   }
 
   private CompletableFuture<Void> apply() {
@@ -511,7 +504,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     }
     if (!isStaged()) {
       try {
-        WriteBatch batch = new WriteBatch();
+        WriteBatch batch = newBatch();
         return store.commit(this, batch, addWrites(batch), changedSchema, null);
       } catch (LimitException e) {
         // Several batches may pass where one is too large, or changes too many leaves.
@@ -523,7 +516,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
       }
     }
     Spill spill = keptForReaders(spill());
-    WriteBatch batch = new WriteBatch();
+    WriteBatch batch = newBatch();
     return store.staged.decide(this, spill, batch, addWrites(batch));
   }
 
@@ -586,6 +579,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     }
     // Table locks go first, because leaving also forgets the waits for this transaction.
     locks.release();
+    endBranches();
     leave();
     releaseView();
     spillFiles.forEach(SpillFile::close);

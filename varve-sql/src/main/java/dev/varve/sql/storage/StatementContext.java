@@ -18,13 +18,11 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.SequenceAccess;
 import dev.varve.sql.function.SessionAccess;
 import dev.varve.sql.setting.Notice;
-import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.WriteSet;
-import dev.varve.sql.type.DomainType;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -48,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /// @threads one at a time
 public sealed class StatementContext extends CallingContext implements AutoCloseable
     permits ForkedContext {
-  final ReadView view;
+  ReadView view;
 
   /// Set when a row was changed after the snapshot. The statement then only collects its locks.
   boolean stale;
@@ -68,7 +66,7 @@ public sealed class StatementContext extends CallingContext implements AutoClose
   private @Nullable Map<Space, DerivedIndex.Reader> readers;
   private Schema schema;
   private final boolean startsClock;
-  private @Nullable Instant start;
+  @Nullable Instant start;
   private long charged;
   private long scratch;
   private boolean keepOpen;
@@ -180,11 +178,6 @@ public sealed class StatementContext extends CallingContext implements AutoClose
     schema = transaction.interrupts.schema(changed.catalog());
     transaction.changedSchema = schema;
     transaction.interrupts.changing = transaction;
-  }
-
-  @Override
-  public void checkDomain(DomainType domain, @Nullable Object value) {
-    transaction.interrupts.names.domains.check(this, domain, domain, value);
   }
 
   /// Returns the store, for memory reservations and spill files.
@@ -429,12 +422,6 @@ public sealed class StatementContext extends CallingContext implements AutoClose
     }
   }
 
-  /// Returns the session's `ef_search`, or 0 if each vector index uses its own.
-  public int efSearch() {
-    int pgvector = settings().get(SettingTable.HNSW_EF_SEARCH);
-    return pgvector > 0 ? pgvector : settings().get(SettingTable.EF_SEARCH);
-  }
-
   /// Reads rows whose keys came from an index.
   public RowCursor fetch(Table table, Iterable<byte[]> keys, int[] columns) {
     return cursor(table, new Entries.Listed(keys, key -> indexedRow(table, key)), columns);
@@ -526,11 +513,14 @@ public sealed class StatementContext extends CallingContext implements AutoClose
 
   /// Runs referential actions and deferred checks, then makes the writes so far visible to reads.
   public void advance() {
-    settle();
+    settle(false);
+    if (shards != null) {
+      shards.advance();
+    }
     statement = transaction.nextStatement();
   }
 
-  private void settle() {
+  void settle(boolean staysOpen) {
     if (borrows) {
       return;
     }
@@ -549,6 +539,9 @@ public sealed class StatementContext extends CallingContext implements AutoClose
     if (remoteRows != null) {
       remoteRows.settle(writers.stream().anyMatch(writer -> writer.triggers() != null));
     }
+    if (transaction.branches != null) {
+      transaction.branches.settle(this, staysOpen);
+    }
     transaction.deferred.checkImmediate(this);
     if (transaction.triggers.fire(this)) {
       transaction.deferred.checkImmediate(this);
@@ -558,7 +551,11 @@ public sealed class StatementContext extends CallingContext implements AutoClose
   /// Completes the writes, and keeps the context readable after its statement returns. The caller
   /// must close it.
   public void keepOpen() {
-    settle();
+    settle(true);
+    keepReadable();
+  }
+
+  void keepReadable() {
     keepOpen = true;
     // The rows that a change returns are complete by now.
     reading = writers.isEmpty();
@@ -572,7 +569,7 @@ public sealed class StatementContext extends CallingContext implements AutoClose
 
   void finish() {
     if (!keepOpen) {
-      settle();
+      settle(false);
       close();
     }
   }

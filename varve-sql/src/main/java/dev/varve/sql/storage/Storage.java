@@ -6,6 +6,7 @@ import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// The path by which SQL changes a store. A transaction is validated before it reaches [#commit],
 /// so an implementation can replicate the batch without evaluating anything.
@@ -45,7 +46,15 @@ public interface Storage {
 
   /// Returns what the database does with distributed tables. It never changes.
   default ShardRole role() {
-    return ShardRole.STANDALONE;
+    ShardLink link = link();
+    return link == null
+        ? ShardRole.STANDALONE
+        : link.shard() == ShardAccess.LOCAL ? ShardRole.COORDINATOR : ShardRole.DATA_SHARD;
+  }
+
+  /// Returns the cluster of a shard's leader, or null.
+  default @Nullable ShardLink link() {
+    return null;
   }
 
   /// Returns whether the transaction that this thread is committing may go to [#submit]. If not,

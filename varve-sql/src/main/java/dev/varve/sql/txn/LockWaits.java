@@ -57,21 +57,38 @@ public final class LockWaits {
     return new SqlException(SqlState.LOCK_NOT_AVAILABLE, "could not obtain lock on " + what);
   }
 
-  private synchronized void add(LockOwner waiter, List<LockOwner> holders) {
+  /// Notes whom a session waits for on other nodes, and throws if that completes a cycle.
+  public void waitsElsewhere(LockOwner waiter, List<LockOwner> holders) {
+    if (holders.isEmpty()) {
+      remove(waiter);
+    } else if (!holders.equals(waitsFor.get(waiter))) {
+      add(waiter, holders);
+    }
+  }
+
+  /// Returns the sessions that a session waits for, directly or not.
+  public Set<LockOwner> allBlockers(LockOwner waiter) {
+    return reachable(blockers(waiter));
+  }
+
+  private Set<LockOwner> reachable(List<LockOwner> holders) {
     Set<LockOwner> seen = new HashSet<>(holders);
     for (Deque<LockOwner> open = new ArrayDeque<>(seen); !open.isEmpty(); ) {
-      LockOwner next = open.remove();
-      if (next == waiter) {
-        waiter.activity().deadlocks++;
-        throw new SqlException(
-            SqlState.DEADLOCK_DETECTED,
-            "deadlock detected; the transaction was rolled back and can be retried");
-      }
-      for (LockOwner further : waitsFor.getOrDefault(next, List.of())) {
+      for (LockOwner further : blockers(open.remove())) {
         if (seen.add(further)) {
           open.add(further);
         }
       }
+    }
+    return seen;
+  }
+
+  private synchronized void add(LockOwner waiter, List<LockOwner> holders) {
+    if (reachable(holders).contains(waiter)) {
+      waiter.activity().deadlocks++;
+      throw new SqlException(
+          SqlState.DEADLOCK_DETECTED,
+          "deadlock detected; the transaction was rolled back and can be retried");
     }
     waitsFor.put(waiter, holders);
   }

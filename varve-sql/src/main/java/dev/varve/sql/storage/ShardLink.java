@@ -1,0 +1,42 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.WriteBatch;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/// What the database of a shard's leader needs from its cluster, for one term as the leader.
+///
+/// @threads safe
+public interface ShardLink {
+  /// Returns the shard that this database leads.
+  int shard();
+
+  /// Passes a request to the leader of a shard: to the [ShardCoordinator] for shard 0, and
+  /// otherwise to a [ShardHost]. The reply is empty if the request was certainly not delivered. If
+  /// the future fails, it may have been.
+  CompletableFuture<byte[]> send(int shard, byte[] request);
+
+  /// Returns whether this node has led without a break, as far as it knows.
+  boolean isCurrent();
+
+  /// Throws unless a majority confirms that no other node had become the leader before this call.
+  void confirmReads();
+
+  /// Throws if the storage would reject a batch.
+  void check(WriteBatch batch);
+
+  /// Makes the storage reject all further commits, so that the database is opened again.
+  void resign();
+
+  /// Returns threads on which statements may block.
+  Executor workers();
+
+  /// Returns the shard to which the cluster's layout gives a slot.
+  int plannedShard(int slot);
+
+  /// Returns whether the cluster means to delete a shard once it is unused.
+  boolean isLeaving(int shard);
+
+  /// Reports a step of the protocol, at which a test may cause a fault.
+  void reached(String step);
+}

@@ -1,0 +1,84 @@
+package dev.varve.sql.storage;
+
+import java.util.BitSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/// Orders the commits and cuts on data shards. Conflicting turns are granted in order of arrival. A
+/// holder must not wait for a row or table lock.
+///
+/// @threads safe
+final class ShardOrder {
+  private static final long POLL_MILLIS = 20;
+
+  /// What a turn is for.
+  enum Kind {
+    /// Takes snapshots, between which nothing may commit.
+    CUT,
+    /// Commits on one shard.
+    ONE_PHASE,
+    /// Holds the commit locks of several shards, so two of these could deadlock.
+    TWO_PHASE,
+    /// Validates reads, which must stay valid until the commit.
+    EXCLUSIVE;
+
+    boolean conflictsWith(Kind other) {
+      return this == EXCLUSIVE
+          || other == EXCLUSIVE
+          || (this == CUT) != (other == CUT)
+          || (this == TWO_PHASE && other == TWO_PHASE);
+    }
+  }
+
+  /// A granted or waiting turn.
+  final class Turn implements AutoCloseable {
+    private final Kind kind;
+    private final BitSet shards;
+
+    private Turn(Kind kind, BitSet shards) {
+      this.kind = kind;
+      this.shards = shards;
+    }
+
+    @Override
+    public void close() {
+      synchronized (ShardOrder.this) {
+        turns.remove(this);
+        ShardOrder.this.notifyAll();
+      }
+    }
+  }
+
+  private final Set<Turn> turns = new LinkedHashSet<>();
+
+  /// Waits for a turn on some shards.
+  synchronized Turn take(Kind kind, BitSet shards, Interrupts session) {
+    Turn turn = new Turn(kind, shards);
+    turns.add(turn);
+    try {
+      while (isBlocked(turn)) {
+        session.check();
+        wait(POLL_MILLIS);
+      }
+      return turn;
+    } catch (InterruptedException e) {
+      turn.close();
+      throw Branches.interrupted(e);
+    } catch (RuntimeException e) {
+      turn.close();
+      throw e;
+    }
+  }
+
+  private boolean isBlocked(Turn turn) {
+    for (Turn earlier : turns) {
+      if (earlier == turn) {
+        break;
+      }
+      if (earlier.kind.conflictsWith(turn.kind) && earlier.shards.intersects(turn.shards)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

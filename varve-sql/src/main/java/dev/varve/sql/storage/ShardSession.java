@@ -1,0 +1,62 @@
+package dev.varve.sql.storage;
+
+import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.setting.Settings;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What the branches of a session's transactions take over from it.
+final class ShardSession {
+  /// Whether a transaction has failed because it took its cut too late.
+  boolean cutsEarly;
+
+  private Settings.@Nullable Mark mark;
+  private String user = "";
+  private int database;
+  private byte[] encoded = ShardMessage.EMPTY;
+
+  /// Returns the session's user, database and changed settings.
+  byte[] encode(Interrupts session, SqlStore store) {
+    Settings settings = session.settings();
+    if (mark != settings.mark()
+        || database != session.activity().database()
+        || !user.equals(session.caller().user())) {
+      mark = settings.mark();
+      database = session.activity().database();
+      user = session.caller().user();
+      ShardMessage out = new ShardMessage().text(user).integer(database);
+      Map<String, String> changed = settings.changed();
+      changed.put(SettingTable.SESSION_AUTHORIZATION.name(), session.identity(store).sessionUser());
+      changed.forEach((name, value) -> out.text(name).text(value));
+      encoded = out.toBytes();
+    }
+    return encoded;
+  }
+
+  /// A session on a data shard. It needs no privileges, because the coordinator has checked them.
+  record Copy(String user, int database, Settings.Mark settings) implements Caller {
+    static Copy decode(byte[] encoded) {
+      ShardMessage.Reader in = new ShardMessage.Reader(encoded);
+      String user = in.text();
+      int database = in.integer();
+      Map<String, String> changed = new HashMap<>();
+      while (in.hasMore()) {
+        changed.put(in.text(), in.text());
+      }
+      return new Copy(user, database, Settings.markOf(changed));
+    }
+
+    void applyTo(Interrupts session) {
+      session.caller(this);
+      session.enterDatabase(database);
+      session.settings().rollbackTo(settings);
+    }
+
+    @Override
+    public boolean isAdministrator() {
+      return true;
+    }
+  }
+}
