@@ -4,13 +4,14 @@ import dev.varve.sql.type.ColumnVector;
 import org.jspecify.annotations.Nullable;
 
 /// The values of an unboxed join key, for dropping rows that cannot have a match: a bitmap if they
-/// lie close together, and otherwise a Bloom filter, which passes about 1 % of other values.
+/// lie close together, and otherwise a Bloom filter, which passes under 1 % of other values.
 ///
 /// @threads safe
 public final class KeyFilter {
   /// A filter takes at most this much for each key, or 64 KiB.
   static final int BYTES_PER_KEY = 16;
 
+  private static final int MIN_WORDS = 64;
   private static final long SMALL_SPAN = 1 << 19;
 
   /// The least and the greatest value. If there is none, the first exceeds the second.
@@ -28,7 +29,8 @@ public final class KeyFilter {
     this.max = max;
     this.exact = exact;
     words =
-        new long[exact ? (int) ((max - min + 1) >> 6) + 1 : Integer.highestOneBit(count | 4) / 2];
+        new long
+            [exact ? (int) ((max - min + 1) >> 6) + 1 : Integer.highestOneBit(count | MIN_WORDS)];
     for (int row = 0; row < count; row++) {
       if (keys.hasNulls && keys.nulls[row]) {
         continue;

@@ -32,9 +32,10 @@ import org.jspecify.annotations.Nullable;
 /// Estimates row counts from table sizes and statistics, or else from indexes and the shape of
 /// conditions.
 final class Estimates {
-  /// Planning gathers no statistics for a smaller table, on which every plan is fast.
+  /// A smaller table needs no statistics for itself, because every plan on it is fast.
   static final long MIN_SAMPLED_ROWS = 1000;
 
+  private static final long VERY_LARGE_ROWS = 100_000;
   private static final double DEFAULT_DISTINCT = 100;
   private static final double ROWS_PER_INDEX_KEY = 10;
 
@@ -107,15 +108,23 @@ final class Estimates {
     }
   }
 
-  /// Gathers statistics for the tables of a join.
+  /// Gathers statistics for the tables of a join. A small table gets them too if it is joined with
+  /// a very large one, since its conditions then decide how many of those rows match.
   void gatherBelow(Rel join) {
+    List<Table> tables = new ArrayList<>();
     Rels.visit(
         join,
         rel -> {
-          if (rel instanceof Rel.Scan scan) {
-            gather(scan.table());
+          if (rel instanceof Rel.Scan scan && !scan.table().isVirtual()) {
+            tables.add(scan.table());
           }
         });
+    boolean all = tables.stream().anyMatch(table -> storedRows(table) >= VERY_LARGE_ROWS);
+    for (Table table : tables) {
+      if (storedRows(table) >= (all ? 1 : MIN_SAMPLED_ROWS)) {
+        var _ = TableStatistics.current(context, table);
+      }
+    }
   }
 
   void hide(Set<Var> columns) {
