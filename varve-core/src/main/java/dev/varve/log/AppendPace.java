@@ -8,7 +8,7 @@ import dev.varve.base.Clock;
 /// writes all of it. `write(2)` dirties only the blocks that it changes, but costs a system call.
 /// The mapping is therefore used only while records arrive so fast that the calls would matter.
 ///
-/// @threads [#maps] under the lane's lock; [#isFast] any
+/// @threads [#maps] and [#beginSegment] under the lane's lock; [#isFast] any
 final class AppendPace {
   /// The rate is measured over this many records or bytes, whichever comes first.
   static final int WINDOW_RECORDS = 256;
@@ -21,16 +21,21 @@ final class AppendPace {
   /// A fast lane stays fast if it fills a window in this time.
   private static final long SLOW_NANOS = 4 * FAST_NANOS;
 
+  /// A lane that takes longer for a segment can prepare the next one in half of that time.
+  private static final long QUICK_SEGMENT_NANOS = 2_000_000_000;
+
   private final Clock clock;
   private volatile boolean fast;
   private long windowStart;
   private int records;
   private long bytes;
   private long durableSeen;
+  private long segmentStart;
 
   AppendPace(Clock clock) {
     this.clock = clock;
     this.windowStart = clock.nanos();
+    this.segmentStart = windowStart - QUICK_SEGMENT_NANOS;
   }
 
   /// Counts an unsynced record, and returns whether to copy it into the mapping.
@@ -50,6 +55,14 @@ final class AppendPace {
       }
     }
     return fast;
+  }
+
+  /// Notes that the lane starts a segment, and returns whether it filled the last one so quickly
+  /// that the next must be prepared at once.
+  boolean beginSegment() {
+    long before = segmentStart;
+    segmentStart = clock.nanos();
+    return segmentStart - before < QUICK_SEGMENT_NANOS;
   }
 
   /// Returns whether the lane currently uses its mapping.

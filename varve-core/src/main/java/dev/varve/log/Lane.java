@@ -136,8 +136,8 @@ final class Lane {
 
   /** Has a segment whose begin is written take the records from now on. */
   private void install(Segment segment, LaneEnd before) {
-    // The first segment of a process may be all that it needs; whoever fills one fills the next.
-    askBelow = active == null ? segment.size() / 2 : Long.MAX_VALUE;
+    // The first segment of a process may be all that it needs, and a slow writer has time.
+    askBelow = maker.pace().beginSegment() ? Long.MAX_VALUE : segment.size() / 2;
     active = segment;
     previous = before;
     asked = false;

@@ -1,6 +1,7 @@
 package dev.varve.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.base.Clock;
@@ -45,6 +46,16 @@ final class AppendPaceTest implements Clock {
             this);
     log.log.begin();
     return log;
+  }
+
+  @Test
+  void only_a_lane_that_fills_segments_quickly_prepares_the_next_at_once() {
+    AppendPace pace = new AppendPace(this);
+    assertFalse(pace.beginSegment());
+    now += 1_000_000_000;
+    assertTrue(pace.beginSegment());
+    now += 8_000_000_000L;
+    assertFalse(pace.beginSegment());
   }
 
   /// Returns how many of the records took a system call.
