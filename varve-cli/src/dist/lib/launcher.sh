@@ -155,6 +155,8 @@ tune_server() {
     *)
       # With small regions, G1 never copies the arrays of a memtable, and frees them without marking.
       tuning="$tuning -XX:G1HeapRegionSize=1m"
+      # The default step is a fifth of the maximum heap, which would double a small one.
+      tuning="$tuning -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=1"
       # An initial size above the default maximum would raise that maximum.
       memory_below 640 || tuning="$tuning -Xms160m"
       ;;
