@@ -14,6 +14,7 @@ import dev.varve.server.shard.LocalCommitter;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -83,6 +84,63 @@ class SlowWorkTest {
       reader.expect("script kill", "OK");
       assertTrue(script.read().contains("killed"));
       assertEquals("old", waiter.read());
+    }
+  }
+
+  @Test
+  void writes_of_other_keys_overtake_a_script_that_has_only_read() {
+    try (TestServer server =
+        new TestServer(
+            "busy-reply-threshold=90000", "script-timeout=0", "notify-keyspace-events=K$")) {
+      TestClient script = server.connect();
+      TestClient writer = server.connect();
+      TestClient listener = server.connect();
+      List<TestClient> waiters = List.of(server.connect(), server.connect(), server.connect());
+      TestClient popper = server.connect();
+      writer.expect("mset own 1 read 1", "OK");
+      listener.expectPart("subscribe __keyspace@0__:other", "subscribe");
+      popper.send("blmove queue read left left 0");
+      TestServer.await(() -> server.service().stats().blockedClients.get() == 1);
+      script.send("eval \"redis.call('get', 'read') while true do redis.call('time') end\" 1 own");
+      TestServer.await(() -> server.service().isRunningScript());
+      sendAndAwaitArrival(server, waiters.get(0), "incr own");
+      sendAndAwaitArrival(server, waiters.get(1), "incr read");
+      sendAndAwaitArrival(server, waiters.get(2), "lpush queue a");
+      writer.expect("set other 5", "OK");
+      writer.expect("incr other", "6");
+      writer.expectPart("lpush other a", "WRONGTYPE");
+      writer.expect("get other", "6");
+      assertTrue(listener.read().contains("set"));
+      // The waiting writes have not run: this reads the last commit.
+      writer.expect("mget read queue", "[1, null]");
+      writer.expect("script kill", "OK");
+      assertTrue(script.read().contains("killed"));
+      assertEquals(List.of("2", "2", "1"), waiters.stream().map(TestClient::read).toList());
+      writer.expect("mget own read other", "[2, 2, 6]");
+    }
+  }
+
+  /// Each script reads a key twice and then increments another, while clients change both.
+  @Test
+  void scripts_stay_atomic_while_writes_overtake_them() {
+    try (TestServer server = new TestServer("busy-reply-threshold=90000")) {
+      TestClient script = server.connect();
+      List<String> keys = List.of("read", "sum", "other");
+      List<TestClient> writers = keys.stream().map(_ -> server.connect()).toList();
+      script.expect("set read 0", "OK");
+      for (int round = 1; round <= 5; round++) {
+        script.send(
+            "eval \"local a = redis.call('get', 'read')"
+                + " local t = os.clock() while os.clock() - t < 0.02 do end local b ="
+                + " redis.call('get', 'read') redis.call('incr', 'sum') return b - a\" 0");
+        for (int i = 0; i < keys.size(); i++) {
+          writers.get(i).send("incr " + keys.get(i));
+        }
+        writers.forEach(TestClient::read);
+        assertEquals("0", script.read());
+      }
+      script.expect("mget read sum other", "[5, 10, 5]");
+      script.expect("dbsize", "3");
     }
   }
 

@@ -77,6 +77,10 @@ final class Blocking {
     }
   }
 
+  boolean isAwaited(DatabaseKey key) {
+    return waiters.keys().contains(key);
+  }
+
   int keys() {
     return waiters.keys().size();
   }

@@ -46,6 +46,7 @@ final class ScriptRun implements Caller {
 
   final Call outer;
   final Program program;
+  final Overtaking overtaking;
 
   /// The protocol of the current command.
   boolean resp3;
@@ -55,18 +56,20 @@ final class ScriptRun implements Caller {
   private final boolean readOnly;
   private final long began = System.nanoTime();
   private final long now;
+  private final List<byte[]> declared;
   private final PendingView.Compound compound;
   private final List<Args> deferred = new ArrayList<>();
   private long deferredBytes;
   private boolean wrote;
-  private List<byte[]> declared = List.of();
 
   /// The latest error of a command. It counts only once if the script passes it on.
   private @Nullable String uncounted;
 
-  ScriptRun(Call outer, Program program) {
+  ScriptRun(Call outer, Program program, List<byte[]> declared) {
     this.outer = outer;
     this.program = program;
+    this.declared = declared;
+    overtaking = new Overtaking(outer, declared);
     service = outer.service;
     readOnly = outer.entry.command().has(Flag.READONLY) || program.has(ScriptFlag.NO_WRITES);
     now = outer.db().now();
@@ -82,14 +85,13 @@ final class ScriptRun implements Caller {
   }
 
   /// Runs the script. An exception means that the caller must undo its writes.
-  Reply execute(List<byte[]> keys, List<byte[]> arguments) {
-    declared = keys;
+  Reply execute(List<byte[]> arguments) {
     checkFlags();
     Session session = outer.session;
     int database = session.database;
     int published = service.pubSub.mark();
     try {
-      Reply reply = service.scripting.engine.run(program, keys, arguments, this);
+      Reply reply = service.scripting.engine.run(program, declared, arguments, this);
       if (!outer.inTransaction && !session.canReply(ReplyEncoder.size(reply))) {
         throw new CommandException(
             "OOM the reply exceeds max-client-buffer or max-total-buffer; nothing was changed");
@@ -145,6 +147,9 @@ final class ScriptRun implements Caller {
           "Script killed by user with "
               + (program.function() ? "FUNCTION" : "SCRIPT")
               + " KILL; nothing was changed");
+    } else if (overtaking.hasFailed()) {
+      throw new CommandException(
+          "TRYAGAIN a write failed while the script ran; nothing was changed");
     } else if (limit > 0 && millis > limit) {
       throw CommandException.error(
           "the script ran longer than script-timeout ("
@@ -208,7 +213,9 @@ final class ScriptRun implements Caller {
     if (refusal != null) {
       entry.stats().recordRejection();
       return Reply.error(refusal);
-    } else if (Spreading.isPublish(call) && outer.shard() != service.shard) {
+    }
+    overtaking.note(call);
+    if (Spreading.isPublish(call) && outer.shard() != service.shard) {
       return defer(args);
     }
     wrote |= entry.command().has(Flag.WRITE);

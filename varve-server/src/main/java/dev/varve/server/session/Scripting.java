@@ -144,10 +144,11 @@ final class Scripting {
     } else if (keys > args.size() - 3) {
       throw CommandException.error("Number of keys can't be greater than number of args");
     }
-    ScriptRun run = new ScriptRun(call, scripting.find(call.entry, args));
+    ScriptRun run =
+        new ScriptRun(call, scripting.find(call.entry, args), args.slice(3, 3 + (int) keys));
     scripting.running = run;
     try {
-      return run.execute(args.slice(3, 3 + (int) keys), args.from(3 + (int) keys));
+      return run.execute(args.from(3 + (int) keys));
     } finally {
       scripting.running = null;
       scripting.busy.scriptEnded();

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The state of one client and its queue of requests.
@@ -349,6 +350,31 @@ public final class Session {
     if (flow.shouldResumeInput(loggedIn, blocked != null)) {
       transport.resumeInput();
     }
+  }
+
+  /// Evaluates requests while another session's script holds the thread, and returns whether there
+  /// were any.
+  boolean evaluateWhile(Predicate<Args> admits) {
+    int count = 0;
+    try {
+      while (count < TURN_COMMANDS
+          && canEvaluate()
+          && admits.test(pipelines.element().requests.element())) {
+        count++;
+        Pipeline pipeline = pipelines.element();
+        current = pipeline;
+        waitingSince = pipeline.receivedAt;
+        Args request = pipeline.requests.remove();
+        long _ = service.dispatcher.dispatch(this, service.commands.find(request), request, 0);
+      }
+    } catch (RuntimeException | Error e) {
+      kill(null);
+      throw e;
+    }
+    if (count > 0) {
+      outbox.count();
+    }
+    return count > 0;
   }
 
   private boolean canEvaluate() {
