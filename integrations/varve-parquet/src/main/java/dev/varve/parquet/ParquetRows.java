@@ -156,6 +156,10 @@ final class ParquetRows implements AutoCloseable {
     return reader.getFileMetaData().getKeyValueMetaData();
   }
 
+  List<BlockMetaData> groups() {
+    return reader.getRowGroups();
+  }
+
   long count() {
     return reader.getRecordCount();
   }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import org.apache.parquet.example.data.Group;
+import org.apache.parquet.hadoop.metadata.BlockMetaData;
 import org.apache.parquet.io.api.Binary;
 import org.apache.parquet.schema.Type;
 import org.jspecify.annotations.Nullable;
@@ -68,10 +69,28 @@ public final class ParquetTables implements FileFormat {
       implements Layout {
     @Override
     public Reader open(Found file, int[] wanted, List<Hint> hints) throws IOException {
+      return openPart(file, -1, wanted, hints);
+    }
+
+    /// A part is a row group, which its reader holds in memory.
+    @Override
+    public int parts(Found file) throws IOException {
+      Runtime runtime = Runtime.getRuntime();
+      long limit = runtime.maxMemory() / 8 / runtime.availableProcessors();
+      try (ParquetRows rows = new ParquetRows(file.path())) {
+        return rows.groups().stream().anyMatch(group -> group.getCompressedSize() > limit)
+            ? 0
+            : Math.max(1, rows.groups().size());
+      }
+    }
+
+    @Override
+    public Reader openPart(Found file, int part, int[] wanted, List<Hint> hints)
+        throws IOException {
       ParquetRows rows = new ParquetRows(file.path());
       try {
         rows.checkSchema();
-        return new Scan(this, rows, wanted, hints);
+        return new Scan(this, rows, part, wanted, hints);
       } catch (RuntimeException e) {
         rows.close();
         throw e;
@@ -97,7 +116,8 @@ public final class ParquetTables implements FileFormat {
     /// The rows left, if no column has to be read.
     private long blank;
 
-    Scan(Columns layout, ParquetRows rows, int[] wanted, List<Hint> hints) {
+    /// Reads one row group, or all if `part` is -1.
+    Scan(Columns layout, ParquetRows rows, int part, int[] wanted, List<Hint> hints) {
       this.rows = rows;
       row = new Object[wanted.length];
       for (int column : wanted) {
@@ -113,7 +133,11 @@ public final class ParquetTables implements FileFormat {
           filters.add(new GroupFilter(field, type, hint));
         }
       }
-      rows.keepGroups(block -> filters.stream().allMatch(filter -> filter.mayMatch(block)));
+      List<BlockMetaData> chosen = rows.groups().stream().skip(Math.max(0, part)).limit(1).toList();
+      rows.keepGroups(
+          block ->
+              (part < 0 || chosen.contains(block))
+                  && filters.stream().allMatch(filter -> filter.mayMatch(block)));
       if (fields.isEmpty()) {
         blank = rows.countKept();
       } else {

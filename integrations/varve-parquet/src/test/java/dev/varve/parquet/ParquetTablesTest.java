@@ -57,6 +57,12 @@ class ParquetTablesTest {
                     directory.resolve(part + ".parquet")));
       }
       String from = " FROM read_parquet('" + directory + "/*.parquet', union_by_name = true)";
+      ours.execute("SET max_parallel_workers_per_gather = 1");
+      ours.execute("SET min_parallel_table_scan_size = 0");
+      String ordered = "SELECT sum(id * n) FROM (SELECT id, row_number() OVER () n" + from;
+      ordered += " WHERE id % 3 = 0) q";
+      assertEquals(text(theirs, ordered), text(ours, ordered));
+      assertTrue(text(ours, "EXPLAIN ANALYZE " + ordered).contains("threads=2"));
       for (String condition :
           List.of(
               "id BETWEEN 3000 AND 3010",

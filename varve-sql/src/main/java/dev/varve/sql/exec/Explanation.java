@@ -2,6 +2,7 @@ package dev.varve.sql.exec;
 
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Workspace;
+import dev.varve.sql.exec.operator.ExpectedThreads;
 import dev.varve.sql.exec.operator.Measurement;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.PlanText;
@@ -24,6 +25,7 @@ final class Explanation {
   private final Command command;
   private final IdentityHashMap<Rel, Double> estimates;
   private final IdentityHashMap<Rel, Measurement> measured = new IdentityHashMap<>();
+  private final IdentityHashMap<Rel, Integer> threads = new IdentityHashMap<>();
 
   private record Totals(long rows, double millis, long peakBytes, long spilledBytes) {}
 
@@ -42,11 +44,35 @@ final class Explanation {
     Totals totals = options.analyze() ? measure(context, parameters) : null;
     Totals shown = options.summary() ? totals : null;
     List<PlanText.Line> lines = PlanText.lines(command);
+    if (options.costs() && !options.analyze()) {
+      predictThreads(context, lines);
+    }
     Batch out = new Batch(List.of(columns(options).getFirst().type()));
     for (Object value : options.json() ? List.of(json(lines, shown)) : text(lines, shown)) {
       out.appendValues(new Object[] {value});
     }
     return new StreamResult(out.read(), -1, _ -> {});
+  }
+
+  private void predictThreads(StatementContext context, List<PlanText.Line> lines) {
+    List<Rel> above = new ArrayList<>();
+    for (int i = 0; i < lines.size(); i++) {
+      Rel operator = lines.get(i).operator();
+      if (operator instanceof Rel.Scan || operator instanceof Rel.FileScan) {
+        above.clear();
+        for (int j = i - 1, depth = lines.get(i).depth(); j >= 0; j--) {
+          if (lines.get(j).depth() < depth) {
+            Rel consumer = lines.get(j).operator();
+            if (consumer == null) {
+              break;
+            }
+            above.add(consumer);
+            depth = lines.get(j).depth();
+          }
+        }
+        threads.put(operator, ExpectedThreads.of(context, operator, estimate(operator), above));
+      }
+    }
   }
 
   private Totals measure(StatementContext context, @Nullable Object[] parameters) {
@@ -77,6 +103,9 @@ final class Explanation {
       if (line.operator() != null && options.costs()) {
         notes.add("rows=" + estimate(line.operator()));
       }
+      if (threads.getOrDefault(line.operator(), 1) > 1) {
+        notes.add("up to " + threads.get(line.operator()) + " threads");
+      }
       Measurement actual = measured.get(line.operator());
       if (actual != null) {
         notes.add(actual.describe(options.timing()));
@@ -106,6 +135,11 @@ final class Explanation {
         out.append(", \"Plan Rows\": ").append(estimate(line.operator()));
       }
       Measurement actual = measured.get(line.operator());
+      int helpers =
+          (actual != null ? actual.threads() : threads.getOrDefault(line.operator(), 1)) - 1;
+      if (helpers > 0) {
+        out.append(", \"Workers Planned\": ").append(helpers);
+      }
       if (actual != null) {
         double loops = (double) Math.max(1, actual.loops());
         out.append(

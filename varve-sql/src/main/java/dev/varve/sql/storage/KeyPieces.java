@@ -35,8 +35,13 @@ public final class KeyPieces {
   /// Returns whether some rows of a table reach `min_parallel_table_scan_size`. The size follows
   /// from the number of columns, so that a short statement reads nothing to decide.
   public static boolean isLarge(StatementContext statement, Table table, long rows) {
-    return rows * (16 + 8L * table.columns().size())
-        >= 1024 * statement.settings().get(SettingTable.MIN_PARALLEL_TABLE_SCAN_SIZE);
+    return isLarge(statement, rows, table.columns().size());
+  }
+
+  /// Likewise for rows with a number of columns.
+  public static boolean isLarge(StatementContext statement, long rows, int columns) {
+    return (double) rows * (16 + 8 * columns)
+        >= 1024.0 * statement.settings().get(SettingTable.MIN_PARALLEL_TABLE_SCAN_SIZE);
   }
 
   /// Divides a whole table, or returns null if it is small or forks cannot read it.

@@ -75,6 +75,7 @@ public final class WorkerPool {
 
     // Guarded by this.
     private final BitSet taken = new BitSet();
+    private int starting;
     private int running;
     private boolean finished;
 
@@ -93,6 +94,7 @@ public final class WorkerPool {
           }
           executor.execute(() -> help(lane));
           started = true;
+          starting++;
           taken.set(lane);
         } catch (RejectedExecutionException _) {
           return; // The database is closing.
@@ -106,11 +108,14 @@ public final class WorkerPool {
 
     /// A helper leaves between steps when other statements need its processor.
     private void help(int lane) {
-      boolean more;
       synchronized (this) {
-        more = !finished;
+        if (finished) {
+          return;
+        }
+        starting--;
         running++;
       }
+      boolean more = true;
       try {
         while (more && BUSY.get() <= THREADS_MAX) {
           more = step.test(lane);
@@ -127,6 +132,7 @@ public final class WorkerPool {
 
     synchronized void finish() {
       finished = true;
+      BUSY.addAndGet(-starting);
       boolean interrupted = false;
       while (running > 0) {
         try {

@@ -38,6 +38,18 @@ public interface FileFormat {
 
     /// Opens a file for the columns at some positions. Rows that fail a hint may be left out.
     Reader open(FileDirectory.Found file, int[] columns, List<Hint> hints) throws IOException;
+
+    /// Returns into how many consecutive parts a file can be divided among threads, or 0 if reading
+    /// it takes so much memory that no other should be open.
+    default int parts(FileDirectory.Found file) throws IOException {
+      return 1;
+    }
+
+    /// Like [#open], for one of several [#parts]. Threads may call it at the same time.
+    default Reader openPart(FileDirectory.Found file, int part, int[] columns, List<Hint> hints)
+        throws IOException {
+      return open(file, columns, hints);
+    }
   }
 
   /// The rows of one file.

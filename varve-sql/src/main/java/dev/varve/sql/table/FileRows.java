@@ -2,6 +2,8 @@ package dev.varve.sql.table;
 
 import dev.varve.kv.VarveException;
 import dev.varve.sql.function.FileDirectory;
+import dev.varve.sql.storage.KeyPieces;
+import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -12,6 +14,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of some files, one file after another. The column after the layout's is the file's
@@ -45,6 +48,63 @@ public record FileRows(
   @Override
   public Rows open(Request request) {
     requireAllowed(request.statement().caller().isAdministrator());
+    List<FileFormat.Hint> hints = hints(request);
+    return new Scan(request.statement(), request.columns(), hints, wanted(hints), -1);
+  }
+
+  @Override
+  public @Nullable Pieces split(Request request) {
+    if (!KeyPieces.isLarge(request.statement(), (long) layout.estimatedRows(), 1)) {
+      return null;
+    }
+    List<FileFormat.Hint> hints = hints(request);
+    List<Part> parts = new ArrayList<>();
+    for (FileDirectory.Found file : wanted(hints)) {
+      request.statement().checkCancelled();
+      int count = countParts(file);
+      if (count == 0) {
+        return null;
+      }
+      IntStream.range(0, count).forEach(i -> parts.add(new Part(file, count == 1 ? -1 : i)));
+    }
+    return new Pieces() {
+      @Override
+      public int count() {
+        return parts.size();
+      }
+
+      @Override
+      public Rows open(int piece, StatementContext worker) {
+        Part part = parts.get(piece);
+        return new Scan(worker, request.columns(), hints, List.of(part.file), part.number);
+      }
+    };
+  }
+
+  /// A part of a file, or all of it if the number is -1.
+  private record Part(FileDirectory.Found file, int number) {}
+
+  private int countParts(FileDirectory.Found file) {
+    try {
+      return layout.parts(file);
+    } catch (IOException | VarveException | SqlException _) {
+      return 1; // The scan reports this when it reaches the file.
+    }
+  }
+
+  /// Returns the files whose names can pass the hints.
+  private List<FileDirectory.Found> wanted(List<FileFormat.Hint> hints) {
+    int width = layout.columns().size();
+    return files.stream()
+        .filter(
+            file ->
+                hints.stream()
+                    .allMatch(
+                        h -> h.column() < width || h.mayHoldBetween(file.name(), file.name())))
+        .toList();
+  }
+
+  private List<FileFormat.Hint> hints(Request request) {
     List<FileFormat.Hint> hints = new ArrayList<>();
     int at = 0;
     for (Condition condition : conditions) {
@@ -55,11 +115,12 @@ public record FileRows(
       hints.add(new FileFormat.Hint(condition.column, condition.test, values));
       at += condition.count;
     }
-    return new Scan(request, hints);
+    return hints;
   }
 
   private final class Scan implements Rows {
-    private final Request request;
+    private final StatementContext statement;
+    private final int part;
     private final int[] stored;
 
     /// For each wanted column, its position in `stored`, or -1 for the file's name.
@@ -71,26 +132,23 @@ public record FileRows(
     private FileFormat.@Nullable Reader reader;
     private String name = "";
 
-    Scan(Request request, List<FileFormat.Hint> all) {
-      this.request = request;
+    Scan(
+        StatementContext statement,
+        int[] columns,
+        List<FileFormat.Hint> all,
+        List<FileDirectory.Found> chosen,
+        int part) {
+      this.statement = statement;
+      this.part = part;
       int width = layout.columns().size();
-      stored =
-          Arrays.stream(request.columns()).filter(c -> c < width).distinct().sorted().toArray();
+      stored = Arrays.stream(columns).filter(c -> c < width).distinct().sorted().toArray();
       positions =
-          Arrays.stream(request.columns())
+          Arrays.stream(columns)
               .map(c -> c < width ? Arrays.binarySearch(stored, c) : -1)
               .toArray();
       wanted = new Object[positions.length];
       all.stream().filter(hint -> hint.column() < width).forEach(hints::add);
-      rest =
-          files.stream()
-              .filter(
-                  file ->
-                      all.stream()
-                          .allMatch(
-                              h ->
-                                  h.column() < width || h.mayHoldBetween(file.name(), file.name())))
-              .iterator();
+      rest = chosen.iterator();
     }
 
     @Override
@@ -106,10 +164,13 @@ public record FileRows(
       try {
         while (reader != null || rest.hasNext()) {
           if (reader == null) {
-            request.statement().checkCancelled();
+            statement.checkCancelled();
             FileDirectory.Found file = rest.next();
             name = file.name();
-            reader = layout.open(file, stored, hints);
+            reader =
+                part < 0
+                    ? layout.open(file, stored, hints)
+                    : layout.openPart(file, part, stored, hints);
           }
           @Nullable Object[] row = reader.next();
           if (row != null) {
