@@ -50,20 +50,24 @@ final class BackupCommand implements Callable<Integer> {
         Meter meter = console.meter()) {
       report = lease.store().backup(to, options, meter);
     }
+    print(console, report, true);
+    return ExitCode.DONE;
+  }
+
+  /// @param ofStore false for a cluster, whose shards have no common commit number
+  static void print(Console console, BackupReport report, boolean ofStore) {
     if (console.isJson()) {
       console.json(json(report.backup()).put("nanos", report.elapsed().toNanos()));
     } else {
       console.line(
           "backup "
               + report.backup().number()
-              + " "
-              + summary(report)
+              + (ofStore ? " " + summary(report) : ": " + Amounts.bytes(report.backup().bytes()))
               + ", "
               + Amounts.bytes(report.backup().addedBytes())
               + " new, in "
               + Amounts.time(report.elapsed()));
     }
-    return ExitCode.DONE;
   }
 
   /// What a backup has, for people.

@@ -1,15 +1,16 @@
 package dev.varve.cli;
 
-import dev.varve.Varve;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.JsonLine;
 import dev.varve.cli.console.Meter;
 import dev.varve.cli.console.Table;
 import dev.varve.cli.text.Amounts;
+import dev.varve.cluster.backup.Series;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.Backups;
 import dev.varve.kv.VerifyReport;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -35,15 +36,22 @@ final class BackupsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Backups backups = Varve.backups(from);
-    return check ? check(backups) : list(backups);
+    Backups backups = Series.orStoreBackups(from);
+    Console console = root.console();
+    if (!check) {
+      return print(console, backups.list());
+    }
+    VerifyReport report;
+    try (Meter meter = console.meter()) {
+      report = backups.check(meter);
+    }
+    return print(console, report);
   }
 
-  private int list(Backups backups) {
-    Console console = root.console();
+  static int print(Console console, List<BackupInfo> backups) {
     Table table =
         new Table("", "rlrrrr").row("backup", "created", "commit", "files", "size", "new");
-    for (BackupInfo backup : backups.list()) {
+    for (BackupInfo backup : backups) {
       if (console.isJson()) {
         console.json(BackupCommand.json(backup));
       } else {
@@ -62,12 +70,7 @@ final class BackupsCommand implements Callable<Integer> {
     return ExitCode.DONE;
   }
 
-  private int check(Backups backups) {
-    Console console = root.console();
-    VerifyReport report;
-    try (Meter meter = console.meter()) {
-      report = backups.check(meter);
-    }
+  static int print(Console console, VerifyReport report) {
     if (console.isJson()) {
       console.json(
           new JsonLine()

@@ -5,8 +5,11 @@ import dev.varve.cli.console.JsonLine;
 import dev.varve.cluster.ClusterNode;
 import dev.varve.cluster.NodeDirectory;
 import dev.varve.cluster.NodeFile;
+import dev.varve.cluster.Refounding;
 import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.net.Address;
+import dev.varve.kv.BackupInfo;
+import dev.varve.kv.BackupRetention;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.StoreIoException;
 import dev.varve.kv.UsageException;
@@ -34,6 +37,7 @@ import picocli.CommandLine.Parameters;
 final class ClusterCommand {
   private static final String NODE = "A node's id, or its client address as HOST:PORT.";
 
+  private static final String SERIES = "The name of a subdirectory of every node's --backup-dir.";
   private static final String SHARDS = "The number of data shards to spread the slots over.";
 
   private final VarveCommand root;
@@ -323,21 +327,95 @@ final class ClusterCommand {
   }
 
   @Command(
-      name = "recover",
-      header = "Make a stopped node a new cluster, after the majority is lost.")
-  void recover(
-      @Option(
-              names = "--accept-data-loss",
-              description = "Confirm that writes which this node never received are lost.")
-          boolean accepted) {
-    if (!accepted) {
-      throw new UsageException(
-          "recovery loses the writes that this node never received; stop all nodes and add"
-              + " --accept-data-loss");
+      name = "backup",
+      header = "Back up every shard on its own node, at one instant.",
+      description = "Only the changes since the last backup with this name are written.")
+  void backup(
+      @Parameters(paramLabel = "NAME", description = SERIES) String name,
+      @Option(names = "--full", description = "Copy all data, ignoring earlier backups.")
+          boolean full) {
+    try (RemoteCluster leader = connectToLeader()) {
+      BackupCommand.print(console, leader.backups().backup(name, full), false);
     }
-    console.note("recovered; the old files are in " + directory().recover());
-    console.note("run the node with 'varve cluster start'");
+  }
+
+  @Command(
+      name = "backups",
+      header = "List or verify the backups of the shards.",
+      description = "With --check, exits with 3 if a backup is corrupt.")
+  int backups(
+      @Parameters(paramLabel = "NAME", description = SERIES) String name,
+      @Option(names = "--check", description = "Read all backups and verify their checksums.")
+          boolean check) {
+    try (RemoteCluster leader = connectToLeader()) {
+      return check
+          ? BackupsCommand.print(console, leader.backups().check(name))
+          : BackupsCommand.print(console, leader.backups().list(name));
+    }
+  }
+
+  @Command(name = "prune", header = "Remove old backups of the shards from all nodes.")
+  int prune(
+      @Parameters(paramLabel = "NAME", description = SERIES) String name,
+      @Mixin RetentionChoice retention) {
+    BackupRetention kept = retention.get();
+    try (RemoteCluster leader = connectToLeader()) {
+      return PruneCommand.print(console, leader.backups().prune(name, kept));
+    }
+  }
+
+  @Command(
+      name = "restore",
+      header = "Create and run the first node of a cluster from a backup of the shards.",
+      description = "Join empty nodes. Once there are enough, they load the shards.")
+  int restore(
+      @Parameters(paramLabel = "NAME", description = SERIES) String name,
+      @Mixin NodeOptions options,
+      @Mixin NodeAddress address,
+      @Mixin SiteKey key,
+      @Option(
+              names = "--nodes",
+              paramLabel = "N",
+              required = true,
+              description = "The number of nodes to spread the shards over.")
+          int nodes,
+      @Option(
+              names = "--backup",
+              paramLabel = "N",
+              description = "The backup. Default: the newest.")
+          @Nullable Integer backup,
+      @Option(
+              names = "--replicas",
+              paramLabel = "N",
+              description = "The copies of each shard. Default: as before.")
+          @Nullable Integer replicas) {
+    NodeRun.prepareProcess();
+    ServerConfig config = options.config(path(), NodeOptions.DEFAULT_PORT, console);
+    BackupInfo restored =
+        new Refounding(directory())
+            .restore(
+                address.settings(config, false, List.of()),
+                key.get(),
+                nodes,
+                config,
+                new Refounding.Source(
+                    name, positive("--backup", backup), positive("--replicas", replicas)));
+    console.note("restoring backup " + restored.number() + " of " + restored.made());
     explainJoining();
+    return start(options, address, List.of(), false, null);
+  }
+
+  @Command(
+      name = "recover",
+      header = "Bring back a shard, or the cluster, after its majority is lost.",
+      description =
+          "A data shard is recovered while the cluster runs. Shard 0 is recovered in the"
+              + " directories of the stopped survivors. Without --shard, one stopped node becomes a"
+              + " new, unsharded cluster.")
+  void recover(@Mixin RecoveryChoice choice) {
+    if (choice.run(console, this::directory, this::connectToLeader)) {
+      explainJoining();
+    }
   }
 
   private void explainJoining() {

@@ -1,17 +1,15 @@
 package dev.varve.cli;
 
-import dev.varve.Varve;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.JsonLine;
 import dev.varve.cli.text.Amounts;
+import dev.varve.cluster.backup.Series;
 import dev.varve.kv.BackupRetention;
 import dev.varve.kv.PruneReport;
-import dev.varve.kv.UsageException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// Removes old backups.
@@ -24,14 +22,7 @@ import picocli.CommandLine.Parameters;
 final class PruneCommand implements Callable<Integer> {
   private final VarveCommand root;
 
-  @Option(names = "--last", paramLabel = "N", description = "Keep the last N backups.")
-  private @Nullable Integer last;
-
-  @Option(
-      names = "--newer-than",
-      paramLabel = "AGE",
-      description = "Keep backups newer than AGE, such as 12h or 30d.")
-  private @Nullable String newerThan;
+  @Mixin private RetentionChoice retention = new RetentionChoice();
 
   @Parameters(paramLabel = "BACKUPS", description = "The backup directory.")
   private Path from = Path.of("");
@@ -42,15 +33,11 @@ final class PruneCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Console console = root.console();
-    if (last == null && newerThan == null) {
-      throw new UsageException(
-          "specify the backups to keep with --last N, --newer-than AGE, or both");
-    }
-    BackupRetention retention = BackupRetention.ofLast(last == null ? 1 : last);
-    PruneReport report =
-        Varve.backups(from)
-            .prune(newerThan == null ? retention : retention.withNewerThan(newerThan));
+    BackupRetention kept = retention.get();
+    return print(root.console(), Series.orStoreBackups(from).prune(kept));
+  }
+
+  static int print(Console console, PruneReport report) {
     if (console.isJson()) {
       console.json(
           new JsonLine()

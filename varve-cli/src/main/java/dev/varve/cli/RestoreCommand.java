@@ -4,6 +4,7 @@ import dev.varve.Varve;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Meter;
 import dev.varve.cli.text.Amounts;
+import dev.varve.cluster.backup.Directory;
 import dev.varve.fs.OsFileSystem;
 import dev.varve.kv.BackupReport;
 import dev.varve.kv.RestorePoint;
@@ -87,6 +88,10 @@ final class RestoreCommand implements Callable<Integer> {
     @Nullable Path to = root.directory();
     if (to == null) {
       throw new UsageException("no target specified. Give the new store's directory with -d DIR");
+    }
+    if (new Directory(from).isUsed()) {
+      throw new UsageException(
+          from + " has backups of a cluster's shards; use 'varve cluster restore'");
     }
     BackupReport report;
     try (Meter meter = console.meter()) {

@@ -62,6 +62,7 @@ public final class ClusterNode implements AutoCloseable {
   private final Peers peers;
   private final Status status;
   private final ShardService sharding;
+  private final BackupService backups;
   private final ClusterService service;
   private final Environment environment;
   private final KeyRotation keys;
@@ -116,10 +117,12 @@ public final class ClusterNode implements AutoCloseable {
             directory);
     discovery = new Discovery(network, identity, settings.peerAddress(), seeds);
     keys = new KeyRotation(directory, key, network, status, sharding.site);
+    backups = new BackupService(status, sharding, network, config, disk, directory, raft);
     service =
         new ClusterService(
             status,
             sharding,
+            backups,
             environment.committer().apply(replicas.first().committer()),
             network,
             membership,
@@ -186,7 +189,7 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   /// Leaves more heap outside the budget than a standalone server does, for entries in transit.
-  private static StoreOptions storeOptions(ServerConfig config) {
+  static StoreOptions storeOptions(ServerConfig config) {
     StoreOptions options =
         config.storeOptions(
             StoreOptions.defaults()
@@ -215,6 +218,7 @@ public final class ClusterNode implements AutoCloseable {
     network.handle(
         Peers.REPORT, request -> CompletableFuture.completedFuture(peers.answer(request)));
     network.handle(ShardService.REQUEST, sharding::handle);
+    network.handle(Jobs.SERVICE, backups.jobs::answer);
     network.listen(
         new InetSocketAddress(config.bindAddress(), settings.peerPort()), service::answer);
     try {
@@ -229,6 +233,9 @@ public final class ClusterNode implements AutoCloseable {
     repeat("varve-controller", this::control);
     repeat("varve-mover", sharding.mover::run);
     closers.push(sharding.mover::stop);
+    repeat("varve-backups", backups::tick);
+    repeat("varve-restore", backups::restore);
+    closers.push(backups::close);
   }
 
   private void repeat(String thread, Runnable task) {

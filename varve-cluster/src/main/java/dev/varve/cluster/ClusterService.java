@@ -19,6 +19,7 @@ import dev.varve.kv.UsageException;
 import dev.varve.server.cluster.Addresses;
 import dev.varve.server.cluster.Cluster;
 import dev.varve.server.cluster.ReplicaStatus;
+import dev.varve.server.cluster.ShardBackups;
 import dev.varve.server.cluster.Sharding;
 import dev.varve.server.cluster.Sites;
 import dev.varve.server.reply.CommandException;
@@ -53,10 +54,12 @@ final class ClusterService implements Cluster {
 
   private final Status status;
   private final ShardService sharding;
+  private final ShardBackups backups;
 
   ClusterService(
       Status status,
       ShardService sharding,
+      ShardBackups backups,
       Committer committer,
       Network network,
       Membership membership,
@@ -65,6 +68,7 @@ final class ClusterService implements Cluster {
     this.replica = status.replicas().first();
     this.status = status;
     this.sharding = sharding;
+    this.backups = backups;
     this.committer = committer;
     this.network = network;
     this.peers = status.peers();
@@ -93,6 +97,11 @@ final class ClusterService implements Cluster {
   @Override
   public Sharding sharding() {
     return sharding;
+  }
+
+  @Override
+  public ShardBackups backups() {
+    return backups;
   }
 
   @Override

@@ -27,10 +27,10 @@ import java.util.function.UnaryOperator;
 final class Controller {
   private static final System.Logger LOG = System.getLogger(Controller.class.getName());
   private static final int SHARDS_MAX = 256;
-  private static final int REPLICAS_MAX = 7;
+  static final int REPLICAS_MAX = 7;
 
   /// Each costs threads, memory and heartbeats.
-  private static final int SEATS_PER_NODE_MAX = 32;
+  static final int SEATS_PER_NODE_MAX = 32;
 
   private static final int MIGRATIONS_MAX = 1024;
 
@@ -100,6 +100,9 @@ final class Controller {
       edit(
           draft ->
               List.copyOf(draft.shards.values()).forEach(shard -> settle(draft, shard, sharding)));
+      if (status.formation().problem() != null) {
+        return; // After a restore or a recovery, the nodes of some seats are yet to arrive.
+      }
       edit(this::retireDeadNode);
       update(base -> base.edit(draft -> repair(base, draft)));
       removeVacatedNode();
@@ -116,7 +119,7 @@ final class Controller {
     boolean mayDelete = sharding.writeRefusal() == null;
     Report.Lead lead = status.lead(shard.id()).orElse(null);
     if (lead == null) {
-      if (shard.founder() != 0 && hasLostFounder(shard) && mayDelete) {
+      if (shard.founder() > 0 && hasLostFounder(shard) && mayDelete) {
         draft.shards.remove(shard.id());
         draft.migrations.removeIf(each -> each.to() == shard.id() || each.from() == shard.id());
       }

@@ -5,6 +5,7 @@ import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.net.Identity;
 import dev.varve.cluster.storage.Charter;
 import dev.varve.cluster.storage.Member;
+import dev.varve.cluster.storage.Restoration;
 import dev.varve.cluster.storage.ShardStore;
 import dev.varve.kv.Change;
 import dev.varve.server.reply.CommandException;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// @threads one calls [#tick]; the rest is safe
 final class Formation implements Gate {
   private static final System.Logger LOG = System.getLogger(Formation.class.getName());
+
+  /// Why a restore is not advancing, or empty. Only the leader knows.
+  volatile String obstacle = "";
 
   private final Replica first;
   private final Peers peers;
@@ -58,7 +62,7 @@ final class Formation implements Gate {
             "Every node supports cluster version %s. The cluster's id is %s"
                 .formatted(created.version(), created.id()));
       }
-    } else if (charter.awaitedVoters() > 0 && voters >= charter.awaitedVoters()) {
+    } else if (charter.awaitedVoters() > 0 && voters >= charter.awaitedVoters() && !isRestoring()) {
       save(term, new Charter(charter.version(), charter.id(), 0), "The cluster has formed");
     }
   }
@@ -79,11 +83,21 @@ final class Formation implements Gate {
         data.members().stream().map(Member::id).toList());
   }
 
+  private boolean isRestoring() {
+    Restoration origin = first.data().restoration();
+    return origin != null && origin.pending();
+  }
+
   /// Returns why the cluster serves no client yet, or null if it has formed.
   @Nullable String problem() {
     Charter charter = first.data().charter();
-    return charter == null || charter.awaitedVoters() == 0
-        ? null
+    if (charter == null || charter.awaitedVoters() == 0) {
+      return null;
+    }
+    String problem = obstacle;
+    return isRestoring()
+        ? "the cluster is being restored onto %s nodes%s"
+            .formatted(charter.awaitedVoters(), problem.isEmpty() ? "" : ": " + problem)
         : "the cluster is forming, and waits until " + charter.awaitedVoters() + " nodes vote";
   }
 

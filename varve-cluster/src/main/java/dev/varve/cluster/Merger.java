@@ -11,7 +11,6 @@ import dev.varve.kv.UsageException;
 import dev.varve.server.partition.Image;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -40,16 +39,23 @@ record Merger(Disk disk, NodeDirectory directory, RaftStore raft) {
     Map<Integer, Image> images = new TreeMap<>(Map.of(0, new Image(first.store(), 0)));
     try {
       for (Layout.Shard shard : layout.shards()) {
-        if (layout.slotsOf(shard.id()) == 0) {
-          continue;
-        }
         if (raft.seats().getOrDefault(shard.id(), 0) <= 0) {
+          if (layout.slotsOf(shard.id()) == 0) {
+            continue;
+          }
           throw new UsageException(
-              "this node has no replica of shard " + shard.id() + "; use another node or a backup");
+              "this node has no replica of shard "
+                  + shard.id()
+                  + "; add --shard 0, or use another node or a backup");
         }
-        new Snapshots(disk, directory.shard(shard.id())).replay(new RaftLog(raft, shard.id()));
+        if (layout.slotsOf(shard.id()) > 0) {
+          new Snapshots(disk, directory.shard(shard.id())).replay(new RaftLog(raft, shard.id()));
+        }
         opened.add(new ShardStore(disk, directory.shard(shard.id())));
-        images.put(shard.id(), new Image(opened.getLast().store(), shard.id()));
+        Image.requireMergeable(opened.getLast().store(), shard.id());
+        if (layout.slotsOf(shard.id()) > 0) {
+          images.put(shard.id(), new Image(opened.getLast().store(), shard.id()));
+        }
       }
       return withCopy(
           disk,
@@ -58,27 +64,15 @@ record Merger(Disk disk, NodeDirectory directory, RaftStore raft) {
           merged -> {
             Image target = new Image(merged, 0);
             target.clear();
-            images.forEach((id, image) -> copy(image, slots(layout, id), images, target));
+            images.forEach(
+                (id, image) -> {
+                  image.resolve(images);
+                  target.addAll(image, Layout.slotsOf(layout.slots(), id));
+                });
             return use.apply(merged);
           });
     } finally {
       opened.forEach(ShardStore::close);
-    }
-  }
-
-  private static BitSet slots(Layout layout, int shard) {
-    BitSet slots = new BitSet();
-    layout.slots().stream()
-        .filter(range -> range.shard() == shard)
-        .forEach(range -> slots.set(range.first(), range.last() + 1));
-    return slots;
-  }
-
-  private static void copy(Image source, BitSet slots, Map<Integer, Image> all, Image target) {
-    source.resolve(all);
-    source.select(slots);
-    for (byte[] page = source.nextPage(); page.length > 0; page = source.nextPage()) {
-      target.add(page);
     }
   }
 }

@@ -103,6 +103,10 @@ public final class NodeDirectory {
     write(root.resolve("cluster.id"), id + "\n");
   }
 
+  Path root() {
+    return root;
+  }
+
   Path state() {
     return root.resolve("state");
   }
@@ -161,11 +165,15 @@ public final class NodeDirectory {
   /// Creates a node that joins the cluster of `settings.peers()` when it starts.
   public void join(NodeFile settings, Path keyFile) {
     requireNew();
+    requireNoStore();
+    Disk.rename(prepare(settings, ClusterKey.read(keyFile)).root, root);
+  }
+
+  void requireNoStore() {
     if (Files.exists(parent.resolve("CATALOG"))) {
       throw new UsageException(
           parent + " holds a store, which cannot be merged into a cluster; use an empty directory");
     }
-    Disk.rename(prepare(settings, ClusterKey.read(keyFile)).root, root);
   }
 
   /// Makes this node the only member of a new cluster, and returns where its old files are kept.
@@ -284,7 +292,7 @@ public final class NodeDirectory {
     }
   }
 
-  private NodeDirectory prepare(NodeFile settings, ClusterKey key) {
+  NodeDirectory prepare(NodeFile settings, ClusterKey key) {
     NodeDirectory next = new NodeDirectory(parent, "cluster.new", keys);
     Disk.delete(next.root);
     Disk.access(parent, () -> OsFileSystem.INSTANCE.createDirectories(next.root));

@@ -274,7 +274,10 @@ final class Peers {
     for (Heard each : heard.values()) {
       Member node = each.report.member();
       Report.Group group = each.report.group(shard).orElse(null);
-      if (group == null || leads != (node.id() == self.id()) || !isReachable(node)) {
+      if (group == null
+          || leads != (node.id() == self.id())
+          || !isReachable(node)
+          || (shard != 0 && replicas.first().data().layout().isVacated(shard, group.id()))) {
         continue;
       }
       if (leads || (followed != null && followed.getIdx() == group.id())) {

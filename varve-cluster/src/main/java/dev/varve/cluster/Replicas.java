@@ -16,6 +16,8 @@ import dev.varve.cluster.storage.Member;
 import dev.varve.cluster.storage.RaftLog;
 import dev.varve.cluster.storage.RaftStore;
 import dev.varve.cluster.storage.Snapshots;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -108,10 +110,7 @@ final class Replicas implements AutoCloseable {
   void follow(Layout layout) {
     for (Replica replica : data.values()) {
       int seat = replica.self().id();
-      if (seat < layout.nextId()
-          && layout.shard(replica.shard()).stream()
-              .flatMap(shard -> shard.seats().stream())
-              .noneMatch(each -> each.id() == seat)) {
+      if (layout.isVacated(replica.shard(), seat)) {
         remove(replica.shard());
         replica.close();
         raft.saveSeat(replica.shard(), -seat);
@@ -142,12 +141,32 @@ final class Replicas implements AutoCloseable {
     erase(shard.id());
     if (shard.founder() == seat) {
       new Snapshots(disk, directory.shard(shard.id())).found(first.self().seated(seat));
+    } else if (shard.founder() == -seat && !claimRestored(shard.id(), seat)) {
+      return;
     }
     raft.saveSeat(shard.id(), seat);
     start(shard.id(), seat);
   }
 
+  /// Makes the store that was built for a shard the data of a seat. Returns false if it is gone.
+  private boolean claimRestored(int shard, int seat) {
+    Path ready = ShardBuilder.ready(directory, shard);
+    if (Files.exists(ready)) {
+      new Snapshots(disk, ready).found(first.self().seated(seat));
+      Disk.rename(ready, claimed(seat));
+    }
+    return Files.exists(claimed(seat));
+  }
+
+  /// Holds a restored shard until its seat is recorded.
+  private Path claimed(int seat) {
+    return directory.state().resolve("seat-" + seat);
+  }
+
   private void start(int shard, int seat) {
+    if (Files.exists(claimed(seat))) {
+      Disk.rename(claimed(seat), directory.shard(shard));
+    }
     Replica replica =
         new Replica(
             shard,

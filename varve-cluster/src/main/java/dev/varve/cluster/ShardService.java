@@ -35,6 +35,7 @@ final class ShardService implements Sharding {
   final Controller controller;
   final Mover mover;
   final Site site;
+  final StaleSeats staleSeats;
   private final Status status;
   private final Replicas replicas;
   private final Network network;
@@ -59,6 +60,7 @@ final class ShardService implements Sharding {
     this.onStep = onStep;
     this.disk = disk;
     this.directory = directory;
+    staleSeats = new StaleSeats(status, network.limits());
     mover = new Mover(controller, status, this);
     site = new Site(new SiteHost(status, this), network);
   }
@@ -71,13 +73,18 @@ final class ShardService implements Sharding {
         : server.partitions().handle(request);
   }
 
-  /// See [WholeShards#cut]. Blocks.
+  /// See [WholeShards#cut()]. Blocks.
   Map<Integer, Long> cut() {
+    return cut(indexes -> indexes);
+  }
+
+  /// See [WholeShards#cut(Function)]. Blocks.
+  <T> T cut(Function<Map<Integer, Long>, T> whileLocked) {
     VarveServer server = holder.server();
     if (server == null) {
       throw new NotCommittedException("the node is starting");
     }
-    return server.partitions().whole().cut();
+    return server.partitions().whole().cut(whileLocked);
   }
 
   @Override
@@ -105,7 +112,7 @@ final class ShardService implements Sharding {
     return Stream.concat(
             Stream.of(0),
             controller.layout().shards().stream()
-                .filter(shard -> shard.founder() == 0)
+                .filter(shard -> shard.founder() == 0 || shard.isRestoring())
                 .map(Layout.Shard::id))
         .toList();
   }
@@ -119,7 +126,7 @@ final class ShardService implements Sharding {
   @Override
   public boolean leads(int shard, long term) {
     Replica replica = replicas.get(shard);
-    return replica != null && replica.leads(term);
+    return replica != null && replica.leads(term) && !staleSeats.includes(replica);
   }
 
   @Override
@@ -130,7 +137,7 @@ final class ShardService implements Sharding {
   @Override
   public boolean isFresh(int shard) {
     Replica replica = replicas.get(shard);
-    return replica != null && replica.isFresh();
+    return replica != null && replica.isFresh() && !staleSeats.includes(replica);
   }
 
   @Override

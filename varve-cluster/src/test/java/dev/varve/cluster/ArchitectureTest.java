@@ -19,6 +19,7 @@ final class ArchitectureTest {
           ROOT + ".balance",
           ROOT + ".net",
           ROOT + ".storage",
+          ROOT + ".backup",
           ROOT + ".group",
           ROOT + ".site",
           ROOT);

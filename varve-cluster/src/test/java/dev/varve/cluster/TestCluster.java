@@ -6,12 +6,14 @@ import dev.varve.cluster.group.Tuning;
 import dev.varve.cluster.net.Address;
 import dev.varve.fs.OsFileSystem;
 import dev.varve.kv.ByteSize;
+import dev.varve.kv.KeyProvider;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.config.ServerConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -23,6 +25,8 @@ final class TestCluster implements AutoCloseable {
   String memory = "16MiB";
   String disk = "0";
   UnaryOperator<Address> route = same -> same;
+  volatile Consumer<String> onStep = _ -> {};
+  KeyProvider keys;
   private final Path root;
   private final Tuning tuning;
   private final Map<Integer, ClusterNode> running = new TreeMap<>();
@@ -45,7 +49,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   NodeDirectory directory(int node) {
-    return new NodeDirectory(path(node));
+    return new NodeDirectory(path(node), keys);
   }
 
   int port(int node) {
@@ -66,23 +70,36 @@ final class TestCluster implements AutoCloseable {
 
   /// Creates and starts a node; node 0 founds the cluster.
   void add(int node, boolean learner) {
-    Nodes.create(path(node), node == 0 ? null : path(0), learner);
+    if (keys != null && node == 0) {
+      directory(0).init(new Address(Nodes.HOST, Nodes.freePort()), Nodes.freePort());
+    } else {
+      Nodes.create(path(node), node == 0 ? null : path(0), learner);
+    }
     start(node);
   }
 
+  Path backups(int node) {
+    return root.resolve("backups-" + node);
+  }
+
+  ServerConfig config(int node) {
+    return ServerConfig.defaults()
+        .with("http-port", "0")
+        .with("password-iterations", "1")
+        .with("store.memory", memory)
+        .with("store.disk", disk)
+        .with("store.segment", "1MiB")
+        .with("backup-dir", backups(node).toString());
+  }
+
   void start(int node) {
-    ServerConfig config =
-        ServerConfig.defaults()
-            .with("http-port", "0")
-            .with("password-iterations", "1")
-            .with("store.memory", memory)
-            .with("store.disk", disk)
-            .with("store.segment", "1MiB")
-            .with("backup-dir", root.resolve("backups-" + node).toString());
     Environment environment =
         new Environment(
-            new ShortDisk(OsFileSystem.INSTANCE, path(node)), route, same -> same, _ -> {});
-    running.put(node, ClusterNode.start(directory(node), config, tuning, environment));
+            new ShortDisk(OsFileSystem.INSTANCE, path(node)),
+            route,
+            same -> same,
+            step -> onStep.accept(step));
+    running.put(node, ClusterNode.start(directory(node), config(node), tuning, environment));
   }
 
   void stop(int node) {

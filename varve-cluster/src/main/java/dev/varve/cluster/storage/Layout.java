@@ -5,6 +5,7 @@ import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.datatype.Slots;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -54,12 +55,18 @@ public record Layout(
 
   /// A data shard.
   ///
-  /// @param founder the seat that creates the Raft group, or 0 once the group exists
+  /// @param founder the seat that creates the Raft group, or 0 once the group exists. It is negated
+  ///   if the group starts with restored data instead of none.
   /// @param leader the node that should lead, or 0
   /// @param draining whether to delete the shard once it has no slots
   public record Shard(int id, int founder, int leader, boolean draining, List<Seat> seats) {
     public Shard withSeats(List<Seat> changed) {
       return new Shard(id, founder, leader, draining, List.copyOf(changed));
+    }
+
+    /// Returns whether the shard has data, but no Raft group yet.
+    public boolean isRestoring() {
+      return founder < 0;
     }
 
     public Shard withLeader(int node) {
@@ -137,6 +144,28 @@ public record Layout(
         .sum();
   }
 
+  /// Returns the slots that a slot map gives to a shard.
+  public static BitSet slotsOf(List<LayoutStatus.Range> slots, int shard) {
+    BitSet owned = new BitSet();
+    slots.stream()
+        .filter(range -> range.shard() == shard)
+        .forEach(range -> owned.set(range.first(), range.last() + 1));
+    return owned;
+  }
+
+  /// Returns whether a seat of a data shard has been given up.
+  public boolean isVacated(int shard, int seat) {
+    // A plain loop, since this runs for every command.
+    for (Shard each : shards) {
+      for (int i = 0; each.id == shard && i < each.seats.size(); i++) {
+        if (each.seats.get(i).id == seat) {
+          return false;
+        }
+      }
+    }
+    return seat < nextId;
+  }
+
   /// Returns a changed copy.
   public Layout edit(Consumer<Draft> change) {
     Draft draft = new Draft(this);
@@ -184,6 +213,13 @@ public record Layout(
       List<Seat> seats = nodes.stream().map(node -> new Seat(nextId++, node, false)).toList();
       put(new Shard(id, seats.getFirst().id, nodes.getFirst(), false, seats));
       nextShard = Math.max(nextShard, id + 1);
+    }
+
+    /// Replaces all seats of a shard. The first of `nodes` has built its data.
+    public void restoreShard(int id, List<Integer> nodes) {
+      boolean draining = shards.containsKey(id) && shards.get(id).draining;
+      List<Seat> seats = nodes.stream().map(node -> new Seat(nextId++, node, false)).toList();
+      put(new Shard(id, -seats.getFirst().id, nodes.getFirst(), draining, seats));
     }
 
     public void queue(int first, int last, int from, int to) {

@@ -40,6 +40,7 @@ public final class ShardStore implements AutoCloseable {
   private static final String CHARTER = LAYER_PREFIX + LAYER + ":charter";
   private static final byte[] CHARTER_KEY = {'c'};
   private static final byte[] CURRENT = {'l'};
+  private static final byte[] RESTORATION = {'r'};
   private static final byte[] APPLIED = {'a'};
 
   /// Puts into this keyspace are published messages, and are not stored.
@@ -64,6 +65,7 @@ public final class ShardStore implements AutoCloseable {
   private volatile List<Member> members;
   private volatile Layout layout;
   private volatile @Nullable Charter charter;
+  private volatile @Nullable Restoration restoration;
 
   /// Opens or creates the store in a shard's directory.
   public ShardStore(Disk disk, Path shard) {
@@ -73,6 +75,7 @@ public final class ShardStore implements AutoCloseable {
     layoutTable = store.layerKeyspace(LAYER, "layout", KeyspaceOptions.of(EngineKind.RBTREE));
     charterTable = store.layerKeyspace(LAYER, "charter", KeyspaceOptions.of(EngineKind.RBTREE));
     layout = readLayout();
+    restoration = readRestoration();
     charter = readCharter();
     applied = Disk.number(position.get(APPLIED), 0);
     members = readMembers();
@@ -119,6 +122,21 @@ public final class ShardStore implements AutoCloseable {
   /// Returns the change that replaces the layout.
   public static Change save(Layout changed) {
     return new Change.Put(LAYOUT, CURRENT, changed.toBytes());
+  }
+
+  /// Returns the backup that the cluster was restored from, if this is shard 0 and there is one.
+  public @Nullable Restoration restoration() {
+    return restoration;
+  }
+
+  private @Nullable Restoration readRestoration() {
+    byte[] stored = layoutTable.get(RESTORATION);
+    return stored == null ? null : Restoration.parse(stored);
+  }
+
+  /// Returns the change that records a restore.
+  public static Change save(Restoration changed) {
+    return new Change.Put(LAYOUT, RESTORATION, changed.toBytes());
   }
 
   /// Returns the cluster's charter, if this is shard 0 and the cluster has one.
@@ -183,6 +201,7 @@ public final class ShardStore implements AutoCloseable {
     }
     if (batch.keyspaces().stream().anyMatch(each -> each.id() == layoutTable.id())) {
       layout = readLayout();
+      restoration = readRestoration();
     }
     if (batch.keyspaces().stream().anyMatch(each -> each.id() == charterTable.id())) {
       charter = readCharter();
@@ -265,6 +284,16 @@ public final class ShardStore implements AutoCloseable {
         .forEach(layer -> all.addAll(store.layerKeyspaces(layer).values()));
     all.sort(Comparator.comparing(Keyspace::name));
     return all;
+  }
+
+  /// Returns the keyspaces that belong in a backup, sorted by name: the clients' data and the
+  /// layout.
+  public List<Keyspace> backedUp() {
+    return replicated().stream()
+        .filter(
+            each ->
+                each.name().equals(LAYOUT) || !each.name().startsWith(LAYER_PREFIX + LAYER + ":"))
+        .toList();
   }
 
   /// Starts computing a checksum of the replicated data as it is now.

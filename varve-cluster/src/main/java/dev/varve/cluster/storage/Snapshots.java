@@ -10,10 +10,12 @@ import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
+import dev.varve.kv.Change;
 import dev.varve.kv.CheckpointReport;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The Raft snapshots of a shard. Each is a checkpoint at or after the snapshot's log index.
@@ -53,15 +55,17 @@ public final class Snapshots {
   public void found(Store source, Member founder, Charter charter) {
     Disk.access(shard, () -> disk.fileSystem().createDirectories(directory()));
     source.checkpoint(ShardStore.directory(shard));
-    found(founder, charter);
+    found(founder, charter, List.of());
   }
 
-  /// Creates an empty data shard.
+  /// Creates a data shard, with the data that is in its directory.
   public void found(Member founder) {
-    found(founder, null);
+    found(founder, null, List.of());
   }
 
-  private void found(Member founder, @Nullable Charter charter) {
+  /// Makes the data in the directory, after `changes`, the first snapshot of a new group.
+  public void found(Member founder, @Nullable Charter charter, List<Change> changes) {
+    Disk.delete(directory());
     SnapshotStorage storage = offline();
     Disk.access(
         shard,
@@ -69,6 +73,7 @@ public final class Snapshots {
           try (ShardStore data = new ShardStore(disk, shard);
               SnapshotWriter writer = storage.create()) {
             data.found(founder, charter);
+            data.apply(FIRST, changes);
             save(data, writer);
             writer.saveMeta(
                 RaftOutter.SnapshotMeta.newBuilder()

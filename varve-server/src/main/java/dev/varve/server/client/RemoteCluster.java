@@ -91,6 +91,11 @@ public final class RemoteCluster implements AutoCloseable {
     return new Cluster.Checksums(Requests.number(reply.getFirst()), sums);
   }
 
+  /// Returns the commands for backups of the shards, on the same connection.
+  public RemoteBackups backups() {
+    return new RemoteBackups(requests);
+  }
+
   /// Returns the commands for a second site, on the same connection.
   public RemoteSites sites() {
     return new RemoteSites(requests);

@@ -21,6 +21,9 @@ public interface Cluster {
   /// Returns the replication to or from a second site.
   Sites sites();
 
+  /// Returns the backups and the recovery of single shards.
+  ShardBackups backups();
+
   /// Returns the committer of shard 0.
   Committer committer();
 

@@ -51,6 +51,7 @@ public enum Setting {
   BACKUP_DIR(Kind.TEXT, ""),
   BACKUP_INTERVAL(Kind.DURATION, "0"),
   BACKUP_KEEP(Kind.COUNT, "7"),
+  BACKUP_SHARDS(Kind.BOOLEAN, "false"),
   VERIFY_INTERVAL(Kind.DURATION, "7d"),
   VERIFY_RATE(Kind.BYTES, "16MiB"),
   MAXMEMORY(Kind.LIMIT, "0"),

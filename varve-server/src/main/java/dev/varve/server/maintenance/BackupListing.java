@@ -1,6 +1,5 @@
 package dev.varve.server.maintenance;
 
-import dev.varve.Varve;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.UsageException;
 import dev.varve.kv.VarveException;
@@ -40,26 +39,26 @@ public record BackupListing(
         config.number(Setting.BACKUP_KEEP),
         maintenance.backupStatus(),
         maintenance.verifyStatus(),
-        root == null || !Files.isDirectory(root) ? List.of() : list(root));
+        root == null || !Files.isDirectory(root) ? List.of() : list(maintenance, root));
   }
 
-  private static List<Series> list(Path root) {
+  private static List<Series> list(Maintenance maintenance, Path root) {
     try (Stream<Path> children = Files.list(root)) {
       return children
           .filter(Files::isDirectory)
           .map(child -> child.getFileName().toString())
           .filter(Maintenance.BACKUP_NAME.asMatchPredicate())
           .sorted()
-          .map(name -> read(root, name))
+          .map(name -> read(maintenance, root, name))
           .toList();
     } catch (IOException e) {
       throw new UsageException("cannot read the backup-dir " + root + ": " + e);
     }
   }
 
-  private static Series read(Path root, String name) {
+  private static Series read(Maintenance maintenance, Path root, String name) {
     try {
-      return new Series(name, Varve.backups(root.resolve(name)).list(), null);
+      return new Series(name, maintenance.backupsIn(root.resolve(name)).list(), null);
     } catch (VarveException e) {
       return new Series(name, List.of(), e.getMessage());
     }

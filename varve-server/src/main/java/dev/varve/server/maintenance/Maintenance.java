@@ -6,12 +6,14 @@ import dev.varve.Varve;
 import dev.varve.kv.BackupOptions;
 import dev.varve.kv.BackupReport;
 import dev.varve.kv.BackupRetention;
+import dev.varve.kv.Backups;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.kv.VerifyReport;
+import dev.varve.server.cluster.ShardBackups;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import java.nio.ByteBuffer;
@@ -63,6 +65,7 @@ public final class Maintenance implements Executor, AutoCloseable {
   private final AtomicReference<Status> verifyStatus = new AtomicReference<>(new Status(0, null));
   private volatile boolean closed;
   private @Nullable Function<Function<Store, BackupReport>, BackupReport> source;
+  private @Nullable ShardBackups shards;
 
   public Maintenance(Store store, ServerConfig config) {
     this.store = store;
@@ -72,9 +75,16 @@ public final class Maintenance implements Executor, AutoCloseable {
     }
   }
 
-  /// Lets `provider` choose the store of each backup. Call it before [#start].
-  public void backUpThrough(Function<Function<Store, BackupReport>, BackupReport> provider) {
+  /// Makes this a cluster's node, where `provider` chooses the store of each backup. Call it before
+  /// [#start].
+  public void backUpThrough(
+      Function<Function<Store, BackupReport>, BackupReport> provider, ShardBackups ofShards) {
     source = provider;
+    shards = ofShards;
+  }
+
+  Backups backupsIn(Path directory) {
+    return shards == null ? Varve.backups(directory) : shards.inDirectory(directory);
   }
 
   /// Starts the schedules.
@@ -133,7 +143,7 @@ public final class Maintenance implements Executor, AutoCloseable {
 
   /// Adds a backup to the subdirectory `name` of `backup-dir`.
   public BackupReport backup(String name, BackupOptions options) {
-    Path directory = backupDirectory(name);
+    Path directory = backupDirectory(config, name);
     Function<Store, BackupReport> backup =
         from ->
             from.backup(
@@ -141,7 +151,8 @@ public final class Maintenance implements Executor, AutoCloseable {
     return source == null ? backup.apply(store) : source.apply(backup);
   }
 
-  private Path backupDirectory(String name) {
+  /// Returns the subdirectory `name` of `backup-dir`, and rejects a name that is a path.
+  public static Path backupDirectory(ServerConfig config, String name) {
     Path root = config.path(Setting.BACKUP_DIR);
     if (root == null) {
       throw new UsageException(
@@ -155,8 +166,14 @@ public final class Maintenance implements Executor, AutoCloseable {
   }
 
   private void backupAndPrune() {
+    if (shards != null && config.number(Setting.BACKUP_SHARDS) == 1) {
+      if (shards.backUpOnSchedule((int) config.number(Setting.BACKUP_KEEP))) {
+        backupStatus.updateAndGet(last -> last.after(null));
+      }
+      return;
+    }
     backup(SCHEDULED, BackupOptions.defaults());
-    Varve.backups(backupDirectory(SCHEDULED))
+    Varve.backups(backupDirectory(config, SCHEDULED))
         .prune(BackupRetention.ofLast((int) config.number(Setting.BACKUP_KEEP)));
     backupStatus.updateAndGet(last -> last.after(null));
   }

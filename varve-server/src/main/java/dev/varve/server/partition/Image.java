@@ -3,12 +3,15 @@ package dev.varve.server.partition;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.Store;
+import dev.varve.kv.UsageException;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.datatype.KeyListener;
 import dev.varve.server.datatype.SlotCopy;
+import dev.varve.server.datatype.Slots;
 import dev.varve.server.shard.StoreView;
 import dev.varve.server.shard.Table;
 import dev.varve.server.shard.View;
+import dev.varve.sql.storage.Storage;
 import java.util.BitSet;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,22 @@ public final class Image implements AutoCloseable {
     unread = ownership.slots();
   }
 
+  /// Returns the slots that a shard owned at a snapshot.
+  public static BitSet slotsAt(Store store, int shard, Snapshot snapshot) {
+    return new Ownership(new StoreView(store, snapshot), shard).slots();
+  }
+
+  /// Throws if a shard's data would be lost by merging its keys into shard 0.
+  public static void requireMergeable(Store store, int shard) {
+    if (shard != 0
+        && store.layerKeyspaces(Storage.LAYER).values().stream()
+            .anyMatch(each -> !each.isEmpty())) {
+      throw new UsageException(
+          "shard %s holds distributed SQL tables, which cannot be merged into one store; use 'varve cluster backup' or 'varve cluster recover --shard'"
+              .formatted(shard));
+    }
+  }
+
   /// Returns the slots that the shard owns.
   public BitSet slots() {
     return ownership.slots();
@@ -69,6 +88,37 @@ public final class Image implements AutoCloseable {
   /// Adds a page of another image.
   public void add(byte[] page) {
     SlotCopy.receive(databases, page);
+  }
+
+  /// Adds the keys of some slots of another image.
+  public void addAll(Image source, BitSet slots) {
+    source.select(slots);
+    for (byte[] page = source.nextPage(); page.length > 0; page = source.nextPage()) {
+      add(page);
+    }
+  }
+
+  /// Makes the shard own exactly `slots`, and ends its part in a migration. Returns those of them
+  /// whose keys it has; all other keys are deleted.
+  ///
+  /// @param switching the attempt that the slot map has just committed for this shard, or 0
+  public BitSet conform(BitSet slots, long switching) {
+    Ownership.Move move = ownership.move();
+    BitSet kept = ownership.slots();
+    if (move.role() == Ownership.Role.RECEIVING && move.attempt() == switching) {
+      kept.set(move.first(), move.last() + 1);
+    }
+    kept.and(slots);
+    for (int first = kept.nextClearBit(0); first < Slots.COUNT; ) {
+      int end = kept.nextSetBit(first) < 0 ? Slots.COUNT : kept.nextSetBit(first);
+      while (first < end) {
+        first = SlotCopy.purge(databases, first, end - 1);
+      }
+      first = kept.nextClearBit(end);
+    }
+    ownership.save(
+        new Ownership.Move(Math.max(move.attempt(), switching), Ownership.Role.NONE, 0, 0), slots);
+    return kept;
   }
 
   /// Applies the intents of the transactions that have committed in their home's image.

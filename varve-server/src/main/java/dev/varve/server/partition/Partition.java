@@ -227,7 +227,14 @@ public final class Partition {
         response.complete(Request.done().toBytes());
       }
       case IN_DOUBT -> respond(response, participant.inDoubt());
-      case PIN -> pin(participant.require(in.id()).id, in.flag(), response);
+      case PIN -> {
+        UUID transaction = participant.require(in.id()).id;
+        boolean keep = in.flag();
+        if (keep) {
+          Image.requireMergeable(store, id);
+        }
+        pin(transaction, keep, response);
+      }
       case PINNED_PAGE -> {
         Image pin = pins.get(in.id());
         if (pin == null) {

@@ -41,7 +41,7 @@ final class ClusterCommands {
 
   /// Returns whether only the leader of shard 0 can run a command.
   static boolean needsLeader(String name) {
-    return FOR_THE_LEADER.contains(name);
+    return FOR_THE_LEADER.contains(name) || BackupCommands.NAMES.contains(name);
   }
 
   static void addTo(CommandTable table) {
@@ -114,6 +114,7 @@ final class ClusterCommands {
     addSharding(table);
     addTransactions(table);
     SiteCommands.addTo(table);
+    BackupCommands.addTo(table);
     mode(table, "readonly", "Allows reads from a follower.", session -> session.staleReads = true);
     mode(table, "readwrite", "Ends READONLY.", session -> session.staleReads = false);
     mode(table, "asking", "Succeeds in a cluster; Varve never replies ASK.", _ -> {});

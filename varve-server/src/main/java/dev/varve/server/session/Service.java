@@ -144,7 +144,8 @@ public final class Service implements AutoCloseable {
       databases = local.first.databases();
       capacity = local.capacity(local.first);
       maintenance.backUpThrough(
-          backup -> local.isSharded() ? backUpAllShards(local, backup) : backup.apply(store));
+          backup -> local.isSharded() ? backUpAllShards(local, backup) : backup.apply(store),
+          cluster.backups());
     }
     following = new Following(this);
     housekeeping = new Housekeeping(this, store.memoryReservation());

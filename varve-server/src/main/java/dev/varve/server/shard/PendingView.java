@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads the shard's thread only
 public final class PendingView implements View {
-  static final String LAYER = "redis";
+  public static final String LAYER = "redis";
 
   /// Heap bytes of a pending write besides its key and value.
   private static final int WRITE_OVERHEAD = 112;

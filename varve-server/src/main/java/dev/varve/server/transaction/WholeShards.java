@@ -126,10 +126,17 @@ public record WholeShards(Coordinator coordinator) {
   /// Returns a log index of each shard, such that every transaction is before or after all of them,
   /// and every slot has one owner.
   public Map<Integer, Long> cut() {
-    return onAll(transaction -> pin(transaction, false));
+    return cut(indexes -> indexes);
   }
 
-  private Map<Integer, Long> pin(Transaction transaction, boolean keep) {
+  /// Passes such indexes to `whileLocked`, and returns its result once the locks have proved to be
+  /// held throughout. It is called again after a [NotCommittedException].
+  public <T> T cut(Function<Map<Integer, Long>, T> whileLocked) {
+    return onAll(transaction -> pin(transaction, false, whileLocked));
+  }
+
+  private <T> T pin(
+      Transaction transaction, boolean keep, Function<Map<Integer, Long>, T> whileLocked) {
     transaction.flush();
     Map<Integer, CompletableFuture<Packet.Reader>> asked = new TreeMap<>();
     transaction
@@ -149,11 +156,12 @@ public record WholeShards(Coordinator coordinator) {
       claims += slots.cardinality();
       owned.or(slots);
     }
-    transaction.release();
     if (claims != Slots.COUNT || owned.cardinality() != Slots.COUNT) {
       throw new NotCommittedException("a slot is moving");
     }
-    return indexes;
+    T result = whileLocked.apply(indexes);
+    transaction.release();
+    return result;
   }
 
   /// Replaces the keys in a store with those of the whole cluster at one instant.
@@ -162,7 +170,7 @@ public record WholeShards(Coordinator coordinator) {
       onAll(
           transaction -> {
             try {
-              Queue<Integer> unread = new ArrayDeque<>(pin(transaction, true).keySet());
+              Queue<Integer> unread = new ArrayDeque<>(pin(transaction, true, Map::keySet));
               target.clear();
               // Taking turns keeps every pin in use.
               while (!unread.isEmpty()) {

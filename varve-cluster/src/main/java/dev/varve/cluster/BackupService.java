@@ -1,0 +1,149 @@
+package dev.varve.cluster;
+
+import dev.varve.cluster.backup.Series;
+import dev.varve.cluster.group.Replica;
+import dev.varve.cluster.net.Network;
+import dev.varve.cluster.storage.Disk;
+import dev.varve.cluster.storage.RaftStore;
+import dev.varve.kv.BackupInfo;
+import dev.varve.kv.BackupReport;
+import dev.varve.kv.BackupRetention;
+import dev.varve.kv.Backups;
+import dev.varve.kv.CorruptionException;
+import dev.varve.kv.ProgressListener;
+import dev.varve.kv.PruneReport;
+import dev.varve.kv.UsageException;
+import dev.varve.kv.VerifyReport;
+import dev.varve.server.cluster.ShardBackups;
+import dev.varve.server.config.ServerConfig;
+import dev.varve.server.maintenance.Maintenance;
+import dev.varve.server.reply.CommandException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Backups and recovery per shard, on one node.
+///
+/// @threads safe
+final class BackupService implements ShardBackups, AutoCloseable {
+  final Jobs jobs;
+  private final Status status;
+  private final ShardService sharding;
+  private final Volumes volumes;
+  private final Pins pins;
+  private final ShardBuilder builder;
+  private final Restorer restorer;
+  private volatile boolean closed;
+
+  BackupService(
+      Status status,
+      ShardService sharding,
+      Network network,
+      ServerConfig config,
+      Disk disk,
+      NodeDirectory directory,
+      RaftStore raft) {
+    this.status = status;
+    this.sharding = sharding;
+    jobs = new Jobs(network, status.peers(), status.replicas().first().self().id());
+    volumes = new Volumes(jobs, status, config);
+    pins = new Pins(jobs, status.replicas(), volumes, disk.keys());
+    builder = new ShardBuilder(jobs, status, volumes, disk, directory, raft);
+    restorer = new Restorer(jobs, status, sharding, volumes);
+  }
+
+  /// Returns a check that throws once this node has lost its present leadership of shard 0.
+  private Runnable whileLeading() {
+    Replica first = status.replicas().first();
+    long term = first.raftTerm();
+    return () -> {
+      if (closed || first.raftTerm() != term || !first.node().isLeader()) {
+        throw new CancellationException("this node no longer leads the cluster; try again");
+      }
+    };
+  }
+
+  /// A [CorruptionException] that reaches the server would count against this node's own files.
+  private <T> T direct(Function<Runnable, T> work) {
+    String forming = status.formation().refusal();
+    if (forming != null) {
+      throw new CommandException(forming);
+    }
+    if (!sharding.isUpgraded()) {
+      throw new UsageException("this needs cluster version 2; upgrade all nodes first");
+    }
+    try {
+      return work.apply(whileLeading());
+    } catch (CorruptionException e) {
+      throw new UsageException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public BackupReport backup(String name, boolean full) {
+    long began = System.nanoTime();
+    BackupInfo made =
+        direct(stop -> new BackupRun(jobs, status, sharding, volumes, name, full, stop).run());
+    return new BackupReport(
+        made, made.sequenceNumber(), Duration.ofNanos(System.nanoTime() - began));
+  }
+
+  /// The name has the cluster's id, since a restored cluster cannot continue its ancestor's series.
+  @Override
+  public boolean backUpOnSchedule(int keep) {
+    if (!status.replicas().first().leads()) {
+      return false;
+    }
+    String name = Maintenance.SCHEDULED + "-" + status.formation().id();
+    var _ = backup(name, false);
+    var _ = prune(name, BackupRetention.ofLast(keep));
+    return true;
+  }
+
+  @Override
+  public List<BackupInfo> list(String name) {
+    return direct(stop -> volumes.series(name, stop).list());
+  }
+
+  @Override
+  public Backups inDirectory(Path directory) {
+    return Series.orStoreBackups(directory);
+  }
+
+  @Override
+  public VerifyReport check(String name) {
+    return direct(stop -> volumes.series(name, stop).check(ProgressListener.NONE));
+  }
+
+  @Override
+  public PruneReport prune(String name, BackupRetention retention) {
+    return direct(stop -> volumes.series(name, stop).prune(retention));
+  }
+
+  @Override
+  public List<String> recover(int shard, @Nullable String name, long number) {
+    return direct(stop -> restorer.recover(shard, name, number, stop));
+  }
+
+  /// Does the periodic work, except for [#restore].
+  void tick() {
+    sharding.staleSeats.tick();
+    jobs.tick();
+    pins.tick();
+    builder.tick();
+  }
+
+  /// Continues the restore of the cluster, if one is under way. Blocks while shards are loaded.
+  void restore() {
+    restorer.tick(whileLeading());
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    jobs.close();
+  }
+}

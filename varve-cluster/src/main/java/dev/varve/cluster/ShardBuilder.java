@@ -1,0 +1,187 @@
+package dev.varve.cluster;
+
+import dev.varve.cluster.backup.Loader;
+import dev.varve.cluster.backup.Manifest;
+import dev.varve.cluster.backup.Series;
+import dev.varve.cluster.group.Replica;
+import dev.varve.cluster.storage.Disk;
+import dev.varve.cluster.storage.Layout;
+import dev.varve.cluster.storage.RaftLog;
+import dev.varve.cluster.storage.RaftStore;
+import dev.varve.cluster.storage.ShardStore;
+import dev.varve.kv.Change;
+import dev.varve.kv.Store;
+import dev.varve.kv.UsageException;
+import dev.varve.server.cluster.LayoutStatus;
+import dev.varve.server.datatype.SlotFilter;
+import dev.varve.server.partition.Image;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/// A node's side of a restore: it builds a shard's store from a backup or from its own replica. The
+/// store lies ready until the layout gives the node a [restoring][Layout.Shard#isRestoring] seat.
+///
+/// @threads safe
+final class ShardBuilder {
+  /// The shard to build.
+  ///
+  /// @param series the backups to read, or null to copy this node's replica
+  /// @param slots the present slot map, which the shard must match
+  /// @param switching the migration whose slots have just changed owner, if the shard is part of it
+  record Order(
+      int shard,
+      @Nullable String series,
+      long number,
+      List<LayoutStatus.Range> slots,
+      Layout.@Nullable Migration switching) {}
+
+  /// The end of a replica's log. The index is 0 if the node has none of the shard's data.
+  record LogEnd(long term, long index) {}
+
+  /// The result is the number of slots for which the source had no data.
+  static final Jobs.Kind<Order, Integer> BUILD =
+      new Jobs.Kind<>("build", Order.class, Integer.class);
+
+  static final Jobs.Kind<Integer, LogEnd> LOG_END =
+      new Jobs.Kind<>("log-end", Integer.class, LogEnd.class);
+
+  private final Status status;
+  private final Volumes volumes;
+  private final Disk disk;
+  private final NodeDirectory directory;
+  private final RaftStore raft;
+
+  /// Fair, so that an abandoned order cannot replace the result of a later one.
+  private final ReentrantLock building = new ReentrantLock(true);
+
+  ShardBuilder(
+      Jobs jobs,
+      Status status,
+      Volumes volumes,
+      Disk disk,
+      NodeDirectory directory,
+      RaftStore raft) {
+    this.status = status;
+    this.volumes = volumes;
+    this.disk = disk;
+    this.directory = directory;
+    this.raft = raft;
+    jobs.serve(BUILD, this::build);
+    jobs.serve(LOG_END, (shard, _) -> logEnd(shard));
+  }
+
+  /// Returns where a built shard waits for its seat.
+  static Path ready(NodeDirectory directory, int shard) {
+    return directory.state().resolve("restored-" + shard);
+  }
+
+  @SuppressWarnings("deprecation")
+  private LogEnd logEnd(int shard) {
+    Replica replica = status.replicas().get(shard);
+    if (replica == null || replica.data().applied() == 0) {
+      return new LogEnd(0, 0);
+    }
+    RaftLog log = new RaftLog(raft, shard);
+    long last = log.getLastLogIndex();
+    long applied = replica.data().applied();
+    // An empty log follows a snapshot, whose term is at most the replica's.
+    return last < log.getFirstLogIndex()
+        ? new LogEnd(replica.raftTerm(), applied)
+        : new LogEnd(log.getTerm(last), Math.max(last, applied));
+  }
+
+  private int build(Order order, Runnable cancellation) {
+    Path work = directory.state().resolve("restoring");
+    building.lock();
+    try {
+      Disk.delete(work);
+      Disk.delete(ready(directory, order.shard));
+      Disk.access(work, () -> disk.fileSystem().createDirectories(work));
+      String series = order.series;
+      int empty = 0;
+      if (series == null) {
+        empty = copyReplica(order, work);
+      } else {
+        Series backups = volumes.series(series, cancellation);
+        load(
+            disk,
+            new Loader(backups::open, disk.keys(), cancellation),
+            backups.find(order.number),
+            order,
+            work);
+      }
+      cancellation.run();
+      Disk.rename(work, ready(directory, order.shard));
+      return empty;
+    } finally {
+      try {
+        Disk.delete(work);
+      } finally {
+        building.unlock();
+      }
+    }
+  }
+
+  /// Applies the replica's whole log to the copy, including entries not known to be committed.
+  private int copyReplica(Order order, Path work) {
+    Replica replica = status.replicas().get(order.shard);
+    if (replica == null) {
+      throw new UsageException("the replica of shard " + order.shard + " is gone");
+    }
+    replica.data().store().checkpoint(ShardStore.directory(work));
+    try (ShardStore copy = new ShardStore(disk, work)) {
+      for (List<Change> entry; (entry = replica.entry(copy.applied() + 1)) != null; ) {
+        copy.apply(copy.applied() + 1, entry);
+      }
+      BitSet missing = Layout.slotsOf(order.slots, order.shard);
+      missing.andNot(conform(copy.store(), order));
+      return missing.cardinality();
+    }
+  }
+
+  /// Builds a shard in `work` with the keys that its present slots had in a backup.
+  static void load(Disk disk, Loader loader, Manifest manifest, Order order, Path work) {
+    try (Store store = disk.store(ShardStore.directory(work)).options(disk.options()).open()) {
+      manifest.part(order.shard).ifPresent(part -> loader.load(part, store));
+      var _ = conform(store, order);
+      for (Manifest.Part other : manifest.shards()) {
+        BitSet gained = Layout.slotsOf(order.slots, order.shard);
+        gained.and(Layout.slotsOf(manifest.slots(), other.shard()));
+        if (other.shard() != order.shard && !gained.isEmpty()) {
+          Path scratch = work.resolve("slots");
+          try (Store source = disk.store(scratch).options(disk.options()).open()) {
+            loader.load(other, source, new SlotFilter(gained)::accepts);
+            new Image(store, order.shard).addAll(new Image(source, other.shard()), gained);
+          }
+          Disk.delete(scratch);
+        }
+      }
+    }
+  }
+
+  private static BitSet conform(Store store, Order order) {
+    Layout.Migration move = order.switching;
+    return new Image(store, order.shard)
+        .conform(Layout.slotsOf(order.slots, order.shard), move == null ? 0 : move.attempt());
+  }
+
+  /// Deletes built shards that are not needed, since the shard has a leader.
+  void tick() {
+    if (!building.tryLock()) {
+      return;
+    }
+    try {
+      Disk.delete(directory.state().resolve("restoring"));
+      for (Layout.Shard shard : status.replicas().first().data().layout().shards()) {
+        if (shard.founder() == 0 && status.lead(shard.id()).isPresent()) {
+          Disk.delete(ready(directory, shard.id()));
+        }
+      }
+    } finally {
+      building.unlock();
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package dev.varve.cluster.backup;
+
+import dev.varve.cluster.storage.Disk;
+import dev.varve.fs.OsFileSystem;
+import dev.varve.kv.StoreIoException;
+import dev.varve.kv.UsageException;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
+
+/// A [Volume] on this host. It touches only files with the names that backups use.
+public record Directory(Path path) implements Volume {
+  /// Writes the contents of a file.
+  @FunctionalInterface
+  interface Contents {
+    void writeTo(OutputStream file) throws IOException;
+  }
+
+  private Path resolve(String file) {
+    if (!FileNames.isValid(file)) {
+      throw new UsageException("not a file of a backup: " + file);
+    }
+    return path.resolve(file);
+  }
+
+  private List<String> names() {
+    return Disk.list(path).stream().map(file -> String.valueOf(file.getFileName())).toList();
+  }
+
+  /// Returns whether the directory has files of a cluster's backups.
+  public boolean isUsed() {
+    return names().stream().anyMatch(FileNames::isValid);
+  }
+
+  @Override
+  public List<String> list() {
+    List<String> names = names();
+    if (names.stream().anyMatch(name -> name.matches("backup-\\d+\\.manifest"))) {
+      throw new UsageException(
+          path + " has backups of a single store, which 'varve restore' reads; use another name");
+    }
+    return names.stream().filter(FileNames::isValid).toList();
+  }
+
+  public boolean has(String file) {
+    return Files.exists(resolve(file));
+  }
+
+  @Override
+  public InputStream open(String file) {
+    try {
+      return Files.newInputStream(resolve(file));
+    } catch (IOException e) {
+      throw new StoreIoException("cannot read " + resolve(file), e);
+    }
+  }
+
+  /// Returns up to `length` bytes of a file; none at its end.
+  public byte[] read(String file, long offset, int length) {
+    try (FileChannel channel = FileChannel.open(resolve(file))) {
+      return Channels.newInputStream(channel.position(offset)).readNBytes(length);
+    } catch (IOException e) {
+      throw new StoreIoException("cannot read " + resolve(file), e);
+    }
+  }
+
+  @Override
+  public String check(Manifest.Run run) {
+    MessageDigest digest = Manifest.sha256();
+    try (InputStream in =
+        new DigestInputStream(Files.newInputStream(resolve(run.file())), digest)) {
+      in.transferTo(OutputStream.nullOutputStream());
+      return HexFormat.of().formatHex(digest.digest()).equals(run.sha256())
+          ? ""
+          : run.file() + " is corrupt";
+    } catch (IOException e) {
+      return run.file() + " cannot be read: " + e;
+    }
+  }
+
+  /// Stores a manifest, which makes its backup exist. Doing so again has no effect.
+  public void publish(String file, Manifest manifest) {
+    if (!has(file)) {
+      var _ = create(file, out -> out.write(manifest.toBytes()));
+    }
+  }
+
+  /// Creates a file atomically and durably, for its owner alone, and returns its size.
+  long create(String file, Contents contents) {
+    Path target = resolve(file);
+    try {
+      OsFileSystem.INSTANCE.createDirectories(path);
+      Path temporary = Files.createTempFile(path, file + "-", ".tmp");
+      try {
+        try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+          OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel));
+          contents.writeTo(out);
+          out.flush();
+          channel.force(true);
+        }
+        Disk.rename(temporary, target);
+        return Files.size(target);
+      } finally {
+        Files.deleteIfExists(temporary);
+      }
+    } catch (IOException e) {
+      throw new StoreIoException("cannot write " + target, e);
+    }
+  }
+
+  @Override
+  public long delete(List<String> files) {
+    long freed = 0;
+    try {
+      for (String file : files) {
+        long bytes = resolve(file).toFile().length();
+        freed += Files.deleteIfExists(resolve(file)) ? bytes : 0;
+      }
+      if (freed > 0) {
+        OsFileSystem.INSTANCE.syncDirectory(path);
+      }
+      return freed;
+    } catch (IOException e) {
+      throw new StoreIoException("cannot delete files in " + path, e);
+    }
+  }
+}

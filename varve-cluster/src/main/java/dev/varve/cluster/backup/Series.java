@@ -1,0 +1,226 @@
+package dev.varve.cluster.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.Varve;
+import dev.varve.kv.BackupInfo;
+import dev.varve.kv.BackupReport;
+import dev.varve.kv.BackupRetention;
+import dev.varve.kv.Backups;
+import dev.varve.kv.CorruptionException;
+import dev.varve.kv.ProgressListener;
+import dev.varve.kv.PruneReport;
+import dev.varve.kv.RestorePoint;
+import dev.varve.kv.StoreIoException;
+import dev.varve.kv.UsageException;
+import dev.varve.kv.VerifyReport;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The backups with one name, as its volumes held them when this object was created.
+///
+/// A new backup builds only on the newest, which pruning keeps, and pruning leaves files with a
+/// higher number alone. The two therefore need no lock.
+///
+/// @threads safe
+public final class Series implements Backups {
+  private static final int MANIFEST_BYTES_MAX = 16 << 20;
+
+  private final String name;
+  private final List<? extends Volume> volumes;
+  private final SortedMap<String, List<Volume>> holders = new TreeMap<>();
+
+  /// @param name what messages call the series
+  /// @param volumes in the order in which to read from them
+  public Series(String name, List<? extends Volume> volumes) {
+    this.name = name;
+    this.volumes = volumes;
+    for (Volume volume : volumes) {
+      volume
+          .list()
+          .forEach(file -> holders.computeIfAbsent(file, _ -> new ArrayList<>()).add(volume));
+    }
+  }
+
+  /// Reads a directory on this host.
+  public static Series at(Path directory) {
+    return new Series(directory.toString(), List.of(new Directory(directory)));
+  }
+
+  /// Returns a directory's backups, whether they are a cluster's or a single store's.
+  public static Backups orStoreBackups(Path directory) {
+    return new Directory(directory).isUsed() ? at(directory) : Varve.backups(directory);
+  }
+
+  private List<String> manifestFiles() {
+    return holders.keySet().stream().filter(FileNames::isManifest).toList();
+  }
+
+  /// Returns the number of the newest backup, or 0.
+  public long newest() {
+    return manifestFiles().stream().mapToLong(FileNames::number).max().orElse(0);
+  }
+
+  private void requireAny() {
+    if (newest() == 0) {
+      throw new UsageException("there is no backup of a cluster in " + name);
+    }
+  }
+
+  /// Returns a backup by its number, or the newest for 0.
+  public Manifest find(long number) {
+    requireAny();
+    long wanted = number == 0 ? newest() : number;
+    // A number is used again if its manifest reached only nodes that then went down.
+    return manifestFiles().stream()
+        .filter(file -> FileNames.number(file) == wanted)
+        .map(this::read)
+        .max(Comparator.comparingLong(Manifest::made))
+        .orElseThrow(() -> new UsageException("there is no backup " + wanted + " in " + name));
+  }
+
+  private List<Volume> holdersOf(String file) {
+    return holders.getOrDefault(file, List.of());
+  }
+
+  /// Reads the first valid copy of a manifest.
+  private Manifest read(String file) {
+    CorruptionException corrupt = null;
+    for (Volume volume : holdersOf(file)) {
+      try (InputStream in = volume.open(file)) {
+        return Manifest.parse(Path.of(name, file), in.readNBytes(MANIFEST_BYTES_MAX));
+      } catch (CorruptionException e) {
+        corrupt = e;
+      } catch (IOException e) {
+        throw new StoreIoException("cannot read " + file, e);
+      }
+    }
+    throw requireNonNull(corrupt);
+  }
+
+  /// Returns whether a volume has all runs of a shard.
+  public boolean isOn(Volume volume, Manifest.Part part) {
+    return part.runs().stream().allMatch(run -> holdersOf(run.file()).contains(volume));
+  }
+
+  /// Opens a run on the first volume that has it.
+  public InputStream open(String file) {
+    if (holdersOf(file).isEmpty()) {
+      throw new UsageException(
+          file + " is missing from " + name + "; copy it there from the node that wrote it");
+    }
+    return holdersOf(file).getFirst().open(file);
+  }
+
+  @Override
+  public List<BackupInfo> list() {
+    requireAny();
+    return manifestFiles().stream().map(file -> read(file).info()).toList();
+  }
+
+  @Override
+  public BackupReport restore(RestorePoint point, Path to, ProgressListener listener) {
+    throw new UsageException(
+        name + " has backups of a cluster's shards; use 'varve cluster restore'");
+  }
+
+  @Override
+  public VerifyReport check(ProgressListener listener) {
+    requireAny();
+    long began = System.nanoTime();
+    List<String> problems = new ArrayList<>();
+    Map<Manifest.Run, List<Long>> users = new LinkedHashMap<>();
+    for (String file : manifestFiles()) {
+      try {
+        Manifest manifest = read(file);
+        manifest
+            .runs()
+            .forEach(
+                run -> users.computeIfAbsent(run, _ -> new ArrayList<>()).add(manifest.number()));
+      } catch (CorruptionException e) {
+        problems.add(String.valueOf(e.getMessage()));
+      }
+    }
+    users.forEach(
+        (run, backups) -> {
+          List<Volume> found = holdersOf(run.file());
+          String problem =
+              found.isEmpty() ? run.file() + " is missing" : found.getFirst().check(run);
+          if (!problem.isEmpty()) {
+            problems.add(problem + "; it is needed by the backups " + backups);
+          }
+        });
+    return new VerifyReport(
+        manifestFiles().size() + users.size(),
+        users.keySet().stream().mapToLong(Manifest.Run::bytes).sum(),
+        0,
+        problems,
+        unused(users.keySet()).map(file -> file + " belongs to no backup").toList(),
+        Duration.ofNanos(System.nanoTime() - began));
+  }
+
+  private Stream<String> unused(Collection<Manifest.Run> used) {
+    Set<String> files = used.stream().map(Manifest.Run::file).collect(Collectors.toSet());
+    return holders.keySet().stream()
+        .filter(file -> !FileNames.isManifest(file) && !files.contains(file));
+  }
+
+  @Override
+  public PruneReport prune(BackupRetention retention) {
+    requireAny();
+    long began = System.nanoTime();
+    List<String> files = manifestFiles();
+    List<Long> latest =
+        files.reversed().stream()
+            .map(FileNames::number)
+            .distinct()
+            .limit(retention.last())
+            .toList();
+    Instant oldest = Instant.now().minus(retention.newerThan());
+    Map<String, BackupInfo> removed = new LinkedHashMap<>();
+    List<Manifest.Run> used = new ArrayList<>();
+    for (String file : files) {
+      Manifest manifest = read(file);
+      if (latest.contains(manifest.number())
+          || (!retention.newerThan().isZero() && manifest.info().made().isAfter(oldest))) {
+        used.addAll(manifest.runs());
+      } else {
+        removed.put(file, manifest.info());
+      }
+    }
+    // The manifests go first, so that a crash leaves no backup without its runs.
+    long freed = delete(List.copyOf(removed.keySet()));
+    long newest = newest();
+    freed += delete(unused(used).filter(file -> FileNames.number(file) <= newest).toList());
+    return new PruneReport(
+        List.copyOf(removed.values()),
+        files.size() - removed.size(),
+        freed,
+        Duration.ofNanos(System.nanoTime() - began));
+  }
+
+  /// Deletes what interrupted backups have written since the newest one.
+  public void removeUnfinished() {
+    long newest = newest();
+    var _ =
+        delete(holders.keySet().stream().filter(file -> FileNames.number(file) > newest).toList());
+  }
+
+  private long delete(List<String> files) {
+    return files.isEmpty() ? 0 : volumes.stream().mapToLong(volume -> volume.delete(files)).sum();
+  }
+}

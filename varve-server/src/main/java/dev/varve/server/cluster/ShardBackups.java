@@ -1,0 +1,42 @@
+package dev.varve.server.cluster;
+
+import dev.varve.kv.BackupInfo;
+import dev.varve.kv.BackupReport;
+import dev.varve.kv.BackupRetention;
+import dev.varve.kv.Backups;
+import dev.varve.kv.PruneReport;
+import dev.varve.kv.VerifyReport;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Backups that each shard's own node writes, and the recovery of single shards. A name is that of
+/// a subdirectory of every node's `backup-dir`.
+///
+/// @threads safe; the methods block, and those that take a name work only on the leader of shard 0
+public interface ShardBackups {
+  /// Adds a backup of all shards at one instant.
+  BackupReport backup(String name, boolean full);
+
+  /// Adds a scheduled backup and keeps the last `keep`. Returns false, and does nothing, unless
+  /// this node leads shard 0.
+  boolean backUpOnSchedule(int keep);
+
+  /// See [Backups#list].
+  List<BackupInfo> list(String name);
+
+  /// See [Backups#check].
+  VerifyReport check(String name);
+
+  /// See [Backups#prune].
+  PruneReport prune(String name, BackupRetention retention);
+
+  /// Returns the backups in a directory of this node, whether of shards or of a single store.
+  Backups inDirectory(Path directory);
+
+  /// Replaces a data shard that has lost its majority, and returns what was done and lost.
+  ///
+  /// @param name the backups to restore it from, or null to use the best surviving replica
+  /// @param number the backup, or 0 for the newest
+  List<String> recover(int shard, @Nullable String name, long number);
+}
