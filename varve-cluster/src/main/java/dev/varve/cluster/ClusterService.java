@@ -18,6 +18,7 @@ import dev.varve.kv.StoreOptions;
 import dev.varve.kv.UsageException;
 import dev.varve.server.cluster.Addresses;
 import dev.varve.server.cluster.Cluster;
+import dev.varve.server.cluster.Following;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.cluster.ShardBackups;
 import dev.varve.server.cluster.Sharding;
@@ -53,6 +54,7 @@ final class ClusterService implements Cluster {
   private volatile Consumer<List<byte[]>> receiver = _ -> {};
 
   private final Status status;
+  private final Following following;
   private final ShardService sharding;
   private final ShardBackups backups;
 
@@ -73,6 +75,7 @@ final class ClusterService implements Cluster {
     this.network = network;
     this.peers = status.peers();
     this.membership = membership;
+    following = new FollowerService(replica, peers, network, sharding.site);
   }
 
   /// Answers a peer. The answer to an unknown question is empty.
@@ -107,6 +110,11 @@ final class ClusterService implements Cluster {
   @Override
   public Sites sites() {
     return sharding.site;
+  }
+
+  @Override
+  public Following following() {
+    return following;
   }
 
   @Override

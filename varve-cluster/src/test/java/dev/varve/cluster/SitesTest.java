@@ -185,6 +185,11 @@ final class SitesTest {
     assertEquals("OK", east.call("SET large " + large));
     west.catchUp();
     assertEquals("nil", west.call("GET expiring0"));
+    assertContains("[[3]]", sql(west, "SELECT sum(n) FROM t"));
+    sql(east, "ALTER TABLE t ADD extra INT DEFAULT 4", "CREATE INDEX ON t (n)");
+    west.catchUp();
+    assertContains("[[8]]", sql(west, "SELECT sum(extra) FROM t WHERE n > 0"));
+    assertContains("25006 -1 0 this cluster only reads", west.call("SQL", "RUN", "DELETE FROM t"));
 
     try (RespClient blocked = Nodes.connect(east.port())) {
       CompletableFuture<Reply> popped =
@@ -221,7 +226,6 @@ final class SitesTest {
     west.diskLow = false;
     west.catchUp();
     assertEquals("" + version, west.call("GET version"));
-    assertContains("runs no SQL", west.call("SQL", "RUN", "SELECT 1"));
   }
 
   @Test

@@ -39,7 +39,7 @@ final class SqlClusterTest {
     return ALL.stream().filter(each -> each != node).toList();
   }
 
-  private static void awaitVoters(SqlNodes nodes, int node) {
+  static void awaitVoters(SqlNodes nodes, int node) {
     Nodes.await(
         () -> "the nodes do not all vote",
         () -> {
@@ -100,17 +100,6 @@ final class SqlClusterTest {
       assertEquals("OK", Nodes.call(nodes.redisPort(first), "ACL", "SETUSER", "ann"));
       String holders = nodes.onLeader("SELECT relacl FROM pg_class WHERE relname = 'docs'");
       assertTrue(holders.contains("ann (deleted 1)"), holders);
-      Nodes.await(
-          () -> "no follower rejects a read",
-          () -> {
-            try (Connection follower = nodes.connect(ALL, "secondary")) {
-              SqlNodes.run(follower, "SELECT count(*) FROM docs");
-              return false;
-            } catch (SQLException e) {
-              return e.getSQLState().equals("25006")
-                  && e.getMessage().contains("the leader is the node");
-            }
-          });
       assertEquals(1, Nodes.distinctChecksums(nodes.redisPort(0)));
     } finally {
       running.parallelStream().forEach(ClusterNode::close);
@@ -164,8 +153,7 @@ final class SqlClusterTest {
           () -> "the role cannot log in to a " + type,
           () -> {
             try (Connection app = nodes.connect(ALL, type, "other?user=app&password=secret")) {
-              return type.equals("secondary")
-                  || SqlNodes.run(app, "SELECT current_database()").equals("other");
+              return SqlNodes.run(app, "SELECT current_database()").equals("other");
             } catch (SQLException e) {
               return false;
             }
@@ -186,7 +174,7 @@ final class SqlClusterTest {
     assertEquals("amount", nodes.onLeader("SELECT pg_typeof(1::amount)"));
   }
 
-  private static void lead(SqlNodes nodes, int node) {
+  static void lead(SqlNodes nodes, int node) {
     Nodes.await(
         () -> "no handover",
         () ->

@@ -42,17 +42,21 @@ final class SqlNodes {
   }
 
   static ClusterNode start(Path node, int port) {
+    return start(node, port, "off", Duration.ofSeconds(2));
+  }
+
+  static ClusterNode start(Path node, int port, String httpPort, Duration electionTimeout) {
     NodeMain.configureLogs();
     return ClusterNode.start(
         new NodeDirectory(node),
         ServerConfig.defaults()
-            .with("http-port", "off")
+            .with("http-port", httpPort)
             .with("pg-port", "" + port)
             .with("login-timeout", "0")
             .with("password-iterations", "1")
             .with("store.memory", "64MiB")
             .with("store.segment", "1MiB"),
-        new Tuning(Duration.ofSeconds(2), Duration.ofSeconds(4), ByteSize.ofBytes(256 << 10)));
+        new Tuning(electionTimeout, electionTimeout.multipliedBy(2), ByteSize.ofBytes(256 << 10)));
   }
 
   Path path(int node) {

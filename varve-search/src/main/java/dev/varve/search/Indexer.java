@@ -100,7 +100,7 @@ final class Indexer {
 
   /// Resumes the work that an earlier process left, when a query finds it before any commit does.
   void found(int changes) {
-    if (changes >= BACKLOG_DUE && !storage.store().isReadOnly() && !counted.getAndSet(true)) {
+    if (changes >= BACKLOG_DUE && !storage.isReadOnly() && !counted.getAndSet(true)) {
       backlog.addAndGet(changes);
       schedule(0);
     }

@@ -59,7 +59,8 @@ public final class VarveServer implements AutoCloseable {
     closers.push(resp::close);
     boolean noPg =
         config.text(Setting.PG_PORT).equals("off") && config.path(Setting.PG_SOCKET_DIR) == null;
-    pg = noPg ? null : startPg();
+    // A leader serves the PostgreSQL clients of other nodes even without a port of its own.
+    pg = noPg && cluster == null ? null : startPg();
     httpPort = config.text(Setting.HTTP_PORT).equals("off") ? OptionalInt.empty() : startHttp();
   }
 

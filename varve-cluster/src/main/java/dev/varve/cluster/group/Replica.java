@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -134,6 +135,20 @@ public final class Replica implements AutoCloseable {
             result.accept(status.isOk() && !isLeaderLeaving());
           }
         });
+  }
+
+  /// Reports whether every entry that was committed before this call is now applied here.
+  public void catchUp(Consumer<Boolean> result) {
+    try {
+      readIndex(result);
+    } catch (IllegalStateException stopping) {
+      result.accept(false);
+    }
+  }
+
+  /// Sets what receives the changes of each entry, and the write that it must run to apply them.
+  public void onApply(BiConsumer<List<Change>, Runnable> applier) {
+    machine.applier = applier;
   }
 
   /// JRaft counts a leader toward its read quorum even when the configuration no longer includes

@@ -27,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -51,6 +52,7 @@ final class ShardMachine extends StateMachineAdapter {
   volatile @Nullable PeerId leader;
   volatile Function<PeerId, Address> addresses = peer -> Address.of(peer.getEndpoint());
   volatile long snapshotBytes;
+  volatile BiConsumer<List<Change>, Runnable> applier = (_, write) -> write.run();
 
   /// The bytes of the last snapshot that could not be linked.
   volatile long snapshotCost;
@@ -100,7 +102,8 @@ final class ShardMachine extends StateMachineAdapter {
     List<Change> changes = round == null ? EntryCodec.decode(entry) : round.changes;
     // SQL on the leader reads without a lock, and must not see part of its own commit.
     boolean maySplit = round == null || round.foreign;
-    boolean local = proposer.apply(round, index, () -> write(index, changes, maySplit));
+    Runnable write = () -> write(index, changes, maySplit);
+    boolean local = proposer.apply(round, index, () -> applier.accept(changes, write));
     List<byte[]> messages = new ArrayList<>();
     for (Change change : changes) {
       if (change.keyspace().equals(ShardStore.CHECKSUM)) {

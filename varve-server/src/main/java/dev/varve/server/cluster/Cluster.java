@@ -24,6 +24,11 @@ public interface Cluster {
   /// Returns the backups and the recovery of single shards.
   ShardBackups backups();
 
+  /// Returns what serves SQL while another node leads, or null if only the leader serves it.
+  default @Nullable Following following() {
+    return null;
+  }
+
   /// Returns the committer of shard 0.
   Committer committer();
 

@@ -105,6 +105,7 @@ final class EditorSession implements Leases.Resource {
       throw new Rejection(410, "the SQL session has ended");
     }
     cancelled = false;
+    sql.received();
     PageBuilder page = new PageBuilder();
     try {
       work.accept(page);

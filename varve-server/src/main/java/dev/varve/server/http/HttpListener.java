@@ -4,6 +4,7 @@ import dev.varve.kv.UsageException;
 import dev.varve.server.auth.Tls;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
+import dev.varve.server.forward.Tunnels;
 import dev.varve.server.session.Service;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelFuture;
@@ -67,6 +68,7 @@ public final class HttpListener implements AutoCloseable {
                   }
                 });
     port = bind(bootstrap, service.config());
+    service.sql().serve(Tunnels.Kind.HTTP, tunnel -> workers.execute(() -> routes.serve(tunnel)));
   }
 
   private int bind(ServerBootstrap bootstrap, ServerConfig config) {

@@ -37,7 +37,11 @@ final class Peer {
 
   private long grantedAt;
 
-  Peer(Service service, Tokens tokens, InetSocketAddress remote) {
+  /// The user, if another node has checked the credentials.
+  private final @Nullable Identity forwarded;
+
+  Peer(Service service, Tokens tokens, InetSocketAddress remote, @Nullable Identity forwarded) {
+    this.forwarded = forwarded;
     this.service = service;
     this.tokens = tokens;
     this.remote = remote;
@@ -70,7 +74,7 @@ final class Peer {
 
   /// Returns the request's user, after checking its token or password.
   Identity identify(Request request) {
-    Identity known = tokenUser(request);
+    Identity known = forwarded != null ? forwarded : tokenUser(request);
     if (known != null) {
       return known;
     }
@@ -129,7 +133,8 @@ final class Peer {
     }
   }
 
-  private <T> T cancellable(Runnable stop, Supplier<T> work) {
+  /// Runs work, and calls `stop` if the client disconnects first.
+  <T> T cancellable(Runnable stop, Supplier<T> work) {
     cancel = stop;
     try {
       if (disconnected) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
+import dev.varve.server.forward.ServedTunnel;
 import dev.varve.server.session.Identity;
 import dev.varve.server.session.Service;
 import io.netty.util.NetUtil;
@@ -25,6 +26,8 @@ final class Routes {
   private static final System.Logger LOG = System.getLogger(Routes.class.getName());
   private static final Pattern POSTED =
       Pattern.compile("/api/(commands|login|logout|sql|upload)(/.*)?");
+  private static final Pattern SQL =
+      Pattern.compile("/api/(sql(/next|/cancel|/close)?|upload(/.*)?)");
   private static final Set<String> LONG_RUNNING =
       Set.of("/api/sql", "/api/sql/next", "/api/upload/preview", "/api/upload/load");
 
@@ -50,7 +53,7 @@ final class Routes {
   }
 
   Peer newPeer(InetSocketAddress remote) {
-    return new Peer(service, tokens, remote);
+    return new Peer(service, tokens, remote, null);
   }
 
   /// Returns whether the request runs until it is done or cancelled, without a deadline.
@@ -77,8 +80,22 @@ final class Routes {
   }
 
   Response handle(Peer peer, Request request) {
+    return guarded(() -> route(peer, request));
+  }
+
+  /// Answers a request that another node has forwarded.
+  void serve(ServedTunnel tunnel) {
+    new ForwardedRequests(service)
+        .serve(tunnel, tokens, (peer, request) -> guarded(() -> routeSql(peer, request)));
+  }
+
+  private interface Route {
+    Response get() throws IOException;
+  }
+
+  private static Response guarded(Route route) {
     try {
-      return route(peer, request);
+      return route.get();
     } catch (Rejection e) {
       return Response.text(e.status, String.valueOf(e.getMessage()));
     } catch (JacksonException e) {
@@ -108,8 +125,10 @@ final class Routes {
       checkHost(request);
     }
     checkOrigin(request);
-    if (path.equals(UploadApi.PATH) || path.startsWith(UploadApi.PATH + "/")) {
-      return uploads.handle(peer, request);
+    if (SQL.matcher(path).matches()) {
+      return service.sql().forwards()
+          ? new ForwardedRequests(service).forward(peer, request)
+          : routeSql(peer, request);
     }
     return switch (path) {
       case "/metrics" -> {
@@ -141,12 +160,18 @@ final class Routes {
         tokens.revoke(request.header("Authorization"));
         yield Response.json(true);
       }
+      case "/api/commands" -> AdminApi.commands(peer, request);
+      default -> Assets.get(path);
+    };
+  }
+
+  private Response routeSql(Peer peer, Request request) {
+    return switch (request.path()) {
       case "/api/sql" -> sql.run(peer, request);
       case "/api/sql/next" -> sql.next(peer, request);
       case "/api/sql/cancel" -> sql.cancel(peer, request);
       case "/api/sql/close" -> sql.close(peer, request);
-      case "/api/commands" -> AdminApi.commands(peer, request);
-      default -> Assets.get(path);
+      default -> uploads.handle(peer, request);
     };
   }
 

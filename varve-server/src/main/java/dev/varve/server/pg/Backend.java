@@ -10,9 +10,7 @@ import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Failures;
 import dev.varve.sql.session.SqlResult;
-import dev.varve.sql.setting.Setting.Trait;
 import dev.varve.sql.setting.SettingTable;
-import dev.varve.sql.setting.Settings;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Splitter;
 import dev.varve.sql.syntax.Statement;
@@ -43,11 +41,11 @@ final class Backend {
   private final MessageWriter out;
   private final Map<String, PreparedQuery> statements = new HashMap<>();
   private final Map<String, Portal> portals = new HashMap<>();
-  private final Map<String, String> reported = new HashMap<>();
+  private final Reports reports = new Reports();
   private final Notifier notifier;
   private final FunctionCalls functions;
+  private final Handover handover;
   private final Templates templates = new Templates();
-  private Settings.@Nullable Mark reportedSettings;
   private boolean failed;
 
   /// Whether messages are ignored until the next Sync.
@@ -74,6 +72,7 @@ final class Backend {
     this.out = out;
     notifier = new Notifier(client, out, service.sql().workers());
     functions = new FunctionCalls(client);
+    handover = new Handover(service.sql(), client, in, out);
     client
         .activity()
         .listPrepared(
@@ -84,17 +83,36 @@ final class Backend {
                     .toList());
   }
 
-  /// Returns when the client says goodbye.
-  void run() throws IOException {
-    ready();
+  /// Creates the statements and portals of a session that has moved here, from its next messages.
+  void restore(int messages) throws IOException {
+    in.encoding = out.encoding = client.settings().get(SettingTable.CLIENT_ENCODING).charset();
+    for (int i = 0; i < messages; i++) {
+      try {
+        handle(in.next());
+      } catch (SqlException _) {
+        // The client learns of it if it uses the statement.
+      }
+      releaseText();
+      out.rewind(0);
+    }
+  }
+
+  /// Returns when the session moves to the leader, or null when the client says goodbye.
+  Handover.@Nullable Moved run() throws IOException {
     for (char type = in.next(); type != 'X'; type = in.next()) {
       if (skipping && type != 'S') {
         continue;
       }
       try {
+        handover.received(type);
         handle(type);
       } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-        fail(Failures.translate(e));
+        SqlException error = Failures.translate(e);
+        Handover.Moved moved = handover.attempt(error, text, portals.values());
+        if (moved != null) {
+          return moved;
+        }
+        fail(error);
         skipping = type != 'Q' && type != 'S' && type != 'F';
         if (skipping) {
           out.flush();
@@ -108,6 +126,7 @@ final class Backend {
         out.flushIfFull();
       }
     }
+    return null;
   }
 
   private void handle(char type) throws IOException {
@@ -158,15 +177,13 @@ final class Backend {
     failed = client.inTransaction();
   }
 
-  private void ready() throws IOException {
+  void ready() throws IOException {
     client.pause();
     boolean open = client.inTransaction();
     if (!open) {
       closePortals();
     }
-    if (reportedSettings != client.settings().mark()) {
-      report();
-    }
+    reports.send(client, in, out);
     boolean listens = !open && client.hasListened();
     if (listens) {
       notifier.send();
@@ -176,27 +193,6 @@ final class Backend {
     out.flush();
     if (listens) {
       notifier.awaitClient(in);
-    }
-  }
-
-  /// A multi-host connection string finds the leader by `in_hot_standby` and
-  /// `default_transaction_read_only`.
-  private void report() {
-    Settings settings = client.settings();
-    reportedSettings = settings.mark();
-    in.encoding = out.encoding = settings.get(SettingTable.CLIENT_ENCODING).charset();
-    boolean follower = !client.isLeader();
-    for (var setting : SettingTable.all()) {
-      if (setting.is(Trait.REPORTED)) {
-        boolean forced = follower && setting == SettingTable.DEFAULT_READ_ONLY;
-        report(setting.name(), forced ? "on" : settings.show(setting));
-      }
-    }
-  }
-
-  private void report(String name, String value) {
-    if (!value.equals(reported.put(name, value))) {
-      out.begin('S').string(name).string(value).end();
     }
   }
 
@@ -244,6 +240,7 @@ final class Backend {
     while (script.hasNext()) {
       String sql = script.next();
       offset = script.offset();
+      handover.startStatement(offset);
       recordedStatement(sql, !script.hasNext());
     }
   }
@@ -335,11 +332,7 @@ final class Backend {
     Statement statement = command.target().statement();
     // A change commits only after the rows that it returns have been sent.
     boolean returning = statement.changesRows() && command.returnsRows();
-    // A node without a session can still answer statements about settings.
-    boolean control = statement instanceof Statement.Control;
-    boolean grouped =
-        !last && !(control && (statement instanceof Statement.Discard || !client.isLeader()));
-    if (returning || grouped) {
+    if (returning || (!last && !client.standsAlone(statement))) {
       client.beginImplicit();
     }
     return client.execute(command, values);
@@ -356,7 +349,9 @@ final class Backend {
           throw new SqlException(
               SqlState.FEATURE_NOT_SUPPORTED, "USE is not available here; connect to the database");
       case Statement.Copy copy -> {
-        client.beginImplicit();
+        if (!last || !client.standsAlone(copy)) {
+          client.beginImplicit();
+        }
         count =
             new Copy(client, in, out, service.config().number(Setting.MAX_REQUEST), session::charge)
                 .run(copy);
@@ -425,12 +420,14 @@ final class Backend {
     releaseText();
     session.charge(query.bytes() + name.length());
     statements.put(name, query);
+    handover.parsed(name);
     out.begin('1').end();
   }
 
   private void bind() {
     String name = in.string();
-    PreparedQuery query = statement(in.string());
+    String statement = in.string();
+    PreparedQuery query = statement(statement);
     requireUsable(query.command());
     if (!name.isEmpty() && portals.containsKey(name)) {
       throw new SqlException(
@@ -442,6 +439,7 @@ final class Backend {
       portal.checkColumns(client.describe(query.command(), query.declared()));
     }
     session.charge(bytes(name, portal));
+    portal.messages = handover.bound(statement);
     portals.put(name, portal);
     out.begin('2').end();
   }
@@ -553,6 +551,7 @@ final class Backend {
   }
 
   private void forget(String name) {
+    handover.forget(name);
     PreparedQuery query = statements.remove(name);
     if (query != null) {
       session.charge(-query.bytes() - name.length());

@@ -90,6 +90,16 @@ final class MessageReader {
     return filled > end;
   }
 
+  /// Returns the buffered input after the current message.
+  byte[] unread() {
+    return Arrays.copyOfRange(array(), end, filled);
+  }
+
+  /// Returns the stream from which the input after [#unread] comes.
+  InputStream source() {
+    return input;
+  }
+
   private void body() throws IOException {
     require(Integer.BYTES);
     int length = buffer.getInt(at);

@@ -33,6 +33,8 @@ final class MessageWriter {
   /// The end of the last complete message.
   private int complete;
 
+  private long flushed;
+
   /// The client's encoding.
   Charset encoding = UTF_8;
 
@@ -178,6 +180,25 @@ final class MessageWriter {
     flush();
   }
 
+  /// Returns the size of all complete messages so far.
+  long position() {
+    return flushed + complete;
+  }
+
+  /// Drops the messages after a position, or returns false if some have been sent.
+  boolean rewind(long position) {
+    if (position < flushed) {
+      return false;
+    }
+    complete = (int) (position - flushed);
+    return true;
+  }
+
+  /// Returns the stream to which messages are flushed.
+  OutputStream target() {
+    return output;
+  }
+
   void flushIfFull() throws IOException {
     if (complete >= FLUSH_BYTES) {
       flush();
@@ -188,6 +209,7 @@ final class MessageWriter {
     if (complete > 0) {
       barrier.pass();
       output.write(buffer.array(), 0, complete);
+      flushed += complete;
       complete = 0;
       buffer.clear();
       if (buffer.capacity() > 4 * FLUSH_BYTES) {

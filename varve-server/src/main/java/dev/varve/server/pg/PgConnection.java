@@ -5,13 +5,16 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
+import dev.varve.server.forward.ServedTunnel;
+import dev.varve.server.forward.Tunnel;
 import dev.varve.server.reply.CommandException;
+import dev.varve.server.reply.Packet;
 import dev.varve.server.session.ExternalSession;
 import dev.varve.server.session.Service;
+import dev.varve.server.sql.SessionState;
 import dev.varve.server.sql.SqlClient;
 import dev.varve.sql.session.Failures;
 import dev.varve.sql.setting.SettingTable;
-import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.io.FilterInputStream;
@@ -62,6 +65,10 @@ final class PgConnection {
   private MessageWriter out;
   private @Nullable SSLSocket secured;
   private volatile @Nullable SqlClient client;
+
+  /// Set once the session has moved to the leader, which then enforces its timeouts.
+  private volatile @Nullable Tunnel tunnel;
+
   private volatile @Nullable SqlException farewell;
   private volatile long stoppedAt;
 
@@ -95,6 +102,10 @@ final class PgConnection {
             startWaiting();
             int count = super.read(bytes, offset, length);
             waitingSince = WORKING;
+            SqlClient open = client;
+            if (open != null) {
+              open.received();
+            }
             service.stats().inputBytes.add(Math.max(0, count));
             return count;
           }
@@ -137,7 +148,11 @@ final class PgConnection {
   /// Serves the client until the connection ends.
   void run() {
     try {
-      serve();
+      if (socket instanceof ServedTunnel from) {
+        resume(from);
+      } else {
+        serve();
+      }
     } catch (FatalException e) {
       sayGoodbye(e);
     } catch (IOException e) {
@@ -174,11 +189,15 @@ final class PgConnection {
     farewell = cause.error;
     try {
       out.fatal(cause);
-      socket.shutdownOutput();
-      socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+      drain();
     } catch (IOException e) {
       LOG.log(System.Logger.Level.DEBUG, "Cannot send the last error", e);
     }
+  }
+
+  private void drain() throws IOException {
+    socket.shutdownOutput();
+    socket.getInputStream().transferTo(OutputStream.nullOutputStream());
   }
 
   private void serve() throws IOException {
@@ -200,29 +219,84 @@ final class PgConnection {
             (InetSocketAddress) socket.getLocalSocketAddress(),
             this::stop,
             this::abort)) {
+      service.sql().catchUpForLogin();
       login.authenticate(session, service.config(), certificateHash());
-      try (SqlClient opened = service.sql().connect(session.principal())) {
-        client = opened;
-        Activity activity = opened.activity();
-        activity.connected(
-            (InetSocketAddress) socket.getRemoteSocketAddress(),
-            (InetSocketAddress) socket.getLocalSocketAddress(),
-            () -> stop(opened.brokenReason()));
-        activity.cipher(secured == null ? null : secured.getSession().getCipherSuite());
-        login.configure(opened.settings());
-        opened.open(login.database());
-        in.allow(service.config().number(Setting.MAX_REQUEST), session::charge);
-        out.guard(
-            () -> confirm(opened),
-            service.sql().rowBytesMax(),
-            session::charge,
-            session::chargeEssential);
-        byte[] secret = new byte[Integer.BYTES + login.cancelKeyBytes()];
-        RANDOM.nextBytes(secret);
-        key = ByteBuffer.wrap(secret).putInt(opened.activity().pid()).array();
-        out.begin('K').bytes(secret).end();
-        new Backend(service, session, opened, in, out).run();
+      Handover.Moved moved = serve(session, login);
+      if (moved != null) {
+        relay(moved);
       }
+    }
+  }
+
+  private Handover.@Nullable Moved serve(ExternalSession session, Login login) throws IOException {
+    try (SqlClient opened = service.sql().connect(session.principal())) {
+      attach(
+          opened,
+          (InetSocketAddress) socket.getRemoteSocketAddress(),
+          (InetSocketAddress) socket.getLocalSocketAddress());
+      opened.activity().cipher(secured == null ? null : secured.getSession().getCipherSuite());
+      login.configure(opened.settings());
+      opened.open(login.database());
+      Backend backend = backend(session, opened);
+      byte[] secret = new byte[Integer.BYTES + login.cancelKeyBytes()];
+      RANDOM.nextBytes(secret);
+      key = ByteBuffer.wrap(secret).putInt(opened.activity().pid()).array();
+      out.begin('K').bytes(secret).end();
+      backend.ready();
+      Handover.Moved moved = backend.run();
+      if (moved != null) {
+        tunnel = moved.tunnel();
+      }
+      return moved;
+    }
+  }
+
+  /// Serves a session that has moved here from the node to which its client is connected.
+  private void resume(ServedTunnel from) throws IOException {
+    Packet.Reader opening = new Packet.Reader(from.opening());
+    SessionState state = SessionState.read(opening);
+    try (ExternalSession session =
+        new ExternalSession(service, state.remote(), state.local(), this::stop, this::abort)) {
+      session.assume(state, "postgresql");
+      try (SqlClient opened = service.sql().resume(session.principal(), state)) {
+        attach(opened, state.remote(), state.local());
+        from.onCancel(opened::cancel);
+        from.onAbandon(this::abort);
+        Backend backend = backend(session, opened);
+        backend.restore(opening.integer());
+        var _ = backend.run();
+      }
+    }
+  }
+
+  private void attach(SqlClient opened, InetSocketAddress remote, InetSocketAddress local) {
+    client = opened;
+    opened.activity().connected(remote, local, () -> stop(opened.brokenReason()));
+  }
+
+  private Backend backend(ExternalSession session, SqlClient opened) {
+    in.allow(service.config().number(Setting.MAX_REQUEST), session::charge);
+    out.guard(
+        () -> confirm(opened),
+        service.sql().rowBytesMax(),
+        session::charge,
+        session::chargeEssential);
+    return new Backend(service, session, opened, in, out);
+  }
+
+  private void relay(Handover.Moved moved) throws IOException {
+    try (Tunnel open = moved.tunnel()) {
+      if (farewell != null) {
+        throw new FatalException(farewell, true);
+      }
+      new Relay(open).run(moved.messages(), in.source(), out.target(), service.sql().workers());
+    }
+    stoppedAt = System.nanoTime();
+    farewell = new SqlException(SqlState.ADMIN_SHUTDOWN, "the leader has ended the session");
+    try {
+      drain();
+    } catch (IOException e) {
+      LOG.log(System.Logger.Level.DEBUG, "A forwarded connection ended", e);
     }
   }
 
@@ -282,7 +356,12 @@ final class PgConnection {
   void cancel(byte[] presented) {
     SqlClient open = client;
     if (open != null && MessageDigest.isEqual(presented, key)) {
-      open.cancel();
+      Tunnel moved = tunnel;
+      if (moved == null) {
+        open.cancel();
+      } else {
+        moved.cancel();
+      }
     }
   }
 
@@ -297,6 +376,8 @@ final class PgConnection {
       if (exceeds(now - openedAt, config.number(Setting.LOGIN_TIMEOUT))) {
         abort();
       }
+    } else if (tunnel != null) {
+      return;
     } else if (exceeds(idle, config.number(Setting.IDLE_TIMEOUT))) {
       stop(new SqlException(SqlState.ADMIN_SHUTDOWN, "the connection was idle for too long"));
     } else if (exceeds(idle, waitTimeoutMillis)) {
@@ -351,6 +432,10 @@ final class PgConnection {
     SqlClient open = client;
     if (open != null) {
       open.abort();
+    }
+    Tunnel moved = tunnel;
+    if (moved != null) {
+      moved.close();
     }
   }
 

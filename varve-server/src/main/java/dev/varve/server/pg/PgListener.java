@@ -4,6 +4,8 @@ import dev.varve.kv.UsageException;
 import dev.varve.server.auth.Tls;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
+import dev.varve.server.forward.ServedTunnel;
+import dev.varve.server.forward.Tunnels;
 import dev.varve.server.session.Service;
 import dev.varve.server.socket.SocketListener;
 import dev.varve.server.socket.UnixSocket;
@@ -11,6 +13,7 @@ import dev.varve.server.sql.SqlService;
 import dev.varve.sql.type.SqlState;
 import io.netty.handler.ssl.JdkSslContext;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -20,6 +23,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -70,6 +74,7 @@ public final class PgListener implements AutoCloseable {
       close();
       throw e;
     }
+    service.sql().serve(Tunnels.Kind.POSTGRESQL, this::resume);
     service
         .vitals()
         .watch(
@@ -150,10 +155,18 @@ public final class PgListener implements AutoCloseable {
               connections.remove(socket);
             }
           });
-    } catch (IOException | OutOfMemoryError e) {
+    } catch (IOException | RejectedExecutionException | OutOfMemoryError e) {
       connections.remove(socket);
       socket.close();
       throw e;
+    }
+  }
+
+  private void resume(ServedTunnel tunnel) {
+    try {
+      start(tunnel, null);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

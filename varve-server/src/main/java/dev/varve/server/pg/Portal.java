@@ -32,6 +32,9 @@ final class Portal implements AutoCloseable {
   LongFunction<String> tag = _ -> "";
   boolean started;
 
+  /// On a follower, the messages that create it again on the leader.
+  List<byte[]> messages = List.of();
+
   /// Reads the rest of a Bind message.
   Portal(PreparedQuery query, MessageReader in, TypeContext context) {
     this.query = query;

@@ -7,8 +7,10 @@ import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
 import dev.varve.server.config.Setting;
 import dev.varve.server.sql.Principal;
+import dev.varve.server.sql.SessionState;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -130,6 +132,33 @@ public final class ExternalSession implements AutoCloseable {
             service.shard)
         .orTimeout(30, TimeUnit.SECONDS)
         .join();
+  }
+
+  /// Continues a login that another node of the cluster has checked.
+  ///
+  /// @throws SqlException if the user has been deleted since
+  public void assume(SessionState state, String library) {
+    String name = Texts.wire(state.user());
+    roleId = state.roleId();
+    boolean known =
+        CompletableFuture.supplyAsync(
+                () -> {
+                  if (roleId == 0 && service.users.find(name) == null) {
+                    return false;
+                  }
+                  session.user = name;
+                  session.loggedIn = true;
+                  session.lastCommand = entry.name();
+                  session.libraryName = library;
+                  return true;
+                },
+                service.shard)
+            .orTimeout(30, TimeUnit.SECONDS)
+            .join();
+    if (!known) {
+      throw new SqlException(
+          SqlState.INVALID_AUTHORIZATION_SPECIFICATION, "the session's user no longer exists");
+    }
   }
 
   /// Returns the user after a login.

@@ -15,6 +15,7 @@ import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.datatype.Accesses;
 import dev.varve.server.datatype.Databases;
+import dev.varve.server.forward.Tunnels;
 import dev.varve.server.maintenance.Maintenance;
 import dev.varve.server.partition.Partition;
 import dev.varve.server.reply.CommandException;
@@ -173,6 +174,7 @@ public final class Service implements AutoCloseable {
     shard.start();
     maintenance.start();
     sql.start(vitals);
+    sql.serve(Tunnels.Kind.REDIS, new ForwardedScripts(this)::accept);
   }
 
   /// Opens a session.

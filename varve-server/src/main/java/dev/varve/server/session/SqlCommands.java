@@ -3,10 +3,9 @@ package dev.varve.server.session;
 import dev.varve.server.command.Args;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
-import dev.varve.server.sql.FileTransfer;
 import dev.varve.server.sql.ScriptSession;
 import dev.varve.sql.syntax.Parser;
-import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.stream.IntStream;
 
 /// The subcommands of `SQL`, which the command line uses.
@@ -21,16 +20,9 @@ final class SqlCommands {
         3,
         "no_multi",
         "Runs SQL and returns the first rows of the last result.",
-        (call, args) -> {
-          ScriptSession script = script(call);
-          return call.offload(call.service.sql.workers(), () -> script.run(args.get(2)));
-        });
+        SqlCommands::perform);
     table.add(
-        "sql|next",
-        2,
-        "no_multi",
-        "Returns the next rows of that result.",
-        (call, _) -> call.offload(call.service.sql.workers(), script(call)::next));
+        "sql|next", 2, "no_multi", "Returns the next rows of that result.", SqlCommands::perform);
     table.add(
         "sql|id",
         2,
@@ -56,27 +48,20 @@ final class SqlCommands {
           if (args.size() > 4) {
             throw CommandException.syntax();
           }
-          FileTransfer files = script(call).files();
-          boolean first = args.size() == 4;
-          return call.offload(
-              call.service.sql.workers(),
-              () -> files.append(first ? text(args, 3) : "", first, args.get(2)));
+          return perform(call, args);
         });
     table.add(
         "sql|load [option ...]",
         -2,
         "no_multi",
         "Starts loading that file, with the options of varve load --table.",
-        (call, args) ->
-            script(call)
-                .files()
-                .load(IntStream.range(2, args.size()).mapToObj(i -> text(args, i)).toList()));
+        SqlCommands::perform);
     table.add(
         "sql|copy statement",
         3,
         "no_multi",
         "Starts a COPY from that file or to the client.",
-        (call, args) -> script(call).files().copy(text(args, 2)));
+        SqlCommands::perform);
     table.add(
         "sql|parquet TABLE|QUERY source",
         4,
@@ -86,18 +71,20 @@ final class SqlCommands {
           if (!args.is(2, "table") && !args.is(2, "query")) {
             throw CommandException.syntax();
           }
-          return script(call).files().parquet(args.is(2, "table"), text(args, 3));
+          return perform(call, args);
         });
     table.add(
         "sql|poll",
         2,
         "no_multi",
         "Returns the next notes, data and result of what was started.",
-        (call, _) -> call.offload(call.service.sql.workers(), script(call).files()::poll));
+        SqlCommands::perform);
   }
 
-  private static String text(Args args, int index) {
-    return new String(args.get(index), StandardCharsets.UTF_8);
+  private static Reply perform(Call call, Args args) {
+    ScriptSession script = script(call);
+    List<byte[]> words = IntStream.range(1, args.size()).mapToObj(args::get).toList();
+    return call.offload(call.service.sql.workers(), () -> script.perform(words));
   }
 
   /// Returns a call's arguments for a log, without the password of a role.

@@ -269,6 +269,10 @@ public final class FileTransfer {
     }
   }
 
+  boolean isRunning() {
+    return running || !events.isEmpty();
+  }
+
   void cancel() {
     cancelled = true;
   }

@@ -2,7 +2,11 @@ package dev.varve.server.sql;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
+import dev.varve.server.forward.Tunnel;
+import dev.varve.server.forward.Tunnels;
+import dev.varve.server.reply.Packet;
 import dev.varve.server.reply.Reply;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
@@ -13,11 +17,15 @@ import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.syntax.Splitter;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// of changed rows, whether more rows follow, and whether a transaction is open. An error is
 /// `SQLERR state position transaction message`.
 ///
-/// @threads safe; [#run] and [#next] block
+/// @threads safe; [#perform] blocks
 public final class ScriptSession implements AutoCloseable {
   /// The settings that a page lists unless they have their defaults, for showing its values.
   private static final List<Setting<?>> FORMATS =
@@ -50,6 +58,15 @@ public final class ScriptSession implements AutoCloseable {
   private final FileTransfer files;
   private volatile @Nullable SqlClient client;
   private volatile boolean closed;
+
+  /// Set once the session has moved to the leader.
+  private volatile @Nullable Tunnel tunnel;
+
+  private volatile boolean lost;
+
+  /// Whether the last reply is an error that the leader would not have.
+  private volatile boolean needsLeader;
+
   private @Nullable SqlResult result;
   private int offset;
 
@@ -65,9 +82,102 @@ public final class ScriptSession implements AutoCloseable {
     files = new FileTransfer(service, principal, this);
   }
 
-  /// Returns the session's uploads and downloads.
-  public FileTransfer files() {
-    return files;
+  /// Continues a session that has moved here from another node. Throws if it cannot be opened.
+  public static ScriptSession resume(SqlService service, Principal principal, SessionState state) {
+    ScriptSession script = new ScriptSession(service, principal);
+    script.client = service.resume(principal, state);
+    return script;
+  }
+
+  /// Runs a subcommand of `SQL`, given as its name and valid arguments.
+  ///
+  /// A follower tries a script itself. If it needs the leader, only reads have run, so the leader
+  /// runs all of it with the settings from before. Files always go to the leader.
+  public Reply perform(List<byte[]> words) {
+    if (tunnel != null) {
+      return forward(words);
+    }
+    String name = text(words.getFirst()).toLowerCase(Locale.ROOT);
+    SessionState state =
+        name.equals("next") || name.equals("poll") || !service.forwards() ? null : state();
+    if (state != null && !name.equals("run") && move(state)) {
+      return forward(words);
+    }
+    Reply reply = performHere(name, words);
+    return state != null && needsLeader && name.equals("run") && move(state)
+        ? forward(words)
+        : reply;
+  }
+
+  private Reply performHere(String name, List<byte[]> words) {
+    return switch (name) {
+      case "run" -> run(words.get(1));
+      case "next" -> next();
+      case "upload" ->
+          files.append(words.size() > 2 ? text(words.get(2)) : "", words.size() > 2, words.get(1));
+      case "load" -> files.load(words.stream().skip(1).map(ScriptSession::text).toList());
+      case "copy" -> files.copy(text(words.get(1)));
+      case "parquet" ->
+          files.parquet(text(words.get(1)).equalsIgnoreCase("table"), text(words.get(2)));
+      case "poll" -> files.poll();
+      default -> throw new IllegalArgumentException(name);
+    };
+  }
+
+  private static String text(byte[] word) {
+    return new String(word, UTF_8);
+  }
+
+  /// Returns null if the session cannot move now. The next reply then has the reason.
+  private @Nullable SessionState state() {
+    try {
+      return files.isRunning() ? null : client().state();
+    } catch (SqlException _) {
+      return null;
+    }
+  }
+
+  private boolean move(SessionState state) {
+    Tunnel opened = service.forward(Tunnels.Kind.REDIS, state.write(new Packet()).toBytes());
+    if (opened == null) {
+      return false;
+    }
+    tunnel = opened;
+    synchronized (this) {
+      closeResult();
+      client().close();
+    }
+    if (closed) {
+      opened.close();
+    }
+    return true;
+  }
+
+  /// A session that has ended stays, so that the rest of its transaction fails too.
+  private Reply forward(List<byte[]> words) {
+    Tunnel open = requireNonNull(tunnel);
+    if (lost) {
+      return failure(
+          new SqlException(
+              SqlState.ADMIN_SHUTDOWN, "the session on the leader has ended; connect again"),
+          -1,
+          false);
+    }
+    try {
+      Packet request = new Packet();
+      return new Packet.Reader(open.exchange(request.list(words, request::bytes).toBytes()))
+          .reply();
+    } catch (IOException _) {
+      lost = true;
+      open.close();
+      return failure(
+          new SqlException(
+              SqlState.STATEMENT_COMPLETION_UNKNOWN,
+              "the session on the leader has ended, and the request may or may not have taken"
+                  + " effect; connect again"),
+          -1,
+          false);
+    }
   }
 
   /// Runs an action in place of a statement, and turns its failure into a reply.
@@ -86,7 +196,7 @@ public final class ScriptSession implements AutoCloseable {
   }
 
   /// Runs statements until one fails, and returns the first page of the last result.
-  public synchronized Reply run(byte[] script) {
+  private synchronized Reply run(byte[] script) {
     return reply(
         open -> {
           closeResult();
@@ -130,20 +240,28 @@ public final class ScriptSession implements AutoCloseable {
   }
 
   /// Returns the next page.
-  public synchronized Reply next() {
+  private synchronized Reply next() {
     return reply(this::page);
   }
 
-  private Reply reply(Function<SqlClient, Reply> action) {
+  private synchronized SqlClient client() {
     SqlClient open = client;
+    if (open == null) {
+      open = service.connect(principal);
+      client = open;
+    }
+    if (closed) {
+      open.close();
+    }
+    return open;
+  }
+
+  private Reply reply(Function<SqlClient, Reply> action) {
+    SqlClient open = null;
+    needsLeader = false;
     try {
-      if (open == null) {
-        open = service.connect(principal);
-        client = open;
-      }
-      if (closed) {
-        open.close();
-      }
+      open = client();
+      open.received();
       try {
         return action.apply(open);
       } finally {
@@ -157,17 +275,24 @@ public final class ScriptSession implements AutoCloseable {
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
       closeResult();
       SqlException error = Failures.translate(e);
+      needsLeader = open != null && open.needsLeader(error);
       // A broken session stays, so that the rest of its transaction fails too.
-      return Reply.error(
-          "SQLERR "
-              + error.code()
-              + " "
-              + (error.position() < 0 ? -1 : offset + error.position())
-              + " "
-              + (open != null && open.inTransaction() ? 1 : 0)
-              + " "
-              + new String(error.reasonAndDetail().getBytes(UTF_8), ISO_8859_1));
+      return failure(
+          error,
+          error.position() < 0 ? -1 : offset + error.position(),
+          open != null && open.inTransaction());
     }
+  }
+
+  /// Returns the reply for an error at a position of the script, or at -1.
+  public static Reply failure(SqlException error, int position, boolean inTransaction) {
+    return Reply.error(
+        "SQLERR "
+            + error.code()
+            + " "
+            + position
+            + (inTransaction ? " 1 " : " 0 ")
+            + new String(error.reasonAndDetail().getBytes(UTF_8), ISO_8859_1));
   }
 
   private Reply page(SqlClient open) {
@@ -240,6 +365,7 @@ public final class ScriptSession implements AutoCloseable {
   /// Cancels the running statement.
   public void cancel() {
     files.cancel();
+    Optional.ofNullable(tunnel).ifPresent(Tunnel::cancel);
     SqlClient open = client;
     if (open != null) {
       open.cancel();
@@ -251,6 +377,7 @@ public final class ScriptSession implements AutoCloseable {
   public void close() {
     closed = true;
     files.close();
+    Optional.ofNullable(tunnel).ifPresent(Tunnel::close);
     SqlClient open = client;
     if (open != null) {
       open.abort();

@@ -1,6 +1,7 @@
 package dev.varve.server.sql;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import dev.varve.sql.catalog.Accounts;
 import dev.varve.sql.catalog.Caller;
@@ -14,10 +15,9 @@ import dev.varve.sql.session.SettingStatements;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.setting.SettingTable.FollowerReads;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.Cancellation;
-import dev.varve.sql.syntax.AccessCommand;
-import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
@@ -36,7 +36,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// One client's SQL session, with its user and settings. Every failure is a [SqlException].
@@ -46,19 +45,15 @@ import org.jspecify.annotations.Nullable;
 /// @threads one at a time, except for [#cancel] and [#abort]
 public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   private static final Object[] NO_VALUES = {};
-  private static final SqlResult NO_RESULT = SqlResult.of(List.of(), List.of());
-
-  /// The longest statement that a node parses without a session, and so outside the budget.
-  private static final int UNCHARGED_LENGTH = 2048;
 
   private final SqlService service;
   private final Principal principal;
   private final Settings settings = Settings.ofServer();
-  private final Activity activity = new Activity(settings);
+  private final Activity activity;
   private final AtomicBoolean closed = new AtomicBoolean();
   private Consumer<@Nullable Object[]> returnedRowCheck = _ -> {};
 
-  /// Both are null until the first statement that needs tables, so a follower accepts connections.
+  /// Both are null until the login or the first statement that needs tables.
   private SqlService.@Nullable Tables tables;
 
   private @Nullable Session session;
@@ -73,11 +68,24 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   /// Whether the last statement changed rows, so that a commit now has something to replicate.
   private boolean changed;
 
-  SqlClient(SqlService service, Principal principal) {
+  /// Whether the session has moved here from the node to which its client is connected.
+  private boolean forwarded;
+
+  /// On a follower, whether the session has a transaction or other state that cannot move.
+  private volatile boolean pinned;
+
+  private boolean keepsObjects;
+
+  /// On a follower, whether the copy has caught up since the current request arrived.
+  private volatile boolean caughtUp;
+
+  /// @param pid the session's process id, or 0 for the next one
+  SqlClient(SqlService service, Principal principal, int pid) {
     this.service = service;
     this.principal = principal;
+    activity = pid == 0 ? new Activity(settings) : new Activity(settings, pid);
     principal.describeTo(activity);
-    settings.derive(SettingTable.IN_HOT_STANDBY, () -> !isLeader());
+    settings.derive(SettingTable.IN_HOT_STANDBY, () -> forwarded || !isLeader());
     settings.derive(SettingTable.MAX_CONNECTIONS, service::clientsMax);
     settings.derive(
         SettingTable.PORT,
@@ -89,25 +97,62 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
         SettingTable.IS_SUPERUSER, () -> principal.role() == Principal.Role.ADMINISTRATOR);
   }
 
-  /// Selects a database, and opens the session if this node leads, so that a login fails if the
-  /// user may not connect.
+  /// Selects a database and opens the session, so that a login fails if the user may not connect.
   public void open(String name) {
     database = name;
-    if (isLeader() && principal.role() != Principal.Role.NONE) {
-      try {
-        var _ = session();
-      } catch (SqlException e) {
-        // A node that has just lost its leadership accepts the login as a follower.
-        if (e.state() != SqlState.READ_ONLY_SQL_TRANSACTION) {
-          throw e;
-        }
-      }
+    if (principal.role() != Principal.Role.NONE) {
+      var _ = session();
     }
+  }
+
+  void resume(SessionState state) {
+    forwarded = true;
+    activity.cipher(state.cipher().isEmpty() ? null : state.cipher());
+    state.settings().start(settings);
+    open(state.database());
+    state.settings().resume(settings);
+  }
+
+  /// Returns whether the session is on a follower, so that it may yet move to the leader.
+  public boolean mayMove() {
+    return tables == null ? !isLeader() : tables.copy() != null;
+  }
+
+  /// Returns whether a statement that has failed with this error should run on the leader instead.
+  public boolean needsLeader(SqlException error) {
+    return error.state() == SqlState.READ_ONLY_SQL_TRANSACTION
+        && mayMove()
+        && !pinned
+        && !isBroken()
+        && (service.forwards() || isLeader());
+  }
+
+  /// Returns what the leader needs to continue the session, or null if it cannot move now.
+  public @Nullable SessionState state() {
+    if (!mayMove() || pinned) {
+      return null;
+    }
+    return new SessionState(
+        user(),
+        principal.roleId(),
+        activity.pid(),
+        requireNonNull(activity.client()),
+        requireNonNull(activity.server()),
+        requireNonNullElse(activity.cipher(), ""),
+        database,
+        settings.image());
+  }
+
+  /// Notes that input has arrived. A query in it must see every commit acknowledged before now.
+  public void received() {
+    caughtUp = false;
   }
 
   /// Returns the name of the session's database, which `USE` may have changed.
   public String database() {
-    return session == null || isBroken() ? database : session.schema().database().name();
+    return session == null || hasEnded() || isBroken()
+        ? database
+        : session.schema().database().name();
   }
 
   @Override
@@ -132,7 +177,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
 
   @Override
   public void routineDefined(Ddl statement, String sql, boolean succeeded) {
-    audit(statement, sql, succeeded ? "ok" : "error");
+    DdlAudit.record(principal, statement, sql, succeeded ? "ok" : "error");
   }
 
   /// Sets what [#checkReturned] does.
@@ -146,30 +191,70 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     return settings;
   }
 
-  /// Returns whether statements can run here, which in a cluster they can only on the leader.
+  /// Returns whether this node can write, which in a cluster only the leader can.
   public boolean isLeader() {
     return service.isLeader();
   }
 
-  /// Returns whether the session ended because the node lost its leadership or is stopping.
+  /// Returns whether the session ended because the node changed its role or is stopping.
   public boolean isBroken() {
-    return aborted
-        || activity.termination() != null
-        || (session != null && session.isClosed())
-        || (tables != null && !tables.isCurrent());
+    return aborted || activity.termination() != null || (hasEnded() && (pinned || !mayMove()));
   }
 
+  private boolean hasEnded() {
+    return (session != null && session.isClosed()) || (tables != null && !tables.isCurrent());
+  }
+
+  /// A follower's session that could move also continues when its own node becomes the leader.
   private Session session() {
     if (isBroken()) {
       throw brokenReason();
     }
-    if (session == null) {
-      SqlService.Tables opened = service.tables();
+    if (session == null || hasEnded()) {
+      Optional.ofNullable(session).ifPresent(Session::close);
+      SqlService.Tables opened = forwarded ? service.tables() : service.tablesOrCopy();
       administrator = principal.role() == Principal.Role.ADMINISTRATOR;
       session = opened.database().session(settings, database, this, activity);
       tables = opened;
     }
     return session;
+  }
+
+  /// Returns the session for a statement. On a follower, throws if the statement needs the leader,
+  /// and otherwise waits until the copy is new enough.
+  private Session session(Statement statement) {
+    Session open = session();
+    if (mayMove()) {
+      if (FollowerRules.needsLeader(statement, settings)) {
+        requireLeader(open);
+      }
+      if (FollowerRules.readsData(statement)) {
+        catchUp();
+      }
+    }
+    return open;
+  }
+
+  /// In a standby site, or in a transaction that has begun here, only the actual writes fail.
+  private void requireLeader(Session open) {
+    if (!open.inTransaction() && service.hasWritableLeader()) {
+      throw service.notLeader();
+    }
+  }
+
+  private void catchUp() {
+    if (mayMove() && !caughtUp) {
+      boolean stale = settings.get(SettingTable.FOLLOWER_READS) == FollowerReads.STALE;
+      service.catchUp(stale);
+      caughtUp = !stale;
+    }
+  }
+
+  /// Records whether a follower's session can move. A session that was closed may have lost state.
+  private void notePinned() {
+    if (session != null && mayMove()) {
+      pinned = keepsObjects || session.inTransaction() || (session.isClosed() && pinned);
+    }
   }
 
   /// Returns the error that explains [#isBroken].
@@ -179,17 +264,18 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
       return reason;
     }
     return tables != null && !tables.isCurrent()
-        ? ReplicatedStorage.deposed()
+        ? tables.copy() == null
+            ? ReplicatedStorage.deposed()
+            : new SqlException(
+                SqlState.ADMIN_SHUTDOWN,
+                "this node has reopened its tables; any open transaction was rolled back")
         : new SqlException(SqlState.ADMIN_SHUTDOWN, "the server is closing this connection");
   }
 
   /// Parses one statement, or finds it among those used recently.
   @Override
   public Command prepare(String sql) {
-
-    return session == null && sql.length() <= UNCHARGED_LENGTH && !isLeader()
-        ? Command.parse(sql)
-        : session().prepare(sql);
+    return session().prepare(sql);
   }
 
   /// Rewrites a client's text so that its strings mean what `standard_conforming_strings` says.
@@ -209,7 +295,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     }
     authorize();
     try {
-      return session().describe(command, declared);
+      return session(command.statement()).describe(command, declared);
     } catch (SqlException e) {
       unconfirmed = true;
       throw e;
@@ -240,16 +326,22 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
               ? control(control, command)
               : run(command, values);
       if (ddl != null) {
-        audit(ddl, command.sql(), "ok");
+        DdlAudit.record(principal, ddl, command.sql(), "ok");
       }
+      keepsObjects |= FollowerRules.pinsSession(statement);
       return result;
     } catch (SqlException e) {
+      if (e.state() == SqlState.READ_ONLY_SQL_TRANSACTION && mayMove()) {
+        throw service.notLeader();
+      }
       if (e.state() == SqlState.INSUFFICIENT_PRIVILEGE) {
         principal.audit("denied", e.reason(), "table");
       } else if (ddl != null) {
-        audit(ddl, command.sql(), "error");
+        DdlAudit.record(principal, ddl, command.sql(), "error");
       }
       throw e;
+    } finally {
+      notePinned();
     }
   }
 
@@ -260,7 +352,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     changed = false;
     unconfirmed = true;
     try {
-      session().executeBatch(command, rows, cancellation, null, counts);
+      session(command.statement()).executeBatch(command, rows, cancellation, null, counts);
     } catch (SqlException e) {
       if (e.state() == SqlState.INSUFFICIENT_PRIVILEGE) {
         principal.audit("denied", e.reason(), "table");
@@ -285,7 +377,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
           "user " + Names.quote(user()) + " may not use SQL; the ACL rule +sql allows it");
     }
     administrator = role == Principal.Role.ADMINISTRATOR;
-    if (principal.roleId() != 0 && (session != null || isLeader())) {
+    if (principal.roleId() != 0) {
       var _ = session();
       Role current = requireNonNull(tables).database().findRole(user());
       if (current == null || current.id() != principal.roleId()) {
@@ -296,7 +388,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   }
 
   private SqlResult run(Command command, @Nullable Object[] values) {
-    Session open = session();
+    Session open = session(command.statement());
     boolean earlier = unconfirmed;
     unconfirmed = true;
     SqlResult result = open.execute(command, values, cancellation, null);
@@ -313,36 +405,16 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     if (shown != null) {
       return shown;
     }
-    if (session == null && !isLeader()) {
-      SqlResult result = withoutSession(control);
-      if (result != null) {
-        return result;
-      }
-    }
     unconfirmed |=
         command.returnsRows()
             || control instanceof Statement.Fetch
             || control instanceof Statement.LockTable;
-    return session().execute(command, NO_VALUES, cancellation, null);
-  }
-
-  /// Returns null if the statement needs a session.
-  private @Nullable SqlResult withoutSession(Statement.Control control) {
-    if (control instanceof Statement.Discard discard && discard.what().equals("all")) {
-      settings.resetAll();
-      settings.resetUser();
+    Session open = session(control);
+    pinned |= control instanceof Statement.Begin && mayMove();
+    SqlResult result = open.execute(command, NO_VALUES, cancellation, null);
+    if (control instanceof Statement.Use) {
+      database = open.schema().database().name();
     }
-    SqlResult result =
-        switch (control) {
-          case Statement.Discard _,
-              Statement.Unlisten _,
-              Statement.Commit _,
-              Statement.Rollback _ ->
-              NO_RESULT;
-          case Statement.Deallocate deallocate when deallocate.name() == null -> NO_RESULT;
-          default -> new SettingStatements(settings).execute(control);
-        };
-    settings.commit();
     return result;
   }
 
@@ -356,43 +428,25 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     return new SettingStatements(shown).execute(show);
   }
 
-  /// Defaults and queries may hold data, so only statements about roles and privileges are logged
-  /// in full, up to a password.
-  private void audit(Ddl ddl, String sql, String outcome) {
-    List<Name> names =
-        switch (ddl) {
-          case Ddl.CreateTable create -> List.of(create.name());
-          case Ddl.CreateView create -> List.of(create.name());
-          case Ddl.CreateSequence create -> List.of(create.name());
-          case Ddl.AlterSequence alter -> List.of(alter.name());
-          case Ddl.CreateIndex create -> List.of(create.table());
-          case Ddl.Alter alter -> List.of(alter.name());
-          case Ddl.Drop drop -> drop.names();
-          case Ddl.OfCatalog(CatalogCommand.Access access) when isLoggedInFull(access.command()) ->
-              List.of();
-          case Ddl.OfCatalog catalog -> List.of(catalog.command().name());
-          case Ddl.Truncate truncate -> truncate.tables();
-          case Ddl.Analyze _ -> List.of();
-        };
-    if (!(ddl instanceof Ddl.Analyze)) {
-      principal.audit(
-          "admin",
-          names.isEmpty()
-              ? Parser.redact(sql)
-              : Tags.of(ddl)
-                  + " "
-                  + names.stream().map(Name::qualified).collect(Collectors.joining(", ")),
-          outcome);
-    }
-  }
-
-  private static boolean isLoggedInFull(AccessCommand command) {
-    return !(command instanceof AccessCommand.SetRole);
-  }
-
   /// Starts a transaction for the statements of one request, unless one is open.
   public void beginImplicit() {
-    session().beginImplicit();
+    Session open = session();
+    if (mayMove() && FollowerRules.transactionNeedsLeader(settings)) {
+      requireLeader(open);
+    }
+    pinned |= mayMove();
+    open.beginImplicit();
+  }
+
+  /// Returns whether a statement starts no implicit transaction, which on a follower would make the
+  /// session move to the leader.
+  public boolean standsAlone(Statement statement) {
+    return statement instanceof Statement.Discard
+        || (mayMove()
+            && !isLeader()
+            && (FollowerRules.isAboutSession(statement)
+                || statement instanceof Statement.Begin
+                || (statement instanceof Statement.Copy copy && !copy.in())));
   }
 
   /// Commits the transaction of [#beginImplicit], if it is still open. It ends even if this fails.
@@ -403,6 +457,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
         unconfirmed &= !changed || inTransaction();
       } finally {
         changed = false;
+        notePinned();
       }
     }
   }
@@ -413,6 +468,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     if (session != null) {
       session.endImplicit(false);
       session.abort();
+      notePinned();
     }
   }
 
@@ -427,6 +483,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   public List<Column> columnsOf(Name relation) {
     authorize();
     unconfirmed = true;
+    catchUp();
     return session().schema().relation(relation).definition().columns();
   }
 
@@ -493,7 +550,8 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   FileLoader.Destination destination() {
     authorize();
     Session open = session();
-    SqlService.Tables opened = service.tables();
+    catchUp();
+    SqlService.Tables opened = requireNonNull(tables);
     return new FileLoader.Destination(
         opened.database().store(), open, opened.replication() != null);
   }

@@ -1,9 +1,15 @@
 package dev.varve.server.sql;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.Store;
 import dev.varve.server.cluster.Cluster;
+import dev.varve.server.cluster.Following;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
+import dev.varve.server.forward.ServedTunnel;
+import dev.varve.server.forward.Tunnel;
+import dev.varve.server.forward.Tunnels;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.shard.NotCommittedException;
 import dev.varve.server.shard.Vitals;
@@ -11,6 +17,7 @@ import dev.varve.sql.catalog.Role;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.Storage;
+import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.nio.file.Path;
@@ -18,15 +25,18 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Opens a server's tables for its clients.
 ///
 /// A [Database] caches the schema, counters and search indexes, and deletes expired rows. In a
-/// cluster it is therefore open only on the leader, and each term gets a new one.
+/// cluster each term as the leader therefore gets a new one. In between, the node opens a read-only
+/// one that follows the log, and forwards the sessions that need more.
 ///
 /// @threads safe
 public final class SqlService implements AutoCloseable {
@@ -36,11 +46,14 @@ public final class SqlService implements AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(SqlService.class.getName());
   private static final int CHECK_MILLIS = 200;
+  private static final int CATCH_UP_MILLIS = 5000;
+  private static final int LOGIN_CATCH_UP_MILLIS = 1000;
 
-  /// An open database.
-  record Tables(Database database, @Nullable ReplicatedStorage replication) {
+  /// An open database. On the leader it has `replication`, and on a follower `copy`.
+  record Tables(
+      Database database, @Nullable ReplicatedStorage replication, @Nullable FollowerStorage copy) {
     boolean isCurrent() {
-      return replication == null || replication.isCurrent();
+      return copy != null ? copy.isCurrent() : replication == null || replication.isCurrent();
     }
   }
 
@@ -55,6 +68,8 @@ public final class SqlService implements AutoCloseable {
 
   private final Store store;
   private final @Nullable Cluster cluster;
+  private final @Nullable LogTap log;
+  private final @Nullable Tunnels tunnels;
   private final long clientsMax;
   private final @Nullable Path files;
   private final long rowBytesMax;
@@ -65,6 +80,12 @@ public final class SqlService implements AutoCloseable {
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("varve-sql-leader").factory());
+
+  /// Opening or closing the tables can occupy the other timer for long.
+  private final ScheduledExecutorService tunnelTimer =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("varve-sql-tunnels").factory());
+
   private @Nullable Tables tables;
   private String lastFailure = "";
   private boolean closed;
@@ -73,6 +94,9 @@ public final class SqlService implements AutoCloseable {
   public SqlService(Store store, ServerConfig config, @Nullable Cluster cluster) {
     this.store = store;
     this.cluster = cluster;
+    Following following = cluster == null ? null : cluster.following();
+    log = following == null ? null : new LogTap(following);
+    tunnels = following == null ? null : new Tunnels(following, this::isLeader);
     UploadFiles.deleteAbandoned();
     uploadBytesMax = config.number(Setting.MAX_UPLOAD);
     files = config.path(Setting.SQL_FILES_DIR);
@@ -94,6 +118,12 @@ public final class SqlService implements AutoCloseable {
           "varve-sql-leader",
           timer.scheduleWithFixedDelay(this::refresh, 0, CHECK_MILLIS, TimeUnit.MILLISECONDS));
     }
+    if (tunnels != null) {
+      vitals.watch(
+          "varve-sql-tunnels",
+          tunnelTimer.scheduleWithFixedDelay(
+              tunnels::tick, 0, Tunnels.TICK_MILLIS, TimeUnit.MILLISECONDS));
+    }
   }
 
   private synchronized void refresh() {
@@ -101,6 +131,9 @@ public final class SqlService implements AutoCloseable {
       closeStale();
       if (tables == null && !closed && isLeader() && store.layers().contains(Storage.LAYER)) {
         var _ = tables();
+      }
+      if (tables != null && tables.copy() != null) {
+        tables.copy().closeDropped();
       }
     } catch (RuntimeException e) {
       if (isLeader() && !lastFailure.equals(e.toString())) {
@@ -119,6 +152,9 @@ public final class SqlService implements AutoCloseable {
       } finally {
         if (old.replication() != null) {
           old.replication().end();
+        }
+        if (old.copy() != null) {
+          old.copy().end();
         }
       }
     }
@@ -141,39 +177,125 @@ public final class SqlService implements AutoCloseable {
       tables =
           new Tables(
               replication == null ? Database.on(store) : Database.through(replication),
-              replication);
+              replication,
+              null);
       tables.database().restrictFiles(files);
+    }
+    if (tables.copy() != null) {
+      throw notLeader();
     }
     return tables;
   }
 
-  private SqlException notLeader() {
+  /// Returns the open tables, which are a read-only copy unless this node leads.
+  synchronized Tables tablesOrCopy() {
+    closeStale();
+    if (tables == null && isLeader()) {
+      try {
+        return tables();
+      } catch (SqlException e) {
+        if (isLeader()) {
+          throw e;
+        }
+      }
+    }
+    if (tables == null && !closed && cluster != null && log != null) {
+      FollowerStorage copy = new FollowerStorage(store, cluster, log);
+      copy.requireReadable();
+      tables = new Tables(Database.through(copy), null, copy);
+      tables.database().restrictFiles(files);
+    }
+    return tables != null ? tables : tables();
+  }
+
+  /// Waits until a follower's copy is as new as a session asks for, or throws.
+  void catchUp(boolean stale) {
+    if (!(stale && requireNonNull(cluster).isFresh())
+        && !requireNonNull(log).catchUp(CATCH_UP_MILLIS)) {
+      throw new SqlException(
+          SqlState.CANNOT_CONNECT_NOW,
+          "this node cannot confirm that its copy is current: it reaches no leader or is catching"
+              + " up");
+    }
+  }
+
+  /// Lets a follower see the users, roles and databases that were just created, if it has a leader.
+  public void catchUpForLogin() {
+    if (log != null && !isLeader() && log.hasLeader()) {
+      var _ = log.catchUp(LOGIN_CATCH_UP_MILLIS);
+    }
+  }
+
+  /// Returns whether some node of this cluster can write, unlike in a standby site.
+  boolean hasWritableLeader() {
+    return cluster != null && cluster.sharding().writeRefusal() == null;
+  }
+
+  /// Returns whether sessions that need the leader move there from this node.
+  public boolean forwards() {
+    return cluster != null && !isLeader() && hasWritableLeader() && cluster.sharding().isUpgraded();
+  }
+
+  /// Opens a tunnel to the leader; see [Tunnels#open].
+  public @Nullable Tunnel forward(Tunnels.Kind kind, byte[] opening) {
+    return tunnels == null ? null : tunnels.open(kind, opening);
+  }
+
+  /// Sets what serves the sessions that other nodes forward; see [Tunnels#serve].
+  public void serve(Tunnels.Kind kind, Consumer<ServedTunnel> handler) {
+    if (tunnels != null) {
+      tunnels.serve(kind, handler);
+    }
+  }
+
+  SqlException notLeader() {
     String refusal = cluster == null ? null : cluster.sharding().writeRefusal();
     if (refusal != null) {
       return new SqlException(
-          SqlState.READ_ONLY_SQL_TRANSACTION, "this cluster runs no SQL now: " + refusal);
+          SqlState.READ_ONLY_SQL_TRANSACTION, "this cluster only reads now: " + refusal);
     }
     String leader = cluster == null ? null : cluster.remoteLeader();
     return new SqlException(
         SqlState.READ_ONLY_SQL_TRANSACTION,
-        "only the leader runs SQL, and "
+        "only the leader runs this statement, and "
             + (leader == null ? "this node knows no leader" : "the leader is the node " + leader));
   }
 
-  /// Returns whether this server runs statements now.
+  /// Returns whether this server can write now.
   public boolean isLeader() {
     return cluster == null || ReplicatedStorage.mayRun(cluster, cluster.committer().term());
   }
 
   /// Opens a client's session, or throws if there are `max-sql-clients` already.
   public SqlClient connect(Principal principal) {
+    // A session keeps its id when it moves, so a follower's must differ from all of the leader's.
+    return connect(
+        principal,
+        isLeader()
+            ? 0
+            : ThreadLocalRandom.current().nextInt(Activity.FIRST_CHOSEN_PID, Integer.MAX_VALUE));
+  }
+
+  /// Opens a session that has moved here from another node.
+  public SqlClient resume(Principal principal, SessionState state) {
+    SqlClient client = connect(principal, state.pid());
+    try {
+      client.resume(state);
+      return client;
+    } catch (RuntimeException e) {
+      client.close();
+      throw e;
+    }
+  }
+
+  private SqlClient connect(Principal principal, int pid) {
     if (clients.incrementAndGet() > clientsMax) {
       clients.decrementAndGet();
       throw new SqlException(
           SqlState.TOO_MANY_CONNECTIONS,
           "the server has reached max-sql-clients (" + clientsMax + ")");
     }
-    return new SqlClient(this, principal);
+    return new SqlClient(this, principal, pid);
   }
 
   /// Returns the role that has an entry with this name, or null. A node that does not lead reads
@@ -227,6 +349,10 @@ public final class SqlService implements AutoCloseable {
   @Override
   public void close() {
     timer.close();
+    tunnelTimer.close();
+    if (tunnels != null) {
+      tunnels.close();
+    }
     synchronized (this) {
       closed = true;
       closeStale();

@@ -1,4 +1,4 @@
-/// SQL sessions of network clients, on a standalone store or on the leader of a cluster.
+/// SQL sessions of network clients, on a standalone store or in a cluster.
 @NullMarked
 package dev.varve.server.sql;
 

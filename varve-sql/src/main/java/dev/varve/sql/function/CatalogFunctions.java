@@ -25,7 +25,10 @@ final class CatalogFunctions {
     table.add("session_user() text", a -> a.context().sessionUser(), STABLE);
 
     table.add("[](name, bigint) \"char\"", CatalogFunctions::letter);
-    table.add("pg_is_in_recovery() boolean", _ -> false);
+    table.add(
+        "pg_is_in_recovery() boolean",
+        a -> a.context().settings().show(SettingTable.IN_HOT_STANDBY).equals("on"),
+        STABLE);
     table.add("quote_ident(text) text", a -> Spelling.name(a.text(0)));
 
     DefinitionFunctions.addTo(table);

@@ -71,7 +71,9 @@ public final class Database implements AutoCloseable {
       tables.runRoutinesWith(() -> new RoutineRunner(functions, null));
       temporary = new TemporaryObjects(tables, functions);
       try {
-        new OnlineIndexBuild(tables, functions, new Interrupts()).dropUnfinished();
+        if (!tables.isReadOnly()) {
+          new OnlineIndexBuild(tables, functions, new Interrupts()).dropUnfinished();
+        }
       } catch (UsageException | DiskFullException _) {
         // The store cannot be written now. Queries ignore these indexes; a later open drops them.
       }

@@ -174,7 +174,18 @@ public final class SettingTable {
   public static final Setting<Long> IDLE_SESSION_TIMEOUT =
       add("idle_session_timeout", 0L, MILLISECONDS, SERVER);
 
-  /// Whether the session's node runs no SQL, because it does not lead.
+  /// The values of [#FOLLOWER_READS].
+  public enum FollowerReads {
+    OFF,
+    LINEARIZABLE,
+    STALE
+  }
+
+  /// Whether a cluster's node that does not lead answers queries from its own copy.
+  public static final Setting<FollowerReads> FOLLOWER_READS =
+      add("follower_reads", FollowerReads.OFF, oneOf(FollowerReads.class), SERVER);
+
+  /// Whether the node to which the client is connected does not lead.
   public static final Setting<Boolean> IN_HOT_STANDBY =
       add("in_hot_standby", false, FLAG, READ_ONLY, REPORTED);
 

@@ -16,6 +16,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Zone;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -129,6 +130,7 @@ public final class Settings implements TypeContext {
   /// The lower-case names that the client has set, which a database's settings do not override.
   private final Set<String> chosen = new HashSet<>();
 
+  private final List<SettingsImage.Value> atLogin = new ArrayList<>(0);
   private boolean zoneOffered;
 
   /// The initial values before [#inherit], and the zone that it was given.
@@ -311,6 +313,27 @@ public final class Settings implements TypeContext {
     set(SettingTable.SERVER_VERSION_NUM, get(SettingTable.SERVER_VERSION) * 10_000, false);
     commit();
     initial = state.current;
+    atLogin.add(new SettingsImage.Value(name, text));
+  }
+
+  /// Returns what the client has chosen at its login and in the transactions that have committed.
+  public SettingsImage image() {
+    Snapshot now = committed.lasting;
+    List<SettingsImage.Value> later = new ArrayList<>();
+    // A change of the user resets the role, and either can take away the right to set others.
+    Stream.concat(
+            SettingTable.all().stream()
+                .filter(each -> !each.is(Trait.IDENTITY) && !each.is(Trait.TRANSACTION_MODE)),
+            Stream.of(SettingTable.SESSION_AUTHORIZATION, SettingTable.ROLE))
+        .filter(each -> !now.get(each).equals(initial.get(each)))
+        .forEach(each -> later.add(valueOf(each, now)));
+    customNames.forEach(
+        name -> later.add(new SettingsImage.Value(name, now.custom.getOrDefault(name, ""))));
+    return new SettingsImage(List.copyOf(atLogin), later);
+  }
+
+  private static <T> SettingsImage.Value valueOf(Setting<T> setting, Snapshot values) {
+    return new SettingsImage.Value(setting.name(), setting.show(values.get(setting)));
   }
 
   /// Returns whether the client has set a value other than the built-in one.
@@ -334,6 +357,7 @@ public final class Settings implements TypeContext {
   public void offerZone(String name) {
     if (!chosen.contains("timezone")) {
       start(SettingTable.TIME_ZONE.name(), name);
+      atLogin.set(atLogin.size() - 1, new SettingsImage.Value(SettingsImage.OFFERED_ZONE, name));
       zoneOffered = true;
     }
   }

@@ -55,6 +55,11 @@ public final class DerivedStorage {
     return store.storage.store();
   }
 
+  /// Returns whether nothing can be written, as on a follower.
+  public boolean isReadOnly() {
+    return store.isReadOnly();
+  }
+
   /// Returns the latest value of a key.
   public byte @Nullable [] get(byte[] key) {
     return keyspace().get(key(index.space(), key));

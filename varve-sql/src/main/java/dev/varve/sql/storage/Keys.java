@@ -14,6 +14,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,12 @@ final class Keys {
     return space.id() < LONG_ID
         ? key.writeByte(space.id())
         : key.writeByte(LONG_ID).writeInt(space.id());
+  }
+
+  /// Returns the id of the space to which a key belongs.
+  static int spaceId(byte[] key) {
+    int first = key[0] & 0xff;
+    return first < LONG_ID ? first : ByteBuffer.wrap(key).getInt(1) ^ Integer.MIN_VALUE;
   }
 
   static KeyRange all(Space space) {

@@ -41,6 +41,7 @@ public record LiveState(StatementContext context) implements SessionAccess {
 
   @Override
   public Signals signals() {
+    store().requireLeader("notifications");
     return context.transaction.signals();
   }
 

@@ -136,7 +136,7 @@ final class Retention {
   }
 
   private synchronized void enforce(Table table, boolean onTimer) {
-    if (closed || store.storage.store().isReadOnly()) {
+    if (closed || store.isReadOnly()) {
       return;
     }
     startTimer();

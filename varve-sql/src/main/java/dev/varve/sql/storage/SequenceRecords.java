@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// `nextval` may leave the database at once, so a commit of its own reserves it and those after it.
 record SequenceRecords(SqlStore store) {
   SequenceCounter counter(Sequence sequence) {
+    if (store.followed != null) {
+      store.followed.refreshSequences();
+    }
     SpaceState state = store.find(sequence.space());
     if (state == null) {
       throw new SqlException(

@@ -76,6 +76,9 @@ public final class SqlStore {
   /// Null unless the role is [ShardRole#COORDINATOR].
   final @Nullable ShardCoordinator coordinator;
 
+  /// Null unless this is a follower's copy.
+  final @Nullable FollowedLog followed;
+
   final UpgradeGate gate;
   final StagedCommits staged;
   private final SqlMemory memory;
@@ -110,7 +113,13 @@ public final class SqlStore {
             .findLayerKeyspace(Storage.LAYER, CatalogRecords.NAME)
             .map(CatalogRecords::new);
     gate = new UpgradeGate(storage, records.isPresent() && !records.get().isReleased());
-    records.ifPresent(this::load);
+    if (storage.role() == ShardRole.FOLLOWER) {
+      followed = new FollowedLog(this, storage::requireReadable);
+      storage.follow(followed);
+    } else {
+      followed = null;
+      records.ifPresent(this::load);
+    }
     coordinator =
         storage.role() == ShardRole.COORDINATOR
             ? new ShardCoordinator(this, requireNonNull(storage.link()))
@@ -143,7 +152,7 @@ public final class SqlStore {
         .count();
   }
 
-  private void load(CatalogRecords catalog) {
+  void load(CatalogRecords catalog) {
     lastId.set(catalog.readHeader());
     schema = new Schema(catalog.readCatalog(this::nextId), SearchPath.PUBLIC);
     for (Entry entry : schema.catalog().entries()) {
@@ -175,7 +184,14 @@ public final class SqlStore {
 
   /// Returns whether the store rejects all writes.
   public boolean isReadOnly() {
-    return storage.store().isReadOnly();
+    return followed != null || storage.store().isReadOnly();
+  }
+
+  /// Throws on a follower, whose sessions cannot share locks or messages with the leader's.
+  void requireLeader(String feature) {
+    if (followed != null) {
+      throw new SqlException(SqlState.READ_ONLY_SQL_TRANSACTION, feature + " need the leader");
+    }
   }
 
   /// Returns false while an unfinished upgrade of the cluster rules out schema changes.
@@ -190,6 +206,9 @@ public final class SqlStore {
 
   /// Returns the committed schema, without temporary objects and with `public` as its search path.
   public Schema schema() {
+    if (followed != null) {
+      followed.refresh();
+    }
     return schema;
   }
 
@@ -218,7 +237,8 @@ public final class SqlStore {
 
   /// Starts a transaction. Its snapshot is taken by its first statement.
   public SqlTransaction begin(Isolation isolation, boolean readOnly, Interrupts interrupts) {
-    return new SqlTransaction(this, isolation.effective(), readOnly, interrupts);
+    return new SqlTransaction(
+        this, isolation.effective(), readOnly || followed != null, interrupts);
   }
 
   /// Makes the next [#awaitDurable] of a session wait for every visible commit.
@@ -367,8 +387,10 @@ public final class SqlStore {
 
   /// Takes a snapshot. This waits only while a schema change or a staged commit is being decided.
   ReadView view() {
-    ReadView view =
-        new ReadView(this, schema, commits(), staged.pending, storage.store().snapshot());
+    if (followed != null) {
+      return followed.view(this::snapshot);
+    }
+    ReadView view = snapshot();
     if (!changingSchema && view.schema == schema && view.staged == staged.pending) {
       return view;
     }
@@ -376,6 +398,10 @@ public final class SqlStore {
     synchronized (this) {
       return view();
     }
+  }
+
+  private ReadView snapshot() {
+    return new ReadView(this, schema, commits(), staged.pending, storage.store().snapshot());
   }
 
   /// Returns the spaces that the changes drop, and those of `created` that they do not use.

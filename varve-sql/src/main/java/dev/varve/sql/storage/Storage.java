@@ -57,6 +57,12 @@ public interface Storage {
     return null;
   }
 
+  /// Receives the log to which a [follower][ShardRole#FOLLOWER] must pass every later entry.
+  default void follow(FollowedLog log) {}
+
+  /// Throws if a follower's copy is incomplete now.
+  default void requireReadable() {}
+
   /// Returns whether the transaction that this thread is committing may go to [#submit]. If not,
   /// its batch is built after all earlier ones are visible, and no later batch is built until
   /// [#commit] returns or throws.

@@ -127,6 +127,7 @@ public final class TransactionLocks {
 
   AdvisoryLocks advisory() {
     if (advisory == null) {
+      transaction.store.requireLeader("advisory locks");
       advisory = transaction.store.advisoryLocks(transaction.interrupts);
     }
     advisory.transactionEnded(transaction.isEnded());

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 public final class Activity {
-  /// The most characters of a statement that are kept.
+  /// The most characters of a statement that are kept. Process ids from here on are never assigned,
+  /// so a caller may choose them.
+  public static final int FIRST_CHOSEN_PID = 1 << 30;
+
   private static final int QUERY_LENGTH_MAX = 1024;
 
   /// After two statements in one millisecond, this many do not read the clock.
@@ -45,7 +48,7 @@ public final class Activity {
   public record Cursor(
       String name, String sql, Instant time, boolean holds, boolean binary, boolean scrolls) {}
 
-  private final int pid = LAST_PID.updateAndGet(last -> last == Integer.MAX_VALUE ? 1 : last + 1);
+  private final int pid;
   private final Instant opened = Instant.now().truncatedTo(ChronoUnit.MICROS);
   private final Settings settings;
   private final List<Supplier<List<Prepared>>> prepared = new ArrayList<>();
@@ -75,7 +78,13 @@ public final class Activity {
 
   /// Creates the state of an idle session with a new process id.
   public Activity(Settings settings) {
+    this(settings, LAST_PID.updateAndGet(last -> last == FIRST_CHOSEN_PID - 1 ? 1 : last + 1));
+  }
+
+  /// Creates the activity of a session whose process id the caller has chosen.
+  public Activity(Settings settings, int pid) {
     this.settings = settings;
+    this.pid = pid;
   }
 
   /// Notes the two ends of a client's connection, and how to close it without blocking.

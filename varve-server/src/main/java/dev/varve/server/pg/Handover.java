@@ -1,0 +1,131 @@
+package dev.varve.server.pg;
+
+import dev.varve.server.forward.Tunnel;
+import dev.varve.server.forward.Tunnels;
+import dev.varve.server.reply.Packet;
+import dev.varve.server.sql.SessionState;
+import dev.varve.server.sql.SqlClient;
+import dev.varve.server.sql.SqlService;
+import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.type.SqlException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Moves a follower's session to the leader, at the first message that it cannot answer itself.
+///
+/// The leader gets the session's state, and repeats the messages that created its statements and
+/// portals without answering them. It then runs the message that failed here.
+final class Handover {
+  /// A tunnel to the leader, and the messages with which its input starts.
+  record Moved(Tunnel tunnel, List<byte[]> messages) {}
+
+  private final SqlService service;
+  private final SqlClient client;
+  private final MessageReader in;
+  private final MessageWriter out;
+  private final Map<String, byte[]> parses = new HashMap<>();
+
+  /// The current message, unless the session is on the leader.
+  private byte @Nullable [] message;
+
+  private long outputStart;
+
+  /// The part of a Query message that has run here.
+  private int done;
+
+  Handover(SqlService service, SqlClient client, MessageReader in, MessageWriter out) {
+    this.service = service;
+    this.client = client;
+    this.in = in;
+    this.out = out;
+  }
+
+  /// Notes a message before any of its fields is read.
+  void received(char type) {
+    message = null;
+    if (client.mayMove()) {
+      int length = in.remaining();
+      message = message(type, in.array(), in.take(0), length);
+      startStatement(0);
+    }
+  }
+
+  /// Notes that a statement at this offset of a Query message is about to run.
+  void startStatement(int offset) {
+    done = offset;
+    outputStart = out.position();
+  }
+
+  void parsed(String name) {
+    if (message != null) {
+      parses.put(name, message);
+    }
+  }
+
+  void forget(String name) {
+    parses.remove(name);
+  }
+
+  /// Returns the messages that create the portal of the current Bind message. It may outlive its
+  /// statement, so they parse and close that too.
+  List<byte[]> bound(String statement) {
+    byte[] parse = parses.get(statement);
+    if (parse == null || message == null) {
+      return List.of();
+    }
+    int end = 5;
+    while (parse[end] != 0) {
+      end++;
+    }
+    byte[] close = Arrays.copyOfRange(parse, 4, end + 1);
+    close[0] = 'S';
+    return List.of(parse, message, message('C', close, 0, close.length));
+  }
+
+  /// Returns null unless the error calls for the leader, and the leader accepts the session.
+  ///
+  /// @param text that of the current Query message
+  @Nullable Moved attempt(SqlException error, String text, Collection<Portal> portals)
+      throws IOException {
+    byte[] failed = message;
+    SessionState state = failed != null && client.needsLeader(error) ? client.state() : null;
+    if (failed == null || state == null || !out.rewind(outputStart)) {
+      return null;
+    }
+    out.flush();
+    List<byte[]> messages = new ArrayList<>();
+    portals.forEach(portal -> messages.addAll(portal.messages));
+    messages.addAll(parses.values());
+    byte[] opening = state.write(new Packet()).integer(messages.size()).toBytes();
+    Tunnel tunnel = service.forward(Tunnels.Kind.POSTGRESQL, opening);
+    if (tunnel == null) {
+      return null;
+    }
+    messages.add(failed[0] == 'Q' && done > 0 ? rest(text) : failed);
+    messages.add(in.unread());
+    return new Moved(tunnel, messages);
+  }
+
+  /// Blanks replace the statements that have run, so that errors keep their positions.
+  private byte[] rest(String text) {
+    byte[] query =
+        (" ".repeat(text.codePointCount(0, done)) + text.substring(done) + '\0')
+            .getBytes(client.settings().get(SettingTable.CLIENT_ENCODING).charset());
+    return message('Q', query, 0, query.length);
+  }
+
+  private static byte[] message(char type, byte[] body, int offset, int length) {
+    return ByteBuffer.allocate(5 + length)
+        .put((byte) type)
+        .putInt(4 + length)
+        .put(body, offset, length)
+        .array();
+  }
+}

@@ -1,0 +1,83 @@
+package dev.varve.server.sql;
+
+import dev.varve.kv.Store;
+import dev.varve.kv.WriteBatch;
+import dev.varve.server.cluster.Cluster;
+import dev.varve.sql.storage.FollowedLog;
+import dev.varve.sql.storage.ShardRole;
+import dev.varve.sql.storage.Storage;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// This node's copy of the tables, for reading while it does not lead or its site is a standby.
+///
+/// @threads safe
+final class FollowerStorage implements Storage {
+  private final Store store;
+  private final Cluster cluster;
+  private final LogTap tap;
+  private volatile @Nullable FollowedLog log;
+
+  FollowerStorage(Store store, Cluster cluster, LogTap tap) {
+    this.store = store;
+    this.cluster = cluster;
+    this.tap = tap;
+  }
+
+  @Override
+  public void follow(FollowedLog opened) {
+    log = opened;
+    tap.direct(opened);
+  }
+
+  /// Notes that the database has closed.
+  void end() {
+    log = null;
+    tap.direct(null);
+  }
+
+  /// Returns whether the open database can still serve statements.
+  boolean isCurrent() {
+    FollowedLog current = log;
+    return current != null
+        && !current.hasEnded()
+        && !ReplicatedStorage.mayRun(cluster, cluster.committer().term());
+  }
+
+  void closeDropped() {
+    FollowedLog current = log;
+    if (current != null) {
+      current.closeDropped();
+    }
+  }
+
+  @Override
+  public void requireReadable() {
+    if (!tap.isReadable()) {
+      throw new SqlException(
+          SqlState.CANNOT_CONNECT_NOW, "this standby is applying a full copy; try again later");
+    }
+  }
+
+  @Override
+  public Store store() {
+    return store;
+  }
+
+  @Override
+  public boolean isLocal() {
+    return false;
+  }
+
+  @Override
+  public ShardRole role() {
+    return ShardRole.FOLLOWER;
+  }
+
+  @Override
+  public CompletableFuture<Void> commit(WriteBatch batch, boolean alone) {
+    throw new SqlException(SqlState.READ_ONLY_SQL_TRANSACTION, "only the leader can write");
+  }
+}
