@@ -1,5 +1,9 @@
 package dev.varve.sql.type;
 
+import static java.util.Objects.requireNonNull;
+import java.nio.ByteOrder;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.jspecify.annotations.Nullable;
@@ -12,6 +16,13 @@ import org.jspecify.annotations.Nullable;
 /// @threads safe
 public final class Dictionary {
   private static final int[] NO_OFFSETS = {};
+  private static final VarHandle WORDS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+  /// Powers of 31, modulo 2 to the 32.
+  private static final int POWER_4 = 31 * 31 * 31 * 31;
+
+  private static final int POWER_8 = (int) ((long) POWER_4 * POWER_4);
 
   private final int size;
   private final byte @Nullable [] utf8;
@@ -57,6 +68,29 @@ public final class Dictionary {
       known[code] = value;
     }
     return value;
+  }
+
+  /// Returns the `hashCode` of the string for an entry that is kept as UTF-8. ASCII text needs no
+  /// string for that.
+  public int textHash(int code) {
+    byte[] bytes = requireNonNull(utf8);
+    int end = offsets[code + 1];
+    int at = offsets[code];
+    int hash = 0;
+    long all = 0;
+    for (; at + Long.BYTES <= end; at += Long.BYTES) {
+      long word = (long) WORDS.get(bytes, at);
+      all |= word;
+      // Combines neighbours into 16-bit lanes, and those into 32-bit lanes.
+      long pairs = (word & 0x00FF00FF00FF00FFL) * 31 + ((word >>> 8) & 0x00FF00FF00FF00FFL);
+      long fours = (pairs & 0x0000FFFF0000FFFFL) * 961 + ((pairs >>> 16) & 0x0000FFFF0000FFFFL);
+      hash = hash * POWER_8 + (int) fours * POWER_4 + (int) (fours >>> 32);
+    }
+    for (; at < end; at++) {
+      all |= bytes[at];
+      hash = 31 * hash + bytes[at];
+    }
+    return (all & 0x8080808080808080L) == 0 ? hash : get(code).hashCode();
   }
 
   /// Returns the bytes of all entries, or null if they are not kept as UTF-8.

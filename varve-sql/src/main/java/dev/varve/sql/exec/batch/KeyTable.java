@@ -3,6 +3,7 @@ package dev.varve.sql.exec.batch;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A hash table that numbers distinct keys from 0. Keys are a batch's leading columns, and nulls
 /// are equal to each other.
@@ -12,17 +13,35 @@ public final class KeyTable {
   /// Smaller tables stay in the processor's cache.
   private static final int CACHED_SLOTS = 1 << 14;
 
+  /// The keys. The vector of a packed column stays empty.
   private final Batch keys;
+
+  private final @Nullable PackedTexts[] packed;
+  private final boolean packs;
+  private int capacity = 1;
 
   /// Open addressing. A slot holds the hash in its upper half and the key's number plus 1 in its
   /// lower.
   private long[] slots = new long[16];
 
   private long bytes;
-  private int[] firsts = new int[1];
+  private int[] firsts = {};
+  private int[] scratch = {};
 
   public KeyTable(List<SqlType> types) {
+    this(types, false);
+  }
+
+  private KeyTable(List<SqlType> types, boolean packs) {
+    this.packs = packs;
     keys = new Batch(types);
+    packed = new PackedTexts[types.size()];
+  }
+
+  /// Creates a table that keeps a column as UTF-8 if its first values arrive so. Its keys must be
+  /// fetched with [#read].
+  public static KeyTable packing(List<SqlType> types) {
+    return new KeyTable(types, true);
   }
 
   /// Returns the keys in the order of their numbers.
@@ -30,36 +49,67 @@ public final class KeyTable {
     return keys;
   }
 
+  /// Returns the number of keys.
+  public int size() {
+    return keys.size;
+  }
+
+  /// Replaces the leading columns of `out` by the keys from `first` up to the next multiple of
+  /// [Batch#MAX_ROWS], and returns their number. The other columns are cleared.
+  public int read(int first, Batch out) {
+    int count = Math.min(Batch.MAX_ROWS - first % Batch.MAX_ROWS, keys.size - first);
+    out.clear().reserve(count);
+    for (int c = 0; c < packed.length; c++) {
+      PackedTexts texts = packed[c];
+      if (texts != null) {
+        texts.read(first, count, out.columns[c]);
+      } else {
+        Vectors.copy(keys.columns[c], first, out.columns[c], 0, count);
+      }
+    }
+    return count;
+  }
+
   /// Estimates the heap in use.
   public long bytes() {
-    return bytes;
+    long total = bytes;
+    for (PackedTexts texts : packed) {
+      total += texts == null ? 0 : texts.bytes();
+    }
+    return total;
   }
 
   /// Stores each row's key number in `numbers`. An unknown key is added, or else yields -1. Several
   /// threads may search at once while none adds.
   public void find(Batch batch, int[] numbers, boolean add) {
-    Vectors.hash(batch, keys.columns.length, 0, numbers);
+    Vectors.hash(batch, packed.length, 0, numbers);
     findHashed(batch, numbers, add);
   }
 
   /// Like [#find], where `numbers` holds the rows' hashes for the seed 0.
   public void findHashed(Batch batch, int[] numbers, boolean add) {
     int before = keys.size;
-    if (add && slots.length >= CACHED_SLOTS) {
+    for (int c = 0; packs && add && before == 0 && c < packed.length; c++) {
+      packed[c] = PackedTexts.suits(batch.columns[c]) ? new PackedTexts() : null;
+    }
+    if (add && slots.length >= CACHED_SLOTS && batch.size > 0) {
       prefetch(numbers, batch.size);
     }
-    boolean plain =
-        keys.columns.length == 1
-            && keys.columns[0].layout == SqlType.Layout.LONG
-            && !keys.columns[0].hasNulls
-            && !batch.columns[0].hasNulls;
-    for (int row = 0; row < batch.size; row++) {
-      int hash = numbers[row];
-      int number = plain ? findLong(batch.columns[0].longs[row], hash) : findRow(batch, row, hash);
-      numbers[row] = number < 0 && add ? insert(batch, row, hash) : number;
+    if (packed.length == 1
+        && keys.columns[0].layout == SqlType.Layout.LONG
+        && !keys.columns[0].hasNulls
+        && !batch.columns[0].hasNulls) {
+      findLongs(batch.columns[0].longs, batch.size, numbers, add);
+    } else {
+      for (int row = 0; row < batch.size; row++) {
+        numbers[row] = findRow(batch, row, numbers[row], add);
+      }
     }
     if (keys.size > before) {
-      bytes += keys.bytes(before, keys.size) + (long) BYTES_PER_KEY * (keys.size - before);
+      bytes += (long) BYTES_PER_KEY * (keys.size - before);
+      for (int c = 0; c < packed.length; c++) {
+        bytes += packed[c] != null ? 0 : Vectors.bytes(keys.columns[c], before, keys.size);
+      }
     }
   }
 
@@ -67,75 +117,131 @@ public final class KeyTable {
   /// the processor overlaps their cache misses.
   private void prefetch(int[] hashes, int count) {
     firsts = Batch.fit(firsts, count);
+    scratch = Batch.fit(scratch, count);
     int mask = slots.length - 1;
     for (int i = 0; i < count; i++) {
       long slot = slots[hashes[i] & mask];
       long differs = ((slot >>> 32) ^ Integer.toUnsignedLong(hashes[i])) - 1;
-      firsts[i] = Math.max(0, ((int) slot & (int) (differs >> 63)) - 1);
+      firsts[i] = ((int) slot - 1) & (int) (differs >> 63) & (int) ((slot | -slot) >> 63);
     }
     long sum = 0;
-    for (ColumnVector column : keys.columns) {
-      for (int i = 0; column.layout == SqlType.Layout.LONG && i < count; i++) {
-        sum += column.longs[firsts[i]];
-      }
-      for (int i = 0; column.layout == SqlType.Layout.OBJECT && i < count; i++) {
-        sum += column.objects[firsts[i]] instanceof String text ? text.length() : 0;
+    for (int c = 0; c < packed.length; c++) {
+      ColumnVector column = keys.columns[c];
+      PackedTexts texts = packed[c];
+      if (texts != null) {
+        sum += texts.touch(firsts, count, scratch);
+      } else if (column.layout == SqlType.Layout.LONG) {
+        for (int i = 0; i < count; i++) {
+          sum += column.longs[firsts[i]];
+        }
+      } else if (column.layout == SqlType.Layout.OBJECT) {
+        for (int i = 0; i < count; i++) {
+          sum += column.objects[firsts[i]] instanceof String text ? text.length() : 0;
+        }
       }
     }
-    firsts[0] = (int) sum; // Keeps the compiler from dropping the loads.
+    scratch[0] = (int) sum; // Keeps the compiler from dropping the loads.
   }
 
-  private int findLong(long key, int hash) {
-    int mask = slots.length - 1;
-    for (int at = hash & mask; ; at = (at + 1) & mask) {
+  private void findLongs(long[] values, int count, int[] numbers, boolean add) {
+    for (int row = 0; row < count; row++) {
+      int hash = numbers[row];
+      int mask = slots.length - 1;
+      int at = hash & mask;
       long slot = slots[at];
-      if (slot == 0
-          || ((int) (slot >>> 32) == hash && keys.columns[0].longs[(int) slot - 1] == key)) {
-        return (int) slot - 1;
+      while (slot != 0
+          && ((int) (slot >>> 32) != hash
+              || keys.columns[0].longs[(int) slot - 1] != values[row])) {
+        at = (at + 1) & mask;
+        slot = slots[at];
+      }
+      if (slot == 0 && add) {
+        reserveKey();
+        keys.columns[0].longs[keys.size] = values[row];
+        numbers[row] = occupy(at, hash);
+      } else {
+        numbers[row] = (int) slot - 1;
       }
     }
   }
 
-  private int findRow(Batch batch, int row, int hash) {
+  private int findRow(Batch batch, int row, int hash, boolean add) {
     int mask = slots.length - 1;
-    for (int at = hash & mask; ; at = (at + 1) & mask) {
-      long slot = slots[at];
-      if (slot == 0 || ((int) (slot >>> 32) == hash && matches(batch, row, (int) slot - 1))) {
+    int at = hash & mask;
+    for (long slot = slots[at]; slot != 0; slot = slots[at]) {
+      if ((int) (slot >>> 32) == hash && matches(batch, row, (int) slot - 1)) {
         return (int) slot - 1;
       }
+      at = (at + 1) & mask;
     }
+    if (!add) {
+      return -1;
+    }
+    reserveKey();
+    for (int c = 0; c < packed.length; c++) {
+      PackedTexts texts = packed[c];
+      if (texts != null) {
+        texts.add(batch.columns[c], row);
+      } else {
+        Vectors.copyValue(batch.columns[c], row, keys.columns[c], keys.size);
+      }
+    }
+    return occupy(at, hash);
   }
 
   private boolean matches(Batch batch, int row, int number) {
-    for (int c = 0; c < keys.columns.length; c++) {
-      if (!Vectors.same(batch.columns[c], row, keys.columns[c], number)) {
+    for (int c = 0; c < packed.length; c++) {
+      PackedTexts texts = packed[c];
+      if (texts != null
+          ? !texts.same(number, batch.columns[c], row)
+          : !Vectors.same(batch.columns[c], row, keys.columns[c], number)) {
         return false;
       }
     }
     return true;
   }
 
-  private int insert(Batch batch, int row, int hash) {
-    keys.appendRow(batch, row);
-    place(((long) hash << 32) | keys.size);
+  private void reserveKey() {
+    if (keys.size == capacity) {
+      grow();
+    }
+  }
+
+  private void grow() {
+    capacity += capacity / 2 + 4;
+    for (int c = 0; c < packed.length; c++) {
+      if (packed[c] == null) {
+        ColumnVector larger = new ColumnVector(keys.columns[c].type, capacity);
+        Vectors.copy(keys.columns[c], 0, larger, 0, keys.size);
+        keys.columns[c] = larger;
+      }
+    }
+  }
+
+  /// Enters the key that was stored last into a free slot, and returns its number.
+  private int occupy(int at, int hash) {
+    slots[at] = ((long) hash << 32) | ++keys.size;
     // A small table stays sparse, because a collision costs a mispredicted branch.
     if (keys.size > slots.length / (slots.length < 8192 ? 8 : 2)) {
-      long[] old = slots;
-      slots = new long[2 * old.length];
-      for (long slot : old) {
-        if (slot != 0) {
-          place(slot);
-        }
-      }
+      rehash();
     }
     return keys.size - 1;
   }
 
-  private void place(long slot) {
-    int at = (int) (slot >>> 32) & (slots.length - 1);
-    while (slots[at] != 0) {
-      at = (at + 1) & (slots.length - 1);
+  private void rehash() {
+    long[] old = slots;
+    slots = new long[2 * old.length];
+    int count = 0;
+    for (long slot : old) {
+      old[count] = slot;
+      count += (int) ((slot | -slot) >>> 63);
     }
-    slots[at] = slot;
+    for (int i = 0; i < count; i++) {
+      int at = (int) (old[i] >>> 32) & (slots.length - 1);
+      while (slots[at] != 0) {
+        at = (at + 1) & (slots.length - 1);
+      }
+      slots[at] = old[i];
+    }
   }
 }

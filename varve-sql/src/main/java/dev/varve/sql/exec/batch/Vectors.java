@@ -141,6 +141,11 @@ public final class Vectors {
         for (int i = 0; i < size; i++) {
           hashes[i] = mix(hashes[i], column.longs[i]);
         }
+      } else if (column.dictionary != null && column.dictionary.utf8() != null) {
+        for (int i = 0; i < size; i++) {
+          hashes[i] =
+              mix(hashes[i], column.nulls[i] ? -1 : column.dictionary.textHash(column.codes[i]));
+        }
       } else {
         for (int i = 0; i < size; i++) {
           hashes[i] = mix(hashes[i], column.nulls[i] ? -1 : bits(column, i));

@@ -24,7 +24,7 @@ final class GroupTable {
 
   GroupTable(Grouping.Shape shape, Workspace workspace) {
     this.shape = shape;
-    keys = new KeyTable(shape.keyTypes());
+    keys = KeyTable.packing(shape.keyTypes());
     finder = new GroupFinder(keys, shape.keyTypes());
     accumulators = new Accumulator[shape.calls().size()];
     for (int i = 0; i < accumulators.length; i++) {
@@ -35,11 +35,17 @@ final class GroupTable {
 
   /// Returns the number of groups. Without keys there is always one.
   int size() {
-    return shape.keyCount() == 0 ? 1 : keys.keys().size;
+    return shape.keyCount() == 0 ? 1 : keys.size();
   }
 
-  Batch keys() {
-    return keys.keys();
+  /// Fills the leading columns of `out` with the keys of some groups from `first` on, and returns
+  /// their number.
+  int readKeys(int first, Batch out) {
+    if (shape.keyCount() > 0) {
+      return keys.read(first, out);
+    }
+    out.clear();
+    return 1;
   }
 
   /// Adds rows, and creates their groups.
@@ -119,12 +125,8 @@ final class GroupTable {
 
   /// Replaces the rows of `out` by the keys and results of some groups from `first` on.
   void read(int first, Batch out) {
-    int count = Math.min(Batch.MAX_ROWS, size() - first);
+    int count = readKeys(first, out);
     int keyCount = shape.keyCount();
-    out.clear().reserve(count);
-    for (int c = 0; c < keyCount; c++) {
-      Vectors.copy(keys.keys().columns[c], first, out.columns[c], 0, count);
-    }
     if (hasSmallResults(out)) {
       for (int i = 0; i < accumulators.length; i++) {
         accumulators[i].results(first, count, out.columns[keyCount + i]);

@@ -178,7 +178,7 @@ final class Grouping implements Source {
       Batch some = new Batch(shape.keyTypes());
       for (int first = 0; first < table.size(); first += Batch.MAX_ROWS) {
         workspace.checkCancelled();
-        keys.clear().append(table.keys(), first, Math.min(Batch.MAX_ROWS, table.size() - first));
+        keys.size = table.readKeys(first, keys);
         distribute(keys, targets.length);
         for (int t = 0; t < targets.length; t++) {
           some.select(keys, rows[t], counts[t]);
