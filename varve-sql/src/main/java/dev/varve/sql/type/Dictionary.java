@@ -1,11 +1,11 @@
 package dev.varve.sql.type;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
-import java.nio.ByteOrder;
+
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /// The values to which the codes of a [ColumnVector] refer. Entries need not be distinct or sorted.

@@ -83,7 +83,6 @@ final class ParallelTest {
         "SELECT s, count(*), sum(n), round(stddev(n), 6) FROM t GROUP BY s ORDER BY s",
         "SELECT k, count(DISTINCT s), count(DISTINCT k), count(k), count(*), max(s) FROM t"
             + " GROUP BY k ORDER BY k",
-        "SELECT k, first(id, n), last(s, n) FROM t WHERE id % 7 > 0 GROUP BY k ORDER BY k",
         "SELECT string_agg(s, ''), array_agg(id) FROM t WHERE k = 5",
         "SELECT id, s FROM t ORDER BY k LIMIT 150 OFFSET 3",
         "SELECT id, s FROM t WHERE s LIKE '%1%' ORDER BY k DESC LIMIT 200",
@@ -95,6 +94,15 @@ final class ParallelTest {
   void rows_and_their_order_equal_those_of_one_thread(String sql) {
     assertTrue(isDivided(sql));
     assertAsOnOneThread(sql);
+  }
+
+  @Test
+  void first_and_last_keep_the_earlier_row_of_a_tie() {
+    String sql =
+        "SELECT id %% 3 g, first(id, %s), last(nullif(s, 'w7'), %1$s) FILTER (WHERE id > 900),"
+            + " count(DISTINCT k) FROM t GROUP BY g ORDER BY g";
+    assertTrue(isDivided(sql.formatted("k")));
+    assertEquals(db.rows(sql.formatted("k::float8")), db.rows(sql.formatted("k")));
   }
 
   @Test

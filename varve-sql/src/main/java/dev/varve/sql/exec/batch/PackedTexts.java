@@ -7,8 +7,8 @@ import dev.varve.sql.type.Dictionary;
 import java.util.Arrays;
 import java.util.BitSet;
 
-/// A growing column of texts, kept as UTF-8 in pages of [Batch#MAX_ROWS]. Compared with strings,
-/// it takes a third of the memory and gives the garbage collector nothing to trace.
+/// A growing column of texts, kept as UTF-8 in pages of [Batch#MAX_ROWS]. Compared with strings, it
+/// takes a third of the memory and gives the garbage collector nothing to trace.
 final class PackedTexts {
   private static final int PAGE = Batch.MAX_ROWS;
 
@@ -110,7 +110,9 @@ final class PackedTexts {
         into.encode(
             Dictionary.ofUtf8(pages[page], offsets[page], Math.min(PAGE, size - page * PAGE)));
     System.arraycopy(Batch.allRows(), first % PAGE, codes, 0, count);
-    for (int i = nulls.nextSetBit(first); i >= 0 && i < first + count; i = nulls.nextSetBit(i + 1)) {
+    for (int i = nulls.nextSetBit(first);
+        i >= 0 && i < first + count;
+        i = nulls.nextSetBit(i + 1)) {
       Vectors.fillNulls(into, i - first, 1);
     }
   }

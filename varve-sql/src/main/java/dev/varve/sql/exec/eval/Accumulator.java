@@ -29,6 +29,9 @@ public abstract class Accumulator {
 
   /// Creates the accumulator for a call whose arguments are at the given positions.
   public static Accumulator of(SetCall call, int[] args, Workspace workspace) {
+    if (args.length > call.inputs().size() && Endpoints.computes(call)) {
+      return new Endpoints(call, args);
+    }
     return call.distinct()
             || !call.order().isEmpty()
             || call.function().method() instanceof AggregateFunction.Reduction

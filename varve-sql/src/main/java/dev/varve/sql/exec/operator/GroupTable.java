@@ -3,7 +3,6 @@ package dev.varve.sql.exec.operator;
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.GroupFinder;
 import dev.varve.sql.exec.batch.KeyTable;
-import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.exec.eval.Accumulator;
 import dev.varve.sql.type.SqlType;

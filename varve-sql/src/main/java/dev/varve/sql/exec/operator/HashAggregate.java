@@ -2,6 +2,7 @@ package dev.varve.sql.exec.operator;
 
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Vectors;
+import dev.varve.sql.exec.eval.Endpoints;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.function.AggregateFunction.Intrinsic;
@@ -10,6 +11,7 @@ import dev.varve.sql.plan.SetCall;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -38,11 +40,13 @@ final class HashAggregate extends Operator.Pipe {
 
   HashAggregate(
       Environment environment,
-      Operator input,
+      Operator rows,
       int keyCount,
       List<SetCall> calls,
       List<int[]> arguments) {
-    super(input, new Grouping.Shape(input.types, keyCount, calls, arguments).output());
+    super(
+        calls.stream().anyMatch(Endpoints::computes) ? new Numbered(rows, null) : rows,
+        new Grouping.Shape(rows.types, keyCount, calls, arguments).output());
     this.environment = environment;
     this.keyCount = keyCount;
     orderFree = calls.stream().allMatch(HashAggregate::isOrderFree);
@@ -50,6 +54,13 @@ final class HashAggregate extends Operator.Pipe {
     int marker = widened.size() + (int) calls.stream().filter(HashAggregate::isHashed).count();
     List<SetCall> mainCalls = new ArrayList<>(calls);
     List<int[]> mainArguments = new ArrayList<>(arguments);
+    for (int i = 0; i < calls.size(); i++) {
+      if (Endpoints.computes(calls.get(i))) {
+        int[] numbered = Arrays.copyOf(arguments.get(i), arguments.get(i).length + 1);
+        numbered[numbered.length - 1] = rows.types.size();
+        mainArguments.set(i, numbered);
+      }
+    }
     boolean hashes = marker > widened.size();
     for (int i = 0; hashes && i < calls.size(); i++) {
       SetCall call = calls.get(i);
@@ -94,6 +105,7 @@ final class HashAggregate extends Operator.Pipe {
       return isHashed(call);
     }
     return call.function().method() instanceof Intrinsic
+        || Endpoints.computes(call)
         || (call.function().method() instanceof AggregateFunction.Fold fold
             && !fold.grows()
             && fold.start().isOrderFree());

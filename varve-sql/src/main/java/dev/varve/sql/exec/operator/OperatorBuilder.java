@@ -301,8 +301,6 @@ public final class OperatorBuilder {
 
   private Node filter(Rel.Filter filter, Set<Var> needed) {
     Node input = build(filter.input(), plus(needed, filter.conditions()));
-    List<Var> layout = among(input.layout, needed);
-    Evaluator condition = compiler(input.layout).compile(Scalars.join(Op.AND, filter.conditions()));
     List<Scalar> fixed =
         filter.conditions().stream()
             .filter(
@@ -316,14 +314,20 @@ public final class OperatorBuilder {
             ? input.operator
             : new Pipes.Gate(
                 input.operator, compiler(List.of()).compile(Scalars.join(Op.AND, fixed)));
-    return new Node(
-        new ParallelRows(
-            environment,
-            new Filter(
-                OneByOne.before(filter.conditions(), rows),
-                condition,
-                positions(layout, input.layout))),
-        layout);
+    rows = OneByOne.before(filter.conditions(), rows);
+    List<Var> layout = input.layout;
+    List<List<Scalar>> stages = FilterStages.of(filter);
+    for (int i = 0; i < stages.size(); i++) {
+      Set<Var> later = needed;
+      for (List<Scalar> stage : stages.subList(i + 1, stages.size())) {
+        later = plus(later, stage);
+      }
+      List<Var> kept = among(layout, later);
+      Evaluator condition = compiler(layout).compile(Scalars.join(Op.AND, stages.get(i)));
+      rows = new ParallelRows(environment, new Filter(rows, condition, positions(kept, layout)));
+      layout = kept;
+    }
+    return new Node(rows, layout);
   }
 
   private Node barrier(Rel.Barrier barrier, Set<Var> needed) {
