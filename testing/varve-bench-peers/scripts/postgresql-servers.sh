@@ -2,7 +2,8 @@
 # a sync for every commit, and stops them on exit. The working directory is then a temporary one.
 #
 # Needs python3 and PostgreSQL's server programs; as root, it runs them as the user postgres.
-# Variables: PG_BIN, VARVE, VARVE_OPTS, TMPDIR.
+# Variables: PG_BIN, VARVE, VARVE_OPTS, TMPDIR. A script may first define start_varve, which must
+# exec a server with the PostgreSQL port ${port[varve]}.
 set -euo pipefail
 
 scripts=$(cd "$(dirname "$0")" && pwd)
@@ -21,6 +22,7 @@ cd "$work"
 stop() {
   [ -z "${varve_pid:-}" ] || { kill "$varve_pid" && wait "$varve_pid"; } || true
   "${owner[@]}" "$bin/pg_ctl" -s -D postgres -m immediate stop || true
+  [ ! -d replica ] || "${owner[@]}" "$bin/pg_ctl" -s -D replica -m immediate stop || true
   cd / && rm -rf "$work"
 }
 trap stop EXIT
@@ -30,8 +32,12 @@ free_port() {
 }
 
 declare -A port=([varve]=$(free_port) [postgres]=$(free_port))
-VARVE_OPTS=${VARVE_OPTS:--Xmx3g} "$varve" -q -d varve serve --port 0 --http-port off \
-  --pg-port "${port[varve]}" >&2 &
+if [ "$(type -t start_varve)" = function ]; then
+  start_varve >&2 &
+else
+  VARVE_OPTS=${VARVE_OPTS:--Xmx3g} "$varve" -q -d varve serve --port 0 --http-port off \
+    --pg-port "${port[varve]}" >&2 &
+fi
 varve_pid=$!
 "${owner[@]}" "$bin/initdb" -N -A trust -U default -E UTF8 --no-locale postgres > /dev/null
 "${owner[@]}" "$bin/pg_ctl" -s -w -D postgres -l postgres/log start \

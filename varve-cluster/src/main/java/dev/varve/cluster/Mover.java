@@ -6,7 +6,10 @@ import dev.varve.server.cluster.Sharding;
 import dev.varve.server.partition.Request;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
+import dev.varve.server.shard.ClientLatency;
 import dev.varve.server.shard.NotCommittedException;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -14,10 +17,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/// On the leader of shard 0, carries out the first migration in the layout, a chunk of slots at a
-/// time: copy, catch up, fence, compare, switch, purge.
+/// Carries out one migration of the layout, a chunk of slots at a time: copy, catch up, fence,
+/// compare, switch, purge.
 ///
 /// The switch in the layout is the commit point, and only the current attempt can make it. After a
 /// failure before it, a new attempt starts the chunk again; after it, the remaining steps are
@@ -33,25 +37,35 @@ final class Mover {
   /// A fence is lifted if transactions still hold keys after this time.
   private static final long FENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /// The pause after a page is at least this multiple of its time, which leaves most of the shards'
-  /// capacity to clients.
-  private static final int REST_FACTOR = 6;
+  /// The size of a page while clients use the shards, and otherwise. The source may send less.
+  private static final int SMALL_PAGE_BYTES = 128 << 10;
 
-  /// A cluster with fewer commands per second than this rests only as long as the page took.
+  private static final int LARGE_PAGE_BYTES = 1 << 20;
+
+  /// A cluster with at least this many commands per second is busy.
   private static final int BUSY_COMMANDS = 100;
 
-  private record Page(boolean scanned, boolean current, boolean last) {}
+  private record Page(byte[] data, int checksum, boolean scanned, boolean current, boolean last) {}
 
+  private final Movers movers;
   private final Controller controller;
   private final Status status;
   private final Sharding sharding;
+  private final Layout.Migration migration;
+  private final Pace pace = new Pace(System.nanoTime());
   private final AtomicLong copied = new AtomicLong();
-  private volatile boolean stopped;
 
-  Mover(Controller controller, Status status, Sharding sharding) {
-    this.controller = controller;
-    this.status = status;
-    this.sharding = sharding;
+  Mover(Movers movers, Layout.Migration migration) {
+    this.movers = movers;
+    this.migration = migration;
+    controller = movers.controller;
+    status = movers.status;
+    sharding = movers.sharding;
+  }
+
+  /// Returns the migration as it was at the start.
+  Layout.Migration migration() {
+    return migration;
   }
 
   /// Returns the bytes that the current attempt has copied.
@@ -59,16 +73,17 @@ final class Mover {
     return copied.get();
   }
 
-  void stop() {
-    stopped = true;
-  }
-
-  /// Works until there is nothing to do or a step fails.
-  void run() {
+  /// Works until a step fails, and returns whether the migration has ended instead.
+  boolean run() {
     try {
-      while (mayRun()
-          && !controller.layout().migrations().isEmpty()
-          && step(controller.layout().migrations().getFirst())) {
+      while (movers.mayRun()) {
+        Optional<Layout.Migration> found =
+            controller.layout().migrations().stream()
+                .filter(each -> each.id() == migration.id())
+                .findFirst();
+        if (found.isEmpty() || !step(found.get())) {
+          return found.isEmpty();
+        }
         copied.set(0);
       }
     } catch (NotCommittedException | IllegalStateException e) {
@@ -77,10 +92,7 @@ final class Mover {
       LOG.log(System.Logger.Level.WARNING, "Repeating a step of a migration: " + e.getMessage());
       rest(TimeUnit.SECONDS.toNanos(1), () -> true);
     }
-  }
-
-  private boolean mayRun() {
-    return !stopped && status.replicas().first().leads() && sharding.writeRefusal() == null;
+    return false;
   }
 
   private boolean step(Layout.Migration found) {
@@ -88,44 +100,41 @@ final class Mover {
       finish(found);
       return true;
     }
-    if (found.stage() == Layout.Stage.QUEUED && !(isReady(found.from()) && isReady(found.to()))) {
+    if (found.stage() == Layout.Stage.QUEUED
+        && !(movers.isReady(found.from()) && movers.isReady(found.to()))) {
       return false;
     }
     boolean cancelled = found.stage() == Layout.Stage.CANCELLING;
     int end = found.stage() == Layout.Stage.QUEUED ? chunkEnd(found) : found.end();
-    Layout.Migration move =
+    Layout.Stage stage = cancelled ? found.stage() : Layout.Stage.COPYING;
+    Layout after =
         replace(
-                found,
-                draft ->
-                    draft.migrations.set(
-                        0,
-                        found.at(
-                            cancelled ? found.stage() : Layout.Stage.COPYING, end, draft.nextId++)))
-            .migrations()
-            .getFirst();
+            found,
+            draft -> {
+              // Another leader may have begun one since this mover started.
+              if (draft.migrations.stream().anyMatch(other -> holdsShardOf(found, other))) {
+                throw new NotCommittedException("a shard is in another migration");
+              }
+              return found.at(stage, end, draft.nextId++);
+            });
+    Layout.Migration move = found.at(stage, end, after.nextId() - 1);
     // The source comes first, since this also lifts the fence of an earlier attempt.
     var _ = call(request(cancelled ? Request.ABANDON : Request.SEND, move.from(), move));
     var _ = call(request(cancelled ? Request.ABANDON : Request.RECEIVE, move.to(), move));
     purge(move.to(), move);
     if (cancelled) {
-      replace(move, draft -> draft.migrations.removeFirst());
+      replace(move, _ -> null);
     } else {
       copy(move);
     }
     return true;
   }
 
-  /// Slots move only between shards that have a leader and a majority of their planned voters.
-  private boolean isReady(int shard) {
-    Optional<Report.Lead> lead = status.lead(shard);
-    return lead.isPresent()
-        && controller
-            .layout()
-            .shard(shard)
-            .filter(
-                each ->
-                    each.founder() != 0 || 2 * lead.get().voters().size() <= each.nodes().size())
-            .isEmpty();
+  private static boolean holdsShardOf(Layout.Migration move, Layout.Migration other) {
+    return other.id() != move.id()
+        && other.stage() != Layout.Stage.QUEUED
+        && !Collections.disjoint(
+            List.of(move.from(), move.to()), List.of(other.from(), other.to()));
   }
 
   private int chunkEnd(Layout.Migration move) {
@@ -138,44 +147,53 @@ final class Mover {
                 CHUNK_BYTES * load.slots() / Math.max(1, load.bytes()), 1, CHUNK_SLOTS_MAX));
   }
 
-  /// Changes the layout if its first migration is still `expected`.
-  private Layout replace(Layout.Migration expected, Consumer<Layout.Draft> change) {
+  /// Replaces or removes a migration that is still as `expected`, and returns the new layout.
+  private Layout replace(
+      Layout.Migration expected, Function<Layout.Draft, Layout.@Nullable Migration> change) {
     return controller.edit(
         draft -> {
-          if (draft.migrations.indexOf(expected) != 0) {
+          int position = draft.migrations.indexOf(expected);
+          if (position < 0) {
             throw new NotCommittedException("the migration has changed");
           }
-          change.accept(draft);
+          Layout.Migration changed = change.apply(draft);
+          if (changed == null) {
+            draft.migrations.remove(position);
+          } else {
+            draft.migrations.set(position, changed);
+          }
         });
+  }
+
+  /// Sends every key once. The source reads a page while the target writes the one before it.
+  private void scan(Layout.Migration move) {
+    for (Page page = read(move); ; ) {
+      long began = System.nanoTime();
+      CompletableFuture<Packet.Reader> written = write(move, page);
+      Page next = page.scanned ? null : read(move);
+      finishWrite(move, page, written);
+      if (page.data.length > 0) {
+        var _ = movers.exceedLimit(page.data.length);
+        rest(restAfter(began), () -> isCurrent(move));
+        rest(Long.MAX_VALUE, () -> isCurrent(move) && movers.exceedLimit(0));
+      }
+      if (next == null) {
+        return;
+      }
+      page = next;
+    }
   }
 
   private void copy(Layout.Migration move) {
     copied.set(0);
-    for (boolean scanned = false; !scanned; ) {
-      long began = System.nanoTime();
-      long before = copied.get();
-      scanned = copyPage(move).scanned;
-      long took = System.nanoTime() - began;
-      long bytes = copied.get() - before;
-      if (bytes > 0) {
-        rest(took * restFactor(), () -> isCurrent(move));
-        // The limit is read again while waiting, so that raising it takes effect at once.
-        rest(
-            Long.MAX_VALUE,
-            () ->
-                isCurrent(move)
-                    && System.nanoTime() - began
-                        < 1e9 * bytes / controller.layout().bytesPerSecond());
-      }
-    }
+    scan(move);
     sharding.reached("copied");
     while (!fence(move)) {
       var _ = call(request(Request.FENCE, move.from(), move).flag(false));
       rest(2 * FENCE_NANOS, () -> true);
     }
     sharding.reached("fenced");
-    CompletableFuture<Packet.Reader> source =
-        Request.send(sharding, request(Request.DIGEST, move.from(), move));
+    CompletableFuture<Packet.Reader> source = send(request(Request.DIGEST, move.from(), move));
     if (call(request(Request.DIGEST, move.to(), move)).integer()
         != Request.await(source).integer()) {
       LOG.log(
@@ -187,7 +205,7 @@ final class Mover {
         move,
         draft -> {
           draft.assign(move.next(), move.end(), move.to());
-          draft.migrations.set(0, move.at(Layout.Stage.SWITCHING, move.end(), move.attempt()));
+          return move.at(Layout.Stage.SWITCHING, move.end(), move.attempt());
         });
     sharding.reached("switched");
     finish(move.at(Layout.Stage.SWITCHING, move.end(), move.attempt()));
@@ -211,37 +229,61 @@ final class Mover {
   }
 
   private Page copyPage(Layout.Migration move) {
+    Page page = read(move);
+    finishWrite(move, page, write(move, page));
+    return page;
+  }
+
+  private Page read(Layout.Migration move) {
     if (!isCurrent(move)) {
       throw new NotCommittedException("the migration has changed");
     }
-    Packet.Reader in = call(request(Request.READ_PAGE, move.from(), move));
-    byte[] page = in.bytes();
-    int checksum = in.integer();
-    if (page.length > 0) {
-      var _ = call(request(Request.WRITE_PAGE, move.to(), move).bytes(page).integer(checksum));
-      copied.addAndGet(page.length);
+    int bytes = pace.hasClients() ? SMALL_PAGE_BYTES : LARGE_PAGE_BYTES;
+    // A low limit would otherwise be met in bursts that are seconds apart.
+    bytes = Math.clamp(controller.layout().bytesPerSecond() / 8, SMALL_PAGE_BYTES, bytes);
+    Packet.Reader in = call(request(Request.READ_PAGE, move.from(), move).integer(bytes));
+    Page page = new Page(in.bytes(), in.integer(), in.flag(), in.flag(), in.flag());
+    noteLatency(move.from(), in);
+    return page;
+  }
+
+  /// Returns null if the page is empty.
+  private @Nullable CompletableFuture<Packet.Reader> write(Layout.Migration move, Page page) {
+    return page.data.length == 0
+        ? null
+        : send(
+            request(Request.WRITE_PAGE, move.to(), move).bytes(page.data).integer(page.checksum));
+  }
+
+  private void finishWrite(
+      Layout.Migration move, Page page, @Nullable CompletableFuture<Packet.Reader> written) {
+    if (written != null) {
+      noteLatency(move.to(), Request.await(written));
+      copied.addAndGet(page.data.length);
     }
-    return new Page(in.flag(), in.flag(), in.flag());
+  }
+
+  /// Reads the end of a result, which a node of an earlier release omits.
+  private void noteLatency(int shard, Packet.Reader in) {
+    pace.report(shard, in.hasMore() ? in.integer() : ClientLatency.PENDING);
   }
 
   private boolean isCurrent(Layout.Migration move) {
-    return mayRun() && controller.layout().migrations().indexOf(move) == 0;
+    return movers.mayRun() && controller.layout().migrations().contains(move);
   }
 
   private void finish(Layout.Migration move) {
-    CompletableFuture<?> released =
-        Request.send(sharding, request(Request.SWITCH, move.from(), move));
+    CompletableFuture<?> released = send(request(Request.SWITCH, move.from(), move));
     var _ = call(request(Request.SWITCH, move.to(), move));
     var _ = Request.await(released);
     sharding.reached("released");
     purge(move.from(), move);
     replace(
         move,
-        draft -> {
-          draft.migrations.removeFirst();
-          if (move.end() < move.last()) {
-            draft.migrations.addFirst(
-                new Layout.Migration(
+        _ ->
+            move.end() == move.last()
+                ? null
+                : new Layout.Migration(
                     move.id(),
                     move.first(),
                     move.last(),
@@ -252,32 +294,33 @@ final class Mover {
                     0,
                     Layout.Stage.QUEUED,
                     move.bytes() + copied.get()));
-          }
-        });
   }
 
   private void purge(int shard, Layout.Migration move) {
     for (int slot = move.next(); slot <= move.end(); ) {
-      if (!mayRun()) {
+      if (!movers.mayRun()) {
         throw new NotCommittedException("this node is not the leader");
       }
       long began = System.nanoTime();
-      slot =
-          call(Request.PURGE.to(shard).number(move.attempt()).integer(slot).integer(move.end()))
-              .integer();
-      rest(slot > move.end() ? 0 : (System.nanoTime() - began) * restFactor(), () -> true);
+      Packet request = Request.PURGE.to(shard).number(move.attempt());
+      Packet.Reader in = call(request.integer(slot).integer(move.end()).flag(!pace.hasClients()));
+      slot = in.integer();
+      noteLatency(shard, in);
+      rest(slot > move.end() ? 0 : restAfter(began), () -> true);
     }
   }
 
-  private int restFactor() {
+  /// Returns how long to rest after a step that began at this time.
+  private long restAfter(long began) {
     long commands =
         sharding.shards().stream().mapToLong(shard -> status.load(shard).commandsPerSecond()).sum();
-    return commands < BUSY_COMMANDS ? 1 : REST_FACTOR;
+    long now = System.nanoTime();
+    return pace.rest(now - began, commands >= BUSY_COMMANDS, now);
   }
 
   private void rest(long nanos, BooleanSupplier needed) {
     long began = System.nanoTime();
-    while (System.nanoTime() - began < nanos && !stopped && needed.getAsBoolean()) {
+    while (System.nanoTime() - began < nanos && movers.mayRun() && needed.getAsBoolean()) {
       LockSupport.parkNanos(2_000_000);
     }
   }
@@ -287,8 +330,12 @@ final class Mover {
   }
 
   private Packet.Reader call(Packet request) {
+    return Request.await(send(request));
+  }
+
+  private CompletableFuture<Packet.Reader> send(Packet request) {
     try {
-      return Request.await(Request.send(sharding, request));
+      return Request.send(sharding, request);
     } catch (RejectedExecutionException e) {
       throw new NotCommittedException("the node is stopping");
     }

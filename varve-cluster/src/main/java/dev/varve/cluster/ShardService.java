@@ -33,7 +33,7 @@ final class ShardService implements Sharding {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   final Controller controller;
-  final Mover mover;
+  final Movers mover;
   final Site site;
   final StaleSeats staleSeats;
   private final Status status;
@@ -61,7 +61,7 @@ final class ShardService implements Sharding {
     this.disk = disk;
     this.directory = directory;
     staleSeats = new StaleSeats(status, network.limits());
-    mover = new Mover(controller, status, this);
+    mover = new Movers(controller, status, this);
     site = new Site(new SiteHost(status, this), network);
   }
 
@@ -187,7 +187,7 @@ final class ShardService implements Sharding {
 
   @Override
   public LayoutStatus layout() {
-    return status.describe(mover.copied());
+    return status.describe(mover::copied);
   }
 
   private void requireWritable() {

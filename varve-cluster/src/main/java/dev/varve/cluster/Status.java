@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntToLongFunction;
 import java.util.stream.Stream;
 
 /// Describes the cluster from this node's copy of the metadata and its peers' reports.
@@ -139,7 +140,7 @@ record Status(Replicas replicas, Peers peers, Formation formation) {
   }
 
   /// @param copying the bytes of the first migration's current chunk
-  LayoutStatus describe(long copying) {
+  LayoutStatus describe(IntToLongFunction copying) {
     Layout layout = layout();
     return new LayoutStatus(
         layout.slots(),
@@ -173,7 +174,10 @@ record Status(Replicas replicas, Peers peers, Formation formation) {
                         each.from(),
                         each.to(),
                         each.next() - each.first(),
-                        each.bytes() + (each.stage() == Layout.Stage.COPYING ? copying : 0),
+                        each.bytes()
+                            + (each.stage() == Layout.Stage.COPYING
+                                ? copying.applyAsLong(each.id())
+                                : 0),
                         each.stage() == Layout.Stage.QUEUED && each.next() > each.first()
                             ? "copying"
                             : each.stage().name().toLowerCase(Locale.ROOT)))

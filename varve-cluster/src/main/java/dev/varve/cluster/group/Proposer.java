@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
 import dev.varve.kv.Change;
 import dev.varve.kv.WriteBatch;
+import dev.varve.server.shard.ClientLatency;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.NotCommittedException;
 import java.util.ArrayDeque;
@@ -66,6 +67,7 @@ final class Proposer implements Committer {
 
   private final ReentrantLock evaluation = new ReentrantLock(true);
   private final Deque<Round> waiting = new ArrayDeque<>();
+  private final ClientLatency latency = new ClientLatency();
   private final AtomicLong epoch = new AtomicLong();
   private @Nullable Round active;
 
@@ -295,6 +297,11 @@ final class Proposer implements Committer {
 
   private static NotCommittedException notLeader() {
     return new NotCommittedException("this node is not the leader");
+  }
+
+  @Override
+  public ClientLatency latency() {
+    return latency;
   }
 
   @Override

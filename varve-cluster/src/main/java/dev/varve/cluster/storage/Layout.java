@@ -19,10 +19,10 @@ import tools.jackson.databind.json.JsonMapper;
 ///
 /// @param nextId the next id for a seat, a migration or an attempt
 /// @param replicas how many voters a data shard should have
-/// @param bytesPerSecond the limit for migrations
+/// @param bytesPerSecond the limit for all migrations together
 /// @param shards the data shards, in ascending order
 /// @param slots covers all slots, in order
-/// @param migrations only the first is under way
+/// @param migrations in order of arrival; those under way share no shard
 /// @param leaving the nodes to remove once they have no seat
 public record Layout(
     int format,
@@ -43,7 +43,7 @@ public record Layout(
           1,
           1,
           3,
-          16 << 20,
+          64 << 20,
           List.of(),
           List.of(new LayoutStatus.Range(0, Slots.COUNT - 1, 0)),
           List.of(),

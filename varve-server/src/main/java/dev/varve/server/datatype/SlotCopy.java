@@ -20,6 +20,7 @@ public final class SlotCopy implements AutoCloseable {
   private static final int RECORD_WITH_NEW_PARTS = 1;
   private static final int PART = 2;
   private static final int PURGE_STEP = 1024;
+  private static final int LARGE_PURGE_STEP = 8192;
 
   private final Databases source;
   private final int first;
@@ -36,6 +37,10 @@ public final class SlotCopy implements AutoCloseable {
   private int database;
   private byte[] nextKey = {0};
   private byte @Nullable [] nextPart;
+
+  // What the current page may still take.
+  private int bytes;
+  private int entriesLeft;
 
   /// Starts tracking changes of the slots from `first` to `last`.
   public SlotCopy(Databases source, int first, int last) {
@@ -70,14 +75,21 @@ public final class SlotCopy implements AutoCloseable {
     return isScanned() && nextPart == null && changedKeys.isEmpty() && changedParts.isEmpty();
   }
 
-  /// Returns the next page, which ends with the item that takes it past `bytes`.
-  public byte[] page(int bytes) {
+  /// Returns the next page, which ends with the item that takes it past `bytesMax`.
+  public byte[] page(int bytesMax) {
+    return page(bytesMax, Integer.MAX_VALUE);
+  }
+
+  /// Returns the next page, which ends with the item that takes it to either limit.
+  public byte[] page(int bytesMax, int entriesMax) {
+    bytes = bytesMax;
+    entriesLeft = entriesMax;
     Packet out = new Packet();
-    while (out.size() < bytes && !isCurrent()) {
+    while (!isFull(out) && !isCurrent()) {
       if (nextPart != null) {
-        addParts(out, nextPart, bytes);
+        addParts(out, nextPart);
       } else if (!isScanned()) {
-        addKeys(out, bytes);
+        addKeys(out);
       } else if (!changedKeys.isEmpty()) {
         DatabaseKey key = changedKeys.removeFirst();
         addRecord(out, key, source.entry(key).record());
@@ -89,11 +101,15 @@ public final class SlotCopy implements AutoCloseable {
     return out.toBytes();
   }
 
-  private void addKeys(Packet out, int bytes) {
+  private boolean isFull(Packet page) {
+    return page.size() >= bytes || entriesLeft <= 0;
+  }
+
+  private void addKeys(Packet out) {
     KeyRange rest = source.get(database).slots(first, last).intersect(KeyRange.atLeast(nextKey));
     try (Scan scan = source.storage.keys.scan(rest, false)) {
       while (scan.next()) {
-        if (out.size() >= bytes || nextPart != null) {
+        if (isFull(out) || nextPart != null) {
           nextKey = scan.key();
           return;
         }
@@ -118,18 +134,19 @@ public final class SlotCopy implements AutoCloseable {
       idByKey.put(key, id);
       nextPart = Bytes.ofLongs(id);
     }
+    entriesLeft--;
     out.code(id != sent && id != 0 ? RECORD_WITH_NEW_PARTS : RECORD)
         .code(key.database())
         .bytes(key.key())
         .bytes(id == 0 ? record : withId(record, 1));
   }
 
-  private void addParts(Packet out, byte[] from, int bytes) {
+  private void addParts(Packet out, byte[] from) {
     KeyRange rest =
         KeyRange.prefix(Arrays.copyOf(from, Long.BYTES)).intersect(KeyRange.atLeast(from));
     try (Scan scan = source.storage.parts.scan(rest, false)) {
       while (scan.next()) {
-        if (out.size() >= bytes) {
+        if (isFull(out)) {
           nextPart = scan.key();
           return;
         }
@@ -142,6 +159,7 @@ public final class SlotCopy implements AutoCloseable {
   private void addPart(Packet out, byte[] stored, byte @Nullable [] value) {
     DatabaseKey key = keyById.get(Bytes.longAt(stored, 0));
     if (key != null) {
+      entriesLeft--;
       out.code(PART)
           .code(key.database())
           .bytes(key.key())
@@ -193,11 +211,23 @@ public final class SlotCopy implements AutoCloseable {
 
   /// Deletes some keys of a slot range, and returns the slot at which to continue.
   public static int purge(Databases databases, int first, int last) {
-    int left = PURGE_STEP;
+    return purge(databases, first, last, false);
+  }
+
+  /// Deletes some keys of a slot range, and returns the slot at which to continue.
+  ///
+  /// @param large whether to delete more, as a range. That is far cheaper for the replicas, but
+  ///   empties the shard's read cache.
+  public static int purge(Databases databases, int first, int last, boolean large) {
+    ObservedTable keys = databases.storage.keys;
+    boolean asRange = large && keys.meter == null && keys.observers.isEmpty();
+    int left = large ? LARGE_PURGE_STEP : PURGE_STEP;
     int next = last + 1;
     for (int index = 0; index <= Databases.INTERNAL; index++) {
       Database database = databases.get(index);
-      try (Scan scan = databases.storage.keys.scan(database.slots(first, last), false)) {
+      KeyRange slots = database.slots(first, last);
+      byte[] deleted = null;
+      try (Scan scan = keys.scan(slots, false)) {
         while (database.size() > 0 && scan.next()) {
           byte[] key = Bytes.tail(scan.key(), Database.KEY_PREFIX);
           if (left <= 0) {
@@ -205,11 +235,28 @@ public final class SlotCopy implements AutoCloseable {
             break;
           }
           left -= Storage.weight(key);
-          database.entry(key).discard();
+          if (asRange) {
+            deleted = scan.key();
+            forget(database, key, Header.of(scan.value()));
+          } else {
+            database.entry(key).discard();
+          }
         }
+      }
+      if (deleted != null) {
+        keys.deleteRange(slots.intersect(KeyRange.atMost(deleted)));
       }
     }
     return next;
+  }
+
+  /// Does everything for the deletion of a key, except to delete its record.
+  private static void forget(Database database, byte[] key, Header header) {
+    if (header.id() != 0) {
+      database.storage().discardValue(header.id());
+    }
+    database.changed(key, header, Header.ABSENT);
+    database.notifyChanged(key);
   }
 
   /// Stops tracking changes.

@@ -1,5 +1,7 @@
 package dev.varve.server.partition;
 
+import static java.util.Objects.requireNonNullElseGet;
+
 import dev.varve.kv.Store;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.command.Args;
@@ -11,6 +13,7 @@ import dev.varve.server.datatype.Slots;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.shard.ClientLatency;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.NotCommittedException;
 import dev.varve.server.shard.Shard;
@@ -49,6 +52,8 @@ public final class Partition {
   /// Less than the limit of a batch, since a committed intent must fit into one.
   final long intentBytesMax;
 
+  final ClientLatency latency;
+
   private final int id;
   private final Store store;
   private final Shard shard;
@@ -72,11 +77,13 @@ public final class Partition {
     this.shard = shard;
     this.committer = committer;
     this.host = host;
+    latency = requireNonNullElseGet(committer.latency(), ClientLatency::new);
     intentBytesMax = Math.min(24 << 20, store.options().memory().bytes() / 20);
     databases = new Databases(shard.view(), new Changes(host.listener(shard)), readBytesMax);
     ownership = new Ownership(shard.view(), id);
     participant = new Participant(this);
-    transfer = new Transfer(this);
+    transfer =
+        new Transfer(this, Math.min(store.options().memory().bytes() / 128, readBytesMax / 8));
     databases.reserve(key -> !isAvailable(key));
     databases.upgradeOnlyIf(host.sharding()::isUpgraded);
     // Transactions across shards roll back their trial runs, which makes a journal be replayed.
@@ -138,6 +145,15 @@ public final class Partition {
     return load;
   }
 
+  /// Counts a client's command. For a sample of them, notes the key and the wait for the commit.
+  public void count(byte[] key) {
+    if (load.count()) {
+      load.sample(key);
+      long began = System.nanoTime();
+      shard.afterCommit(_ -> latency.record(began, System.nanoTime()));
+    }
+  }
+
   /// Returns the latest report, or null unless this node leads.
   public @Nullable Summary summary() {
     return summary;
@@ -196,6 +212,10 @@ public final class Partition {
   /// Answers a request whose kind and shard have been read.
   public CompletableFuture<byte[]> handle(Request kind, Packet.Reader in, int bytes) {
     CompletableFuture<byte[]> response = new CompletableFuture<>();
+    if (kind == Request.STEP) {
+      long began = System.nanoTime();
+      var _ = response.thenRun(() -> latency.record(began, System.nanoTime()));
+    }
     shard.execute(
         () -> {
           if (kind == Request.STEP && leads()) {

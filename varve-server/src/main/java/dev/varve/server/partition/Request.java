@@ -32,14 +32,16 @@ public enum Request {
   /// The arguments of `PUBLISH` or `SPUBLISH`, for shard 0. The result is the reply.
   PUBLISH,
 
-  // Migrations. The fields begin with the attempt, the first slot and the last slot.
+  // Migrations. The fields begin with the attempt, the first slot and the last slot. Each result
+  // ends with ClientLatency.slowdown. Release 0.1.1 omits that, and ignores the optional fields.
   /// Starts an attempt as the source.
   SEND,
   /// Starts an attempt as the target.
   RECEIVE,
   /// Ends earlier attempts, none of which has switched.
   ABANDON,
-  /// The result is a page, its checksum, and flags for scanned, current and final.
+  /// Optionally a size. The result is a page, its checksum, and flags for scanned, current and
+  /// final.
   READ_PAGE,
   /// A page and its checksum.
   WRITE_PAGE,
@@ -49,7 +51,8 @@ public enum Request {
   DIGEST,
   /// Makes the target own the slots, or the source give them up.
   SWITCH,
-  /// Deletes keys of slots that are not owned. The result is the slot at which to continue.
+  /// Deletes keys of slots that are not owned, optionally with a flag for a large step. The result
+  /// is the slot at which to continue.
   PURGE;
 
   static final int BYTES_MAX = 64 << 20;

@@ -12,18 +12,24 @@ import org.jspecify.annotations.Nullable;
 /// A shard's side of migrations. Every request names its attempt, and a shard rejects those of
 /// attempts before the latest that it has seen, so a deposed driver can do no harm.
 final class Transfer {
-  private static final int PAGE_BYTES = 128 << 10;
+  private static final int SMALL_PAGE_BYTES = 128 << 10;
+
+  /// Small entries take many times their size in the target's batch.
+  private static final int PAGE_ENTRIES_MAX = 8192;
 
   /// The digest is computed while the slots are fenced, so it covers only their first bytes.
   private static final int DIGEST_BYTES = 1 << 20;
 
   private final Partition partition;
   private final Ownership ownership;
+  private final int pageBytesMax;
 
   /// Changes are tracked in memory, so a new leader cannot continue a copy.
   private @Nullable SlotCopy copy;
 
-  Transfer(Partition partition) {
+  /// @param pageBytes the size of a page that fits the memory of a node like this one
+  Transfer(Partition partition, long pageBytes) {
+    pageBytesMax = Math.clamp(pageBytes, SMALL_PAGE_BYTES, 1 << 20);
     this.partition = partition;
     this.ownership = partition.ownership;
   }
@@ -51,7 +57,8 @@ final class Transfer {
       case RECEIVE -> start(asked.as(Ownership.Role.RECEIVING));
       case ABANDON -> start(asked);
       case READ_PAGE -> {
-        byte[] page = requireCopy().page(PAGE_BYTES);
+        int bytes = in.hasMore() ? Math.min(in.integer(), pageBytesMax) : SMALL_PAGE_BYTES;
+        byte[] page = requireCopy().page(bytes, PAGE_ENTRIES_MAX);
         boolean current = requireCopy().isCurrent();
         out.bytes(page)
             .integer(checksum(page))
@@ -82,11 +89,12 @@ final class Transfer {
       case SWITCH -> switchOwner(move);
       case PURGE -> {
         require(owned(asked) == 0, "the slots to purge are in use");
-        out.integer(SlotCopy.purge(databases, asked.first(), asked.last()));
+        out.integer(
+            SlotCopy.purge(databases, asked.first(), asked.last(), in.hasMore() && in.flag()));
       }
       default -> throw new IllegalArgumentException("not part of a migration: " + kind);
     }
-    return out;
+    return out.integer(partition.latency.slowdown(System.nanoTime()));
   }
 
   private void start(Ownership.Move move) {

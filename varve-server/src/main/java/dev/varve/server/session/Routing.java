@@ -302,8 +302,8 @@ final class Routing {
           return Route.WAIT;
         }
       }
-      if (!keys.isEmpty() && partition.load().count()) {
-        partition.load().sample(keys.getFirst());
+      if (!keys.isEmpty()) {
+        partition.count(keys.getFirst());
       }
       return new Route.Local(partition);
     }

@@ -2,6 +2,7 @@ package dev.varve.server.shard;
 
 import dev.varve.kv.WriteBatch;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// Makes a shard's batches durable and confirms its reads. This is all that differs between a
 /// standalone server and a replicated one.
@@ -35,6 +36,11 @@ public interface Committer {
   /// Returns whether the shard should keep filling its batch while another is in flight.
   default boolean prefersFullBatches() {
     return false;
+  }
+
+  /// Returns where the shard's clients record their waits, or null if no migration asks for them.
+  default @Nullable ClientLatency latency() {
+    return null;
   }
 
   /// Keeps other leaders' writes from reaching the store until [#unlock].

@@ -1,0 +1,220 @@
+package dev.varve.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.varve.cluster.group.Waits;
+import dev.varve.cluster.storage.Disk;
+import dev.varve.server.client.RespClient;
+import dev.varve.server.cluster.LayoutStatus;
+import dev.varve.server.datatype.Slots;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.regex.Pattern;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Moves the keys of one shard to another and back, in an idle cluster and under load. Three nodes
+/// run three shards on default settings. The rate counts the bytes of keys and values.
+final class MigrationBenchmark {
+  private static final long IDLE_BYTES = Integer.getInteger("megabytes", 100) * 1_000_000L;
+  private static final int KEYS = Integer.getInteger("keys", 200_000);
+  private static final int MOVES = Integer.getInteger("moves", 3);
+  private static final Duration BASELINE = Duration.ofSeconds(Integer.getInteger("seconds", 5));
+  private static final int CLIENTS = 16;
+  private static final int BATCH_BYTES = 400_000;
+  private static final String VALUE = "v".repeat(100);
+
+  private final ProcessCluster cluster;
+  private final LayoutStatus.Range range;
+  private final Random values = new Random(1);
+  private final int[] ports = new int[Slots.COUNT];
+  private final LongAdder operations = new LongAdder();
+  private final AtomicLong longest = new AtomicLong();
+  private int owner;
+
+  private MigrationBenchmark(ProcessCluster cluster) {
+    this.cluster = cluster;
+    range = cluster.awaitBalanced().slots().getFirst();
+    owner = range.shard();
+  }
+
+  public static void main(String[] arguments) throws IOException {
+    Path root = Files.createTempDirectory("varve-migration");
+    try (ProcessCluster cluster =
+        new ProcessCluster(
+            root, System.getProperty("varve.cluster.jvm", "-XX:+UseSerialGC"), null)) {
+      cluster.rebalance("SHARDS 3");
+      MigrationBenchmark benchmark = new MigrationBenchmark(cluster);
+      System.out.println(
+          "| Clients | Value size | Moved | Time | MB/s | Range | Clients' share | Longest wait |");
+      System.out.println("|--:|--:|--:|--:|--:|--:|--:|--:|");
+      if (IDLE_BYTES > 0) {
+        benchmark.idle(1000);
+        benchmark.idle(100);
+      }
+      if (KEYS > 0) {
+        benchmark.underLoad();
+      }
+    } finally {
+      Disk.delete(root);
+    }
+  }
+
+  private boolean moves(String key) {
+    return Slots.of(key.getBytes(UTF_8)) <= range.last();
+  }
+
+  /// Stores values that do not compress, in keys that all move.
+  private void idle(int valueBytes) {
+    long bytes = 0;
+    byte[] random = new byte[valueBytes * 3 / 4];
+    List<String> command = new ArrayList<>(List.of("MSET"));
+    for (int number = 0; bytes < IDLE_BYTES; number++) {
+      String key = "key" + number;
+      if (moves(key)) {
+        values.nextBytes(random);
+        command.addAll(List.of(key, Base64.getEncoder().encodeToString(random)));
+        bytes += key.length() + valueBytes;
+        if (command.size() / 2 * valueBytes >= BATCH_BYTES || bytes >= IDLE_BYTES) {
+          call(command.toArray(String[]::new));
+          command.subList(1, command.size()).clear();
+        }
+      }
+    }
+    // The shards count the loader as a client for a while.
+    Waits.pause(Duration.ofSeconds(4));
+    double[] seconds = DoubleStream.generate(this::move).limit(MOVES).sorted().toArray();
+    print(0, valueBytes, bytes, seconds, " | ");
+    Nodes.await(() -> "cannot flush", () -> Nodes.call(cluster.port(0), "FLUSHALL").equals("OK"));
+  }
+
+  private void underLoad() {
+    for (int first = 0; first < KEYS; first += 2000) {
+      call(
+          Stream.concat(
+                  Stream.of("MSET"),
+                  IntStream.range(first, first + 2000)
+                      .boxed()
+                      .flatMap(key -> Stream.of("key" + key, VALUE)))
+              .toArray(String[]::new));
+    }
+    long bytes =
+        IntStream.range(0, KEYS)
+            .mapToObj(number -> "key" + number)
+            .filter(this::moves)
+            .mapToLong(key -> key.length() + VALUE.length())
+            .sum();
+    double[] seconds = new double[MOVES];
+    double[] shares = new double[MOVES];
+    long wait = 0;
+    try (ExecutorService clients = Executors.newCachedThreadPool()) {
+      IntStream.range(0, CLIENTS)
+          .forEach(number -> clients.execute(() -> load(clients, new Random(number))));
+      Waits.pause(Duration.ofSeconds(Integer.getInteger("warmup", 30)));
+      double before = baseline();
+      for (int i = 0; i < MOVES; i++) {
+        operations.reset();
+        longest.set(0);
+        seconds[i] = move();
+        double rate = operations.sum() / seconds[i];
+        wait = Math.max(wait, longest.get());
+        double after = baseline();
+        shares[i] = 2 * rate / (before + after);
+        before = after;
+      }
+    }
+    Arrays.sort(seconds);
+    Arrays.sort(shares);
+    String clients = "%.0f %% | %d ms".formatted(100 * shares[MOVES / 2], wait / 1_000_000);
+    print(CLIENTS, VALUE.length(), bytes, seconds, clients);
+  }
+
+  private double baseline() {
+    operations.reset();
+    long began = System.nanoTime();
+    Waits.pause(BASELINE);
+    return operations.sum() * 1e9 / (System.nanoTime() - began);
+  }
+
+  private static void print(
+      int clients, int valueBytes, long bytes, double[] seconds, String rest) {
+    double megabytes = bytes / 1e6;
+    System.out.printf(
+        "| %d | %,d B | %.0f MB | %.1f s | %.1f | %.1f to %.1f | %s |%n",
+        clients,
+        valueBytes,
+        megabytes,
+        seconds[MOVES / 2],
+        megabytes / seconds[MOVES / 2],
+        megabytes / seconds[MOVES - 1],
+        megabytes / seconds[0],
+        rest);
+  }
+
+  private void call(String... command) {
+    assertEquals("OK", Nodes.call(cluster.port(0), command));
+  }
+
+  /// Returns the seconds until the source has deleted its copy.
+  private double move() {
+    owner = owner == range.shard() ? range.shard() % 3 + 1 : range.shard();
+    long began = System.nanoTime();
+    call("CLUSTER", "MIGRATE", "" + range.first(), "" + range.last(), "" + owner);
+    try (RespClient client = Nodes.connect(cluster.port(0))) {
+      do {
+        Waits.pause(Duration.ofMillis(100));
+      } while (!Nodes.text(client.call("CLUSTER", "LAYOUT")).contains("\"migrations\":[]"));
+    }
+    return (System.nanoTime() - began) / 1e9;
+  }
+
+  /// Reads and writes random keys, and reloads the slot map after a redirection as clients do.
+  private void load(ExecutorService clients, Random random) {
+    try (RoutingClient connections = new RoutingClient(cluster.port(0))) {
+      while (!clients.isShutdown()) {
+        String key = "key" + random.nextInt(KEYS);
+        int slot = Slots.of(key.getBytes(UTF_8));
+        String[] command =
+            random.nextBoolean() ? new String[] {"GET", key} : new String[] {"SET", key, VALUE};
+        long began = System.nanoTime();
+        for (String reply = "-"; reply.startsWith("-"); ) {
+          if (reply.startsWith("-MOVED")) {
+            refresh(connections, Nodes.movedTo(reply, 0));
+            ports[slot] = Nodes.movedTo(reply, 0);
+          }
+          reply =
+              Nodes.text(
+                  connections.at(ports[slot] == 0 ? cluster.port(0) : ports[slot]).call(command));
+        }
+        longest.accumulateAndGet(System.nanoTime() - began, Math::max);
+        operations.increment();
+      }
+    }
+  }
+
+  private void refresh(RoutingClient connections, int port) {
+    Pattern.compile("\\[(\\d+), (\\d+), \\[[\\d.]+, (\\d+)")
+        .matcher(Nodes.text(connections.at(port).call("CLUSTER", "SLOTS")))
+        .results()
+        .forEach(
+            range ->
+                Arrays.fill(
+                    ports,
+                    Integer.parseInt(range.group(1)),
+                    Integer.parseInt(range.group(2)) + 1,
+                    Integer.parseInt(range.group(3))));
+  }
+}

@@ -1,0 +1,87 @@
+package dev.varve.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.cluster.storage.Layout.Migration;
+import dev.varve.cluster.storage.Layout.Stage;
+import dev.varve.server.shard.ClientLatency;
+import java.util.List;
+import java.util.function.DoubleUnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/// Which migrations run together, and how they yield to clients.
+final class MoversTest {
+  private static final long MILLISECOND = 1_000_000;
+
+  private static Migration move(int id, int from, int to, Stage stage) {
+    return new Migration(id, id, id, from, to, id, id, 0, stage, 0);
+  }
+
+  private static List<Integer> chosen(List<Migration> running, Migration... queue) {
+    return Movers.choose(List.of(queue), running, shard -> shard != 9).stream()
+        .map(Migration::id)
+        .toList();
+  }
+
+  @Test
+  void migrations_without_a_common_shard_run_together() {
+    Migration first = move(1, 1, 2, Stage.QUEUED);
+    Migration[] queue = {
+      first, move(2, 2, 3, Stage.QUEUED), move(3, 9, 4, Stage.QUEUED), move(4, 3, 4, Stage.QUEUED)
+    };
+    assertEquals(List.of(1, 4), chosen(List.of(), queue));
+    assertEquals(List.of(4), chosen(List.of(first), queue));
+  }
+
+  @Test
+  void a_begun_chunk_keeps_its_shards_after_a_change_of_leader() {
+    assertEquals(
+        List.of(2), chosen(List.of(), move(1, 1, 2, Stage.QUEUED), move(2, 9, 2, Stage.SWITCHING)));
+  }
+
+  /// Runs steps of 10 ms for a simulated minute, with a client command every millisecond, and
+  /// returns the share of the time that the migration worked.
+  ///
+  /// @param cost the factor on the clients' latency for a share of work
+  private static double shareOfWork(DoubleUnaryOperator cost) {
+    ClientLatency latency = new ClientLatency();
+    long now = System.nanoTime();
+    for (int i = 0; i < 1000; i++, now += MILLISECOND) {
+      latency.record(now, now + MILLISECOND);
+    }
+    Pace pace = new Pace(now);
+    long step = 10 * MILLISECOND;
+    long worked = 0;
+    long began = now;
+    while (now - began < 60_000 * MILLISECOND) {
+      pace.report(1, latency.slowdown(now));
+      long period = step + pace.rest(step, false, now);
+      long wait = (long) (MILLISECOND * cost.applyAsDouble((double) step / period));
+      for (long end = now + period; now < end; now += MILLISECOND) {
+        latency.record(now, now + wait);
+      }
+      worked += step;
+    }
+    return (double) worked / (now - began);
+  }
+
+  @Test
+  void the_pace_settles_where_clients_wait_a_quarter_longer() {
+    assertTrue(shareOfWork(_ -> 1) > 0.75);
+    assertEquals(0.25, shareOfWork(share -> 1 + share), 0.06);
+    assertEquals(1.0 / 9, shareOfWork(share -> 1 + 50 * share), 0.02);
+  }
+
+  @Test
+  void idle_shards_get_no_rest_unless_others_are_busy() {
+    long now = System.nanoTime();
+    Pace pace = new Pace(now);
+    assertTrue(pace.hasClients());
+    pace.report(1, new ClientLatency().slowdown(now));
+    assertFalse(pace.hasClients());
+    assertEquals(0, pace.rest(MILLISECOND, false, now));
+    assertEquals(MILLISECOND, pace.rest(MILLISECOND, true, now));
+  }
+}
