@@ -69,6 +69,11 @@ public final class Distributor {
 
   /// Rewrites a command.
   public Command distribute(Command command) {
+    return distribute(command, true);
+  }
+
+  /// @param whole whether the command is the statement, and not a change in its `WITH`
+  private Command distribute(Command command, boolean whole) {
 
     Rel.Scan target =
         switch (command.change()) {
@@ -82,7 +87,7 @@ public final class Distributor {
     }
     Placed source = place(command.source());
     Rel.Gather direct =
-        target != null && source instanceof Placed.Sharded rows
+        whole && target != null && source instanceof Placed.Sharded rows
             ? new DirectChanges(this, context).plan(command, target, rows)
             : null;
     if (direct != null) {
@@ -102,7 +107,7 @@ public final class Distributor {
             .map(check -> new Command.ViewCheck(check.view(), central(check.condition(), false)))
             .toList(),
         command.nested().stream()
-            .map(each -> new Command.Nested(distribute(each.command()), each.rows()))
+            .map(each -> new Command.Nested(distribute(each.command(), false), each.rows()))
             .toList());
   }
 
