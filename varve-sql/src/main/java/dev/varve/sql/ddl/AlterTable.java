@@ -203,17 +203,20 @@ final class AlterTable {
   }
 
   private void setOptions(Map<String, String> options) {
-    Distributing.reject(
-        options, "the distribution of a table cannot change; copy its rows into a new table");
+
     TableDraft draft = draft();
     EngineKind engine = TableOptions.engine(options, draft.space.engine());
     TableOptions.applyAutoIncrement(draft, options);
     draft.series = SeriesOptions.alter(draft, options);
     boolean columnar = draft.series != null || TableOptions.isColumnar(options, draft.columnar);
-    if (engine == draft.space.engine() && columnar == draft.columnar) {
+    boolean moves = Distributing.alter(draft, options);
+    if (engine == draft.space.engine() && columnar == draft.columnar && !moves) {
       draft.save();
     } else {
       draft.storeByColumn(columnar);
+      if (moves) {
+        Distributing.addSlotIndex(draft, options);
+      }
       draft.rewrite(engine);
     }
   }

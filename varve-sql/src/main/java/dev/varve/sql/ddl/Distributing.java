@@ -22,6 +22,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,35 @@ final class Distributing {
     }
   }
 
+  /// Applies the options of `ALTER TABLE`, and returns whether the rows must be placed again.
+  static boolean alter(TableDraft draft, Map<String, String> options) {
+    if (!mentions(options)) {
+      return false;
+    }
+    Integer before = draft.distribution;
+    define(draft, options);
+    if (!options.containsKey(COLUMN) && !isOn(options, REPLICATED)) {
+      throw unsupported(
+          draft.name, "cannot stop being distributed; copy its rows into a new table");
+    }
+    Schema schema = draft.ddl.schema();
+    if (schema.entry(draft.original.id()).source() != null) {
+      reject(options, "a materialized view cannot be distributed");
+    }
+    if (draft.series != null && !draft.ddl.statement().pins().list(draft.original).isEmpty()) {
+      throw unsupported(draft.name, "has pins, so it cannot be distributed");
+    }
+    if (Objects.equals(before, draft.distribution)) {
+      return false;
+    }
+    draft.indexes.removeIf(
+        index ->
+            index.columns().size() == 1
+                && index.shape().texts().stream()
+                    .anyMatch(sql -> sql.startsWith(Distribution.FUNCTION + "(")));
+    return true;
+  }
+
   /// Adds the index by which a range of slots is read. A column table scans the one column instead.
   static void addSlotIndex(TableDraft draft, Map<String, String> options) {
     if (isOn(options, SLOT_INDEX) && !draft.space.columnar()) {
@@ -102,9 +132,13 @@ final class Distributing {
     return (Boolean) Casts.convert(options.getOrDefault(name, "false"), SqlType.BOOLEAN);
   }
 
+  private static boolean mentions(Map<String, String> options) {
+    return Stream.of(COLUMN, REPLICATED, SLOT_INDEX).anyMatch(options::containsKey);
+  }
+
   /// Fails if the options say anything about distribution.
   static void reject(Map<String, String> options, String message) {
-    if (Stream.of(COLUMN, REPLICATED, SLOT_INDEX).anyMatch(options::containsKey)) {
+    if (mentions(options)) {
       throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, message);
     }
   }
@@ -147,6 +181,7 @@ final class Distributing {
     }
     Distribution before = Distribution.of(draft.original);
     if (before != null
+        && Objects.equals(slotOf(draft.original), draft.distribution)
         && !HashSlots.agree(column.type(), draft.original.columns().get(before.column()).type())) {
       throw unsupported(draft.name, "cannot change the type of its " + named);
     }
@@ -167,10 +202,18 @@ final class Distributing {
     if (!(entry.definition() instanceof Table table)) {
       return;
     }
-    RollUp rollUp = RollUp.of(table);
-    if (rollUp != null && schema.table(rollUp.source()).distribution() != null) {
-      throw unsupported(
-          schema.table(rollUp.source()).name(), "is distributed, so it cannot have a roll-up");
+    for (Table state :
+        table.distribution() != null || RollUp.of(table) != null
+            ? schema.catalog().timeSeries()
+            : List.<Table>of()) {
+      RollUp rollUp = RollUp.of(state);
+      Table source = rollUp == null ? null : schema.findTable(rollUp.source());
+      if (source != null && source.distribution() != null) {
+        throw unsupported(source.name(), "cannot both be distributed and have a roll-up");
+      }
+    }
+    if (table.distribution() != null) {
+      schema.referencesTo(table).forEach(each -> validate(schema, each.child(), each.key(), table));
     }
     if (table.distribution() != null
         && (schema.isTemporary(entry) || entry.flags().contains(Entry.Flag.SYNCED))) {
@@ -187,7 +230,16 @@ final class Distributing {
     Distribution own = Distribution.of(child);
     Distribution other = Distribution.of(parent);
     if (other != null) {
-      int at = parent.index(key.parentIndexId()).columns().indexOf(other.column());
+      // While a key is being dropped, its index may be gone already.
+      int at =
+          parent.indexes().stream()
+              .filter(index -> index.id() == key.parentIndexId())
+              .mapToInt(index -> index.columns().indexOf(other.column()))
+              .findFirst()
+              .orElse(-1);
+      if (at < 0) {
+        return;
+      }
       if (own == null
           || key.columns().get(at) != own.column()
           || !HashSlots.agree(

@@ -109,6 +109,11 @@ public final class Prepared {
     bound = keyed.isEmpty() ? bound : withKeys(bound, keyed);
     Set<Table> distributed = distributedTables(context, binder);
     if (!distributed.isEmpty()) {
+      if (binder.currentRow() != null) {
+        throw new SqlException(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "WHERE CURRENT OF cannot be used with a distributed table");
+      }
       bound = new Distributor(context, binder, optimizer::estimate).distribute(bound);
     }
     command = optimizer.optimize(bound);
@@ -174,9 +179,8 @@ public final class Prepared {
     }
     Set<Table> found =
         all.stream().filter(table -> Distribution.of(table) != null).collect(Collectors.toSet());
-    if (context.role() == ShardRole.FOLLOWER && !found.isEmpty()) {
-      throw new SqlException(
-          SqlState.READ_ONLY_SQL_TRANSACTION, "only the leader reads a distributed table");
+    if (!found.isEmpty()) {
+      context.role().requireAllShards();
     }
     return found;
   }

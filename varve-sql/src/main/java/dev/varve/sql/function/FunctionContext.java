@@ -83,6 +83,11 @@ public interface FunctionContext extends TypeContext {
     return 0;
   }
 
+  /// Like [#estimateBytes], with the rows that other shards have of a distributed table.
+  default long estimateBytesOfAllShards(Space space) {
+    return estimateBytes(space);
+  }
+
   /// Returns the role whose privileges apply.
   Caller caller();
 

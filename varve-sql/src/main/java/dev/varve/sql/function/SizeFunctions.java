@@ -70,7 +70,7 @@ final class SizeFunctions {
             : index != null
                 ? Stream.of(index.space()).filter(space -> own && !space.equals(table.space()))
                 : table.spaces().stream().filter(s -> s.equals(table.space()) ? own : indexes);
-    return spaces.mapToLong(a.context()::estimateBytes).sum();
+    return spaces.mapToLong(a.context()::estimateBytesOfAllShards).sum();
   }
 
   /// Only the main fork has contents.
@@ -100,7 +100,7 @@ final class SizeFunctions {
                     || a.get(0).equals(Oids.of(each)))
         .flatMap(each -> new Schema(all.catalog(), all.path().in(each.id())).entries().stream())
         .flatMap(entry -> entry.definition().spaces().stream())
-        .mapToLong(a.context()::estimateBytes)
+        .mapToLong(a.context()::estimateBytesOfAllShards)
         .sum();
   }
 

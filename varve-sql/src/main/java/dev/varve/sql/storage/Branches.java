@@ -76,7 +76,7 @@ final class Branches {
     modes =
         new ShardMessage()
             .text((fixed ? transaction.isolation() : Isolation.READ_COMMITTED).name())
-            .flag(transaction.isEnded() || (transaction.isReadOnly() && transaction.reads == null))
+            .flag(transaction.isEnded() || transaction.readOnly)
             .time(transaction.now())
             .toBytes();
   }

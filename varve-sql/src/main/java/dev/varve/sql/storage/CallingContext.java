@@ -3,6 +3,7 @@ package dev.varve.sql.storage;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
@@ -100,6 +101,18 @@ public abstract sealed class CallingContext implements FunctionContext permits S
       remoteRows = new RemoteRows((StatementContext) this);
     }
     return remoteRows;
+  }
+
+  @Override
+  public long estimateBytesOfAllShards(Space space) {
+    for (Table table : schema().catalog().distributed()) {
+      if (Distribution.of(table) != null && table.spaces().contains(space)) {
+        role().requireAllShards();
+        return estimateBytes(space)
+            + (role() == ShardRole.COORDINATOR ? remoteRows().bytes(table, space) : 0);
+      }
+    }
+    return estimateBytes(space);
   }
 
   /// Waits until other shards have made the statement's changes so far.

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.syntax.Locking;
 import java.nio.ByteBuffer;
@@ -206,6 +207,18 @@ public final class RemoteRows {
   boolean lock(Table table, byte[] key, Locking.Strength strength, Locking.Policy policy) {
     add(key, ShardRows.Operation.LOCK, table).choice(strength).choice(policy);
     return ask(shardOf(key)).flag();
+  }
+
+  /// Estimates the bytes that other shards have in a space of a distributed table.
+  long bytes(Table table, Space space) {
+    long bytes = 0;
+    for (int shard : shards.shards()) {
+      if (shard != ShardAccess.LOCAL) {
+        add(shard, ShardRows.Operation.SIZE, table.id()).number(table.spaces().indexOf(space));
+        bytes += ask(shard).number();
+      }
+    }
+    return bytes;
   }
 
   /// Passes the key and the values of each row that other shards have in a table. The table may be

@@ -70,7 +70,7 @@ public final class RowRules {
 
   private final Expression[] conditions;
 
-  private RowRules(Table table, Schema schema, Compiler compiler) {
+  private RowRules(Table table, Schema schema, Compiler compiler, boolean onDataShard) {
     this.table = table;
     columns = table.columns().toArray(Column[]::new);
     defaults = new Expression[columns.length];
@@ -78,11 +78,19 @@ public final class RowRules {
       String sql =
           columns[i].generatedSql() != null ? columns[i].generatedSql() : columns[i].defaultSql();
       sql = sql != null ? sql : schema.domainDefault(columns[i].type());
-      defaults[i] =
-          sql == null || columns[i].sequenceId() != 0
-              ? (_, _) -> null
-              : compiler.compile(
-                  sql, columns[i].generatedSql() == null ? List.of() : table.columns());
+      if (sql == null || columns[i].sequenceId() != 0) {
+        defaults[i] = (_, _) -> null;
+      } else if (columns[i].generatedSql() != null) {
+        defaults[i] = compiler.compile(sql, table.columns());
+      } else {
+        String text = sql;
+        // A default may name a sequence, which a data shard lacks. Only `SET DEFAULT` needs one
+        // there.
+        defaults[i] =
+            onDataShard
+                ? (context, row) -> compiler.compile(text, List.of()).evaluate(context, row)
+                : compiler.compile(sql, List.of());
+      }
     }
     generated =
         IntStream.range(0, columns.length).filter(i -> columns[i].generatedSql() != null).toArray();
@@ -123,7 +131,12 @@ public final class RowRules {
   static RowRules of(Table table, @Nullable SpaceState cache, SqlStore store, Schema schema) {
     RowRules rules = cache == null ? null : cache.rules;
     if (rules == null || rules.table != table) {
-      rules = new RowRules(table, schema.homeOf(table), store.compiler(schema.homeOf(table)));
+      rules =
+          new RowRules(
+              table,
+              schema.homeOf(table),
+              store.compiler(schema.homeOf(table)),
+              store.storage.role() == ShardRole.DATA_SHARD);
       if (cache != null) {
         cache.rules = rules;
       }

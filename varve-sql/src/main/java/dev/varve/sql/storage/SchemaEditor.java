@@ -14,6 +14,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableCodec;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -181,7 +182,10 @@ public final class SchemaEditor {
     boolean foreign = owner != null && !owner.equals(context.caller().user());
     RemoteRows remote = RemoteRows.of(context, to);
     // A time series keeps its row ids, which are its order of arrival.
-    boolean series = from.series() != null && to.series() != null;
+    // Those of different shards could collide.
+    boolean stays = Objects.equals(distributedBy(from), distributedBy(to));
+    boolean series =
+        from.series() != null && to.series() != null && (stays || from.distribution() == null);
     forEachOfAllShards(
         from,
         (key, old) -> {
@@ -189,7 +193,9 @@ public final class SchemaEditor {
           if (foreign || remote != null) {
             var _ = rows.rules.supply(context, rows.writes, row, RowRules.Purpose.REWRITE);
           }
-          RowRules.requireSameSlot(from, old, to, row);
+          if (stays) {
+            RowRules.requireSameSlot(from, old, to, row);
+          }
           int shard = remote == null ? ShardAccess.LOCAL : remote.place(to, row);
           if (shard == ShardAccess.LOCAL) {
             store(to, series ? key : null, row);
@@ -201,6 +207,12 @@ public final class SchemaEditor {
             remote.broadcast(ShardRows.Operation.COPY, to.id(), out -> out.flag(false).values(row));
           }
         });
+  }
+
+  private static @Nullable Integer distributedBy(Table table) {
+    return Distribution.of(table) instanceof Distribution(int column)
+        ? table.columns().get(column).slot()
+        : null;
   }
 
   /// Checks and stores a converted row, as its table's owner.

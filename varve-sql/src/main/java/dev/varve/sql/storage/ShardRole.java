@@ -1,5 +1,8 @@
 package dev.varve.sql.storage;
 
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+
 /// What a database does with distributed tables.
 public enum ShardRole {
   /// It is embedded or a single server. A distributed table is an ordinary one.
@@ -9,5 +12,13 @@ public enum ShardRole {
   /// It leads a data shard, and runs only the coordinator's requests.
   DATA_SHARD,
   /// It reads a follower's copy of shard 0, which lacks the rows of other shards.
-  FOLLOWER
+  FOLLOWER;
+
+  /// Throws unless the database can read all rows of a distributed table.
+  public void requireAllShards() {
+    if (this == FOLLOWER) {
+      throw new SqlException(
+          SqlState.READ_ONLY_SQL_TRANSACTION, "only the leader reads a distributed table");
+    }
+  }
 }

@@ -35,7 +35,8 @@ public final class ShardRows {
     VALIDATE_NOT_NULL(13),
     VALIDATE_CHECK(14),
     VALIDATE_FOREIGN_KEY(15),
-    REKEY(16);
+    REKEY(16),
+    SIZE(17);
 
     private static final List<Operation> ALL = List.of(values());
 
@@ -123,7 +124,8 @@ public final class ShardRows {
                     in.choice(Locking.Policy.class))
                 .lock(key));
       }
-      case SCAN -> scan(replaced.getOrDefault(in.integer(), table), out);
+      case SCAN -> scan(replaced.getOrDefault(in.integer(), table), table, out);
+      case SIZE -> out.number(context.estimateBytes(table.spaces().get(in.integer())));
       default -> define(operation, table, in);
     }
   }
@@ -138,8 +140,9 @@ public final class ShardRows {
   }
 
   /// Returns the next rows, or none at the end.
-  private void scan(Table table, RequestWriter out) {
+  private void scan(Table table, Table current, RequestWriter out) {
     if (scanning == null) {
+      var _ = new SchemaEditor(context).lock(current);
       context.advance();
       scanning = context.scan(table, table.allColumns());
     }

@@ -88,7 +88,7 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
   private @Nullable Snapshot stagedWrites;
 
   private final Isolation isolation;
-  private final boolean readOnly;
+  final boolean readOnly;
   final OpenTables tables = new OpenTables(this);
   private @Nullable ReadView view;
   @Nullable Instant now;

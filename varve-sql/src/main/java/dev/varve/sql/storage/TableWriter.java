@@ -275,6 +275,7 @@ public final class TableWriter {
     }
     if (row != null) {
       rows.rules.complete(context, rows.writes, row, RowRules.Purpose.UPDATE);
+      RowRules.requireSameSlot(table, old, table, row);
       rows.rules.follow(context, old, row);
       report(row);
     }

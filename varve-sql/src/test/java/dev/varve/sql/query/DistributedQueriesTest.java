@@ -1,27 +1,31 @@
 package dev.varve.sql.query;
-import dev.varve.sql.storage.TestShards;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.sql.storage.TestShards;
 import dev.varve.sql.type.HashSlots;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
-import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;import static org.junit.jupiter.api.Assertions.assertAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /// Compares statements on a sharded database with the same ones on a single store.
 final class DistributedQueriesTest {
   private static final List<String> TABLES = List.of("a", "b", "c", "ref", "plain");
 
-  private record Twins(TestShards cluster, TestDatabase sharded, TestDatabase single, Random random) implements AutoCloseable {
+  private record Twins(TestShards cluster, TestDatabase sharded, TestDatabase single, Random random)
+      implements AutoCloseable {
     static Twins open(long seed) {
       TestShards cluster = new TestShards(4);
-      return new Twins(cluster, new TestDatabase(cluster.coordinator()), new TestDatabase(), new Random(seed));
+      return new Twins(
+          cluster, new TestDatabase(cluster.coordinator()), new TestDatabase(), new Random(seed));
     }
 
     /// Returns false if the sharded database rejects a join that needs a shuffle.
@@ -30,7 +34,10 @@ final class DistributedQueriesTest {
       if (actual.equals(List.of("shuffle"))) {
         return false;
       }
-      assertEquals(outcome(single, sql), actual, () -> sql + "\n" + String.join("\n", outcome(sharded, "EXPLAIN " + sql)));
+      assertEquals(
+          outcome(single, sql),
+          actual,
+          () -> sql + "\n" + String.join("\n", outcome(sharded, "EXPLAIN " + sql)));
       return true;
     }
 
@@ -63,7 +70,10 @@ final class DistributedQueriesTest {
     return Stream.of(TestDatabase.resource("distributed.txt").split("\n# ", -1))
         .skip(1)
         .map(section -> section.lines().filter(line -> !line.isEmpty()).toList())
-        .map(lines -> DynamicTest.dynamicTest(lines.getFirst(), () -> play(lines.subList(1, lines.size()))))
+        .map(
+            lines ->
+                DynamicTest.dynamicTest(
+                    lines.getFirst(), () -> play(lines.subList(1, lines.size()))))
         .toList();
   }
 
@@ -82,7 +92,8 @@ final class DistributedQueriesTest {
       assertTrue(plan.contains(parts[1]), line + " gave " + plan);
     } else {
       assertTrue(db.agree(line), line);
-      if (line.startsWith("SELECT") && outcome(db.single, line).getFirst().matches("42...")) {
+      if (line.startsWith("SELECT")
+          && outcome(db.single, line).stream().anyMatch(row -> row.matches("42..."))) {
         throw new AssertionError("invalid: " + line);
       }
     }
@@ -152,14 +163,19 @@ final class DistributedQueriesTest {
     }
 
     String insert(String table) {
-      return "INSERT INTO %s VALUES (%d, %d, nullif(%d, 0))".formatted(table, number(), number(), number());
+      return "INSERT INTO %s VALUES (%d, %d, nullif(%d, 0))"
+          .formatted(table, number(), number(), number());
     }
 
     String statement() {
       return switch (random.nextInt(16)) {
         case 0 -> insert(table());
-        case 1 -> "UPDATE %s t SET v = (t.v + 1) %% 8 WHERE %s RETURNING *".formatted(table(), condition("t", 1));
-        case 2 -> "DELETE FROM %s t USING %s u WHERE t.k = %s AND t.v = %d AND u.n = 1".formatted(table(), relation(1), column("u"), number());
+        case 1 ->
+            "UPDATE %s t SET v = (t.v + 1) %% 8 WHERE %s RETURNING *"
+                .formatted(table(), condition("t", 1));
+        case 2 ->
+            "DELETE FROM %s t USING %s u WHERE t.k = %s AND t.v = %d AND u.n = 1"
+                .formatted(table(), relation(1), column("u"), number());
         default -> query(3);
       };
     }
@@ -175,14 +191,57 @@ final class DistributedQueriesTest {
       String where = random.nextBoolean() ? " WHERE " + condition(x, depth) : "";
       String all = "SELECT %1$s.k, %1$s.n, %1$s.v".formatted(x);
       return switch (random.nextInt(10)) {
-        case 0 -> "SELECT %s AS k, count(%s) AS n, %s(%s.v) AS v%s%s GROUP BY 1".formatted(column(x), pick("*", "DISTINCT " + x + ".n"), pick("max", "min"), x, from, where);
-        case 1 -> "SELECT min(%1$s.k) AS k, count(*) AS n, sum(%1$s.v)::int AS v".formatted(x) + from + where;
-        case 2 -> all + from + where + " ORDER BY 3, 2, 1 LIMIT " + number() + pick("", " OFFSET 1");
-        case 3 -> "SELECT %1$s.k, %1$s.n, count(*) OVER (PARTITION BY %2$s) AS v".formatted(x, column(x)) + from + where;
-        case 4 -> all + from + where + pick(" UNION ALL ", " EXCEPT ") + "SELECT * FROM " + relation(depth - 1) + " " + y;
-        case 5 -> "SELECT %s.k, %s.n, (SELECT count(*) FROM %s %s WHERE %s = %s) AS v".formatted(x, x, table(), y, column(y), column(x)) + from + where;
-        case 6 -> "SELECT %s AS k, %s.n, %s.v%s LEFT JOIN LATERAL (SELECT max(v) AS v FROM %s WHERE k = %s) %s ON true%s".formatted(column(x), x, y, from, table(), pick(column(x), "" + number()), y, where);
-        default -> "SELECT %s.k, %s.n, %s.v%s %s JOIN %s %s ON %s = %s%s%s".formatted(pick(x, y), x, y, from, pick("", "", "LEFT", "RIGHT", "FULL"), relation(depth), y, column(x), column(y), pick("", "", " AND " + condition(pick(x, y), 0)), where.isEmpty() ? pick("", " WHERE " + condition(y, 0)) : where);
+        case 0 ->
+            "SELECT %s AS k, count(%s) AS n, %s(%s.v) AS v%s%s GROUP BY 1"
+                .formatted(
+                    column(x),
+                    pick("*", "DISTINCT " + x + ".n"),
+                    pick("max", "min"),
+                    x,
+                    from,
+                    where);
+        case 1 ->
+            "SELECT min(%1$s.k) AS k, count(*) AS n, sum(%1$s.v)::int AS v".formatted(x)
+                + from
+                + where;
+        case 2 ->
+            all + from + where + " ORDER BY 3, 2, 1 LIMIT " + number() + pick("", " OFFSET 1");
+        case 3 ->
+            "SELECT %1$s.k, %1$s.n, count(*) OVER (PARTITION BY %2$s) AS v".formatted(x, column(x))
+                + from
+                + where;
+        case 4 ->
+            all
+                + from
+                + where
+                + pick(" UNION ALL ", " EXCEPT ")
+                + "SELECT * FROM "
+                + relation(depth - 1)
+                + " "
+                + y;
+        case 5 ->
+            "SELECT %s.k, %s.n, (SELECT count(*) FROM %s %s WHERE %s = %s) AS v"
+                    .formatted(x, x, table(), y, column(y), column(x))
+                + from
+                + where;
+        case 6 ->
+            "SELECT %s AS k, %s.n, %s.v%s LEFT JOIN LATERAL (SELECT max(v) AS v FROM %s WHERE k = %s) %s ON true%s"
+                .formatted(
+                    column(x), x, y, from, table(), pick(column(x), "" + number()), y, where);
+        default ->
+            "SELECT %s.k, %s.n, %s.v%s %s JOIN %s %s ON %s = %s%s%s"
+                .formatted(
+                    pick(x, y),
+                    x,
+                    y,
+                    from,
+                    pick("", "", "LEFT", "RIGHT", "FULL"),
+                    relation(depth),
+                    y,
+                    column(x),
+                    column(y),
+                    pick("", "", " AND " + condition(pick(x, y), 0)),
+                    where.isEmpty() ? pick("", " WHERE " + condition(y, 0)) : where);
       };
     }
 
@@ -192,9 +251,21 @@ final class DistributedQueriesTest {
         case 0, 1 -> column(alias) + " = " + number();
         case 2 -> column(alias) + " IN (" + number() + ", " + number() + ")";
         case 3 -> column(alias) + pick(" IS NULL", " > 3");
-        case 4 -> "(" + condition(alias, 0) + pick(" AND ", " OR ") + condition(alias, depth - 1) + ")";
-        case 5 -> "%s %s IN (SELECT %s FROM %s %s)".formatted(column(alias), pick("", "NOT"), column(inner), relation(depth - 1), inner);
-        default -> "%s EXISTS (SELECT 1 FROM %s %s WHERE %s = %s AND %s)".formatted(pick("", "NOT"), relation(depth - 1), inner, column(inner), column(alias), condition(inner, depth - 1));
+        case 4 ->
+            "(" + condition(alias, 0) + pick(" AND ", " OR ") + condition(alias, depth - 1) + ")";
+        case 5 ->
+            "%s %s IN (SELECT %s FROM %s %s)"
+                .formatted(
+                    column(alias), pick("", "NOT"), column(inner), relation(depth - 1), inner);
+        default ->
+            "%s EXISTS (SELECT 1 FROM %s %s WHERE %s = %s AND %s)"
+                .formatted(
+                    pick("", "NOT"),
+                    relation(depth - 1),
+                    inner,
+                    column(inner),
+                    column(alias),
+                    condition(inner, depth - 1));
       };
     }
   }

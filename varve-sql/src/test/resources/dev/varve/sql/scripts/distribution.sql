@@ -31,5 +31,6 @@ CREATE TABLE t (a int REFERENCES d) => @varve error 0A000
 CREATE UNIQUE INDEX ON d (v) => @varve error 0A000
 ALTER TABLE d DROP COLUMN id => @varve error 0A000
 ALTER TABLE d ALTER id TYPE text => @varve error 0A000
-ALTER TABLE plain DISTRIBUTE BY (id) => @varve error 0A000
+ALTER TABLE plain DISTRIBUTE BY (id) => @varve ok
+ALTER TABLE plain SET (replicated = false) => @varve error 0A000
 CREATE MATERIALIZED VIEW m DISTRIBUTE BY (id) AS SELECT id FROM d => @varve error 0A000

@@ -457,7 +457,7 @@ public final class Distributor {
           "KNN_SEARCH cannot read a distributed table; use ORDER BY column <-> vector LIMIT count");
     }
     if (call.name().equals("<ctid>") && readsDistributed(call)) {
-      throw unsupported("the rows of a distributed table have no ctid, and no WHERE CURRENT OF");
+      throw unsupported("the rows of a distributed table have no ctid");
     }
   }
 

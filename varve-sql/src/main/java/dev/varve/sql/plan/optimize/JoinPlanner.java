@@ -182,7 +182,9 @@ final class JoinPlanner {
         && Scalars.subqueries(Rels.expressions(base)).isEmpty()) {
       base = ((Rel.Unary) base).input();
     }
-    return base instanceof Rel.Scan || (base instanceof Rel.Barrier && isSmall(base));
+    return base instanceof Rel.Scan
+        || base instanceof Rel.Gather
+        || (base instanceof Rel.Barrier && isSmall(base));
   }
 
   private long largestSystemTable(Rel rel) {
@@ -216,6 +218,9 @@ final class JoinPlanner {
 
   /// Returns whether a plan uses any of the columns as an index key.
   static boolean seeksBy(Rel plan, Set<Var> columns) {
+    if (plan instanceof Rel.Gather gather) {
+      return gather.route().isPinned() && Scalars.reads(gather.route().pins().getFirst(), columns);
+    }
     return plan instanceof Rel.Scan scan
         ? scan.access().operands().stream().anyMatch(operand -> Scalars.reads(operand, columns))
         : Rels.inputs(plan).stream().anyMatch(input -> seeksBy(input, columns));

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class Optimizer {
   private static final double UNKNOWN_ROWS = 1000;
   private static final double UNKNOWN_LIMIT = 100;
+  private static final double ROUND_TRIP_COST = 500;
   private static final int MAX_UNNESTED = 32;
   private static final int MIN_DECORRELATED_ROWS = 1000;
 
@@ -235,11 +236,12 @@ public final class Optimizer {
         r.inputs().stream()
             .map(input -> new Rel.Input(input.rows(), branch(input.source())))
             .toList();
-    return leaf(
+    Rel planned =
         new Rel.Gather(
-            r.fragment(), r.operands(), inputs, r.route(), r.change(), r.writes(), r.functions()),
-        Distributor.estimate(r),
-        rest);
+            r.fragment(), r.operands(), inputs, r.route(), r.change(), r.writes(), r.functions());
+    double rows = Distributor.estimate(r);
+    return estimates.filter(
+        estimates.candidate(planned, rows, ROUND_TRIP_COST + rows, false), rest);
   }
 
   private Candidate leaf(Rel rel, double rows, List<Scalar> filters) {
