@@ -8,6 +8,7 @@ import dev.varve.sql.exec.operator.Gather;
 import dev.varve.sql.exec.operator.Measurement;
 import dev.varve.sql.exec.operator.Operator;
 import dev.varve.sql.exec.operator.OperatorBuilder;
+import dev.varve.sql.exec.operator.Scatter;
 import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Rel;
@@ -44,7 +45,7 @@ final class Execution {
     this.onUnusable = onUnusable;
     builder = new OperatorBuilder(environment, measurements);
     if (command.source() instanceof Rel.Gather gather && gather.change() != null) {
-      body = onShards(gather, gather.change());
+      body = onShards(command, gather, gather.change());
       return;
     }
     Supplier<Result> direct =
@@ -186,21 +187,32 @@ final class Execution {
     return row;
   }
 
-  private Supplier<Result> onShards(Rel.Gather gather, Rel.RemoteChange change) {
-    Gather rows = new Gather(environment, builder, gather, change.outputs());
+  private Supplier<Result> onShards(Command command, Rel.Gather gather, Rel.RemoteChange change) {
+    Gather shards = new Gather(environment, builder, gather, change.outputs());
+    Operator rows =
+        command.change() instanceof Command.Insert insert
+            ? new Scatter(
+                environment,
+                insert,
+                builder.select(gather.inputs().getFirst().source().plan(), insert.values()),
+                shards)
+            : shards;
     Rel.Scan target =
-        change.change() instanceof Command.Update update
-            ? update.target()
-            : ((Command.Delete) change.change()).target();
+        switch (change.change()) {
+          case Command.Insert c -> c.target();
+          case Command.Update c -> c.target();
+          default -> ((Command.Delete) change.change()).target();
+        };
     root = rows;
     return () -> {
       // The table's lock on the coordinator orders the change with those of the schema.
       var _ = environment.statement().writer(target.table());
       rows.open(Operator.ALL_ROWS);
       Spool returned = new Spool(environment.workspace, rows.types).addAll(rows);
+      long count = shards.takeChanged();
       return rows.types.isEmpty()
-          ? finished(null, rows.changed())
-          : new StreamResult(returned.read(), rows.changed(), this::end);
+          ? finished(null, count)
+          : new StreamResult(returned.read(), count, this::end);
     };
   }
 

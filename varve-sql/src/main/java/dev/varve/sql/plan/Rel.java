@@ -75,7 +75,8 @@ public sealed interface Rel {
   /// The rows of a [Returned] in a fragment.
   record Input(Var rows, Branch source) {}
 
-  /// An update or delete that runs on the shards, and the values that it returns.
+  /// A change that runs on the shards, and the values that it returns. An insert has one input,
+  /// whose rows each go to their own shard.
   record RemoteChange(Command.Change change, List<Scalar> outputs) {}
 
   /// Reads a `WITH` query.

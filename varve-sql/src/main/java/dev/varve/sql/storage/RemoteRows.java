@@ -71,10 +71,11 @@ public final class RemoteRows {
     return ByteBuffer.wrap(key).getInt(1);
   }
 
-  /// Returns the shard of a new row. A reference table's rows count as local.
+  /// Returns the shard of a new row. A reference table's rows count as local, and so does a row
+  /// without a distribution value, which is rejected there.
   int place(Table table, @Nullable Object[] row) {
     Distribution distribution = Distribution.of(table);
-    if (distribution == null) {
+    if (distribution == null || row[distribution.column()] == null) {
       return ShardAccess.LOCAL;
     }
     int slot = distribution.slotOf(row);

@@ -139,6 +139,16 @@ public final class TableWriter {
     }
   }
 
+  /// Fills in the defaults of a new row that a shard will insert by itself, and returns that shard.
+  public int route(@Nullable Object[] row) {
+    boolean givesNumber = rows.rules.givesNumber(row);
+    var _ = rows.rules.supply(context, rows.writes, row, RowRules.Purpose.INSERT);
+    if (givesNumber) {
+      rows.rules.follow(context, null, row);
+    }
+    return place(row);
+  }
+
   private int place(@Nullable Object[] row) {
     return remote == null ? ShardAccess.LOCAL : remote.place(table, row);
   }

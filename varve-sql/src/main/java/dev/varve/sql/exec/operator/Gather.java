@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
+import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Route;
 import dev.varve.sql.plan.Scalar;
@@ -24,10 +25,12 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -86,7 +89,8 @@ public final class Gather extends Operator {
     operands = builder.constants(plan.operands());
     bounds =
         plan.route().restrictions().stream().map(b -> builder.constants(b.operands())).toList();
-    for (int i = 0; i < plan.inputs().size(); i++) {
+    boolean scatters = plan.change() != null && plan.change().change() instanceof Command.Insert;
+    for (int i = 0; !scatters && i < plan.inputs().size(); i++) {
       inputs.add(
           builder.select(plan.inputs().get(i).source().plan(), writer.inputColumns().get(i)));
     }
@@ -99,7 +103,9 @@ public final class Gather extends Operator {
                         && column.ordinal() == Table.ROW_KEY)
             .toArray();
     out = new Batch(types);
-    builder.gathers().add(this);
+    if (!scatters) {
+      builder.gathers().add(this);
+    }
   }
 
   /// Takes the cut at which a statement's gathers read.
@@ -172,7 +178,7 @@ public final class Gather extends Operator {
   public void open(long expectedRows) {
     close();
     expected = expectedRows;
-    changed = 0;
+
     StatementContext context = environment.statement();
     RequestWriter request = request(true).bytes(fragment).values(Evaluator.values(operands));
     inputs.forEach(input -> append(input, request));
@@ -195,6 +201,33 @@ public final class Gather extends Operator {
     boolean last = plan.change() != null && types.isEmpty() && plan.inputs().isEmpty();
     targets.forEach(
         target -> streams.addFirst(new Incoming(target, shards.call(target, bytes, last))));
+  }
+
+  /// Runs the fragment of an insert on some shards, each with its own rows.
+  ///
+  /// @param last whether the statement has no more rows
+  void openWith(NavigableMap<Integer, List<@Nullable Object[]>> rowsByShard, boolean last) {
+    close();
+    expected = ALL_ROWS;
+    @Nullable Object[] values = Evaluator.values(operands);
+    rowsByShard
+        .descendingMap()
+        .forEach(
+            (target, own) -> {
+              RequestWriter request = request(true).bytes(fragment).values(values);
+              for (@Nullable Object[] row : own) {
+                request.flag(true);
+                Arrays.asList(row).forEach(request::value);
+              }
+              byte[] bytes = request.flag(false).toBytes();
+              streams.addFirst(
+                  new Incoming(
+                      target,
+                      environment
+                          .statement()
+                          .shards()
+                          .call(target, bytes, last && types.isEmpty())));
+            });
   }
 
   private RequestWriter request(boolean opens) {
@@ -274,9 +307,11 @@ public final class Gather extends Operator {
     return environment.statement().shards().call(stream.shard, request(false).toBytes(), false);
   }
 
-  /// Returns the number of rows that the shards have reported as changed.
-  public long changed() {
-    return changed;
+  /// Returns the number of rows that the shards have reported as changed since the last call.
+  public long takeChanged() {
+    long count = changed;
+    changed = 0;
+    return count;
   }
 
   @Override

@@ -86,10 +86,7 @@ public final class Distributor {
       rowKeys.add(target.columns().getLast());
     }
     Placed source = place(command.source());
-    Rel.Gather direct =
-        whole && target != null && source instanceof Placed.Sharded rows
-            ? new DirectChanges(this, context).plan(command, target, rows)
-            : null;
+    Rel.Gather direct = whole ? new DirectChanges(this, context).plan(command, source) : null;
     if (direct != null) {
       return command.with(direct, List.of());
     }
@@ -387,9 +384,7 @@ public final class Distributor {
     List<Scalar> more =
         change == null
             ? List.of()
-            : Rels.concat(
-                change.outputs(),
-                change.change() instanceof Command.Update update ? update.row() : List.of());
+            : new Command(rows.plan(), change.change(), change.outputs(), List.of()).expressions();
     return new Rel.Gather(
         rows.plan(),
         Shipping.operands(rows.plan(), more, functions),

@@ -35,6 +35,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,7 @@ public final class FragmentReader {
     Command.Change change =
         switch (in.text()) {
           case "update" -> new Command.Update((Rel.Scan) rel(), scalars());
+          case "upsert" -> upsert((Rel.Scan) rel(), columns());
           case "delete" -> new Command.Delete((Rel.Scan) rel());
           default -> locks ? new Command.Lock() : null;
         };
@@ -147,6 +149,15 @@ public final class FragmentReader {
       }
       default -> throw RequestReader.malformed();
     };
+  }
+
+  private Command.Insert upsert(Rel.Scan target, List<Var> values) {
+    return new Command.Insert(
+        target,
+        IntStream.range(0, values.size()).boxed().toList(),
+        values,
+        new Command.Upsert(
+            in.list(() -> target.table().index(in.integer())), columns(), scalars(), scalar()));
   }
 
   private Rel.Scan scan() {

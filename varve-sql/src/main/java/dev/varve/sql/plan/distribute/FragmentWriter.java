@@ -3,6 +3,7 @@ package dev.varve.sql.plan.distribute;
 import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableCodec;
 import dev.varve.sql.function.AggregateFunction;
@@ -52,6 +53,16 @@ public final class FragmentWriter {
         out.text("update");
         rel(update.target());
         scalars(update.row());
+      }
+      case Command.Insert insert -> {
+        Command.Upsert upsert = requireNonNull(insert.upsert());
+        out.text("upsert");
+        rel(insert.target());
+        read(insert.values());
+        out.list(upsert.arbiters(), (Index index) -> out.number(index.id()));
+        define(upsert.excluded());
+        scalars(upsert.row());
+        scalar(upsert.condition());
       }
       case Command.Delete delete -> {
         out.text("delete");
