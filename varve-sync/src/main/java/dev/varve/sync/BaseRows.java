@@ -2,15 +2,18 @@ package dev.varve.sync;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.IndexRange;
 import dev.varve.sql.storage.Outbox;
-import dev.varve.sql.storage.RowCursor;
+import dev.varve.sql.storage.PlacedRows;
 import dev.varve.sql.storage.RowIdentity;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableWriter;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.DateTimes;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.ValueCodec;
 import dev.varve.sync.SeriesPlaces.Place;
@@ -50,6 +53,7 @@ final class BaseRows {
   private final int device;
   private final int syncId;
   private final TableWriter writer;
+  private final PlacedRows placed;
 
   BaseRows(StatementContext context, Shape shape, Table table, int[] positions, long newest) {
     this.context = context;
@@ -60,17 +64,31 @@ final class BaseRows {
     device = table.columnIndex(Shape.DEVICE);
     syncId = table.columnIndex(Shape.SYNC_ID);
     writer = context.writer(table);
+    placed = rowsOf(context, table, shape);
   }
 
-  /// Returns the time of a time series' last row.
-  static long newest(StatementContext context, Table table) {
+  private static PlacedRows rowsOf(StatementContext context, Table table, Shape shape) {
+    if (Distribution.of(table) instanceof Distribution(int column)
+        && column != table.columnIndex(Shape.DEVICE)) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "the base's table "
+              + Names.quote(table.name())
+              + " can be distributed only by "
+              + Shape.DEVICE);
+    }
+    return new PlacedRows(context, table, shape.device());
+  }
+
+  /// Returns the time of a time series' last row on the device's shard.
+  static long newest(StatementContext context, Table table, Shape shape) {
     if (table.series() == null) {
       return Long.MIN_VALUE;
     }
     int[] time = {table.timeColumn()};
-    try (RowCursor rows =
-        context.scan(table, table.accessPaths().getFirst(), IndexRange.ALL, true, time)) {
-      return rows.next() ? DateTimes.micros(requireNonNull(rows.row()[0])) : Long.MIN_VALUE;
+    try (PlacedRows.Scan rows = rowsOf(context, table, shape).scan(null, null, true, time)) {
+      @Nullable Object[] row = rows.next();
+      return row == null ? Long.MIN_VALUE : DateTimes.micros(requireNonNull(row[0]));
     }
   }
 
@@ -129,14 +147,10 @@ final class BaseRows {
       while (!ranges.isEmpty() && ranges.firstKey() <= last) {
         last = Math.max(last, ranges.pollFirstEntry().getValue());
       }
-      IndexRange range = new IndexRange(new Object[0], time(first), true, time(last), true);
       int[] columns = {device, syncId};
-      @Nullable Object[] row = new Object[columns.length];
-      try (RowCursor rows =
-          context.scan(table, table.accessPaths().getFirst(), range, false, columns)) {
-        while (rows.next()) {
+      try (PlacedRows.Scan rows = placed.scan(time(first), time(last), false, columns)) {
+        for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
           context.checkCancelled();
-          rows.read(row, 0);
           if (row[1] instanceof Long id
               && wanted.containsKey(id)
               && shape.device().equals(row[0])) {
@@ -159,8 +173,7 @@ final class BaseRows {
     if (shape.hasSyncId()) {
       key.add(change.syncId());
     }
-    @Nullable Object[] found = context.get(table, key.toArray(), new int[] {Table.ROW_KEY});
-    return found == null ? null : (byte[]) found[0];
+    return placed.find(key.toArray());
   }
 
   /// Finds the stored rows of a batch. Rows that arrive in order of time need no search.
@@ -175,17 +188,14 @@ final class BaseRows {
       }
     }
     int[] columns = {table.timeColumn(), device, syncId};
-    @Nullable Object[] row = new Object[columns.length];
     while (!times.isEmpty()) {
-      IndexRange range =
-          new IndexRange(new Object[0], time(times.first()), true, time(times.last()), true);
-      try (RowCursor rows =
-          context.scan(table, table.accessPaths().getFirst(), range, false, columns)) {
+      try (PlacedRows.Scan rows =
+          placed.scan(time(times.first()), time(times.last()), false, columns)) {
         for (int skipped = 0; !times.isEmpty() && skipped < ROWS_PER_SEEK; ) {
-          if (!rows.next()) {
+          @Nullable Object[] row = rows.next();
+          if (row == null) {
             return keys;
           }
-          rows.read(row, 0);
           long time = DateTimes.micros(requireNonNull(row[0]));
           while (!times.isEmpty() && times.first() < time) {
             times.pollFirst();
@@ -219,7 +229,7 @@ final class BaseRows {
 
   /// Columns that the device does not have keep their values.
   private void update(byte[] key, Outbox.Change change) {
-    @Nullable Object[] old = requireNonNull(context.get(table, key, table.allColumns()));
+    @Nullable Object[] old = placed.get(key);
     @Nullable Object[] row = old.clone();
     fill(row, change);
     if (IntStream.of(positions).anyMatch(i -> differs(old[i], row[i], i))) {

@@ -59,7 +59,7 @@ final class Receiver {
     if (position.get("table_id") != table.id()) {
       position.set("table_id", (long) table.id());
       position.set("stream", ThreadLocalRandom.current().nextLong() | 1);
-      position.set("newest", BaseRows.newest(context, table));
+      position.set("newest", BaseRows.newest(context, table, shape));
     }
     position.set("session", ThreadLocalRandom.current().nextLong() | 1);
     position.add("bytes", size);

@@ -34,6 +34,14 @@ final class Node implements AutoCloseable {
     open();
   }
 
+  /// Creates a base on a database that cannot be restarted.
+  Node(Database running) {
+    options = StoreOptions.defaults();
+    database = running;
+    store = running.store();
+    session = running.session();
+  }
+
   private void open() {
     store = Varve.builder(Path.of("/store")).options(options).fileSystem(files).open();
     database = Database.on(store);

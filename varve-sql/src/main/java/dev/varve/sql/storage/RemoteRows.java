@@ -78,7 +78,11 @@ public final class RemoteRows {
     if (distribution == null || row[distribution.column()] == null) {
       return ShardAccess.LOCAL;
     }
-    int slot = distribution.slotOf(row);
+    return place(distribution.slotOf(row));
+  }
+
+  /// Returns the shard of a slot, where it stays until the transaction ends.
+  int place(int slot) {
     if (!held.get(slot)) {
       BitSet one = new BitSet();
       one.set(slot);
@@ -106,7 +110,8 @@ public final class RemoteRows {
     return out.filling.number(operation.code).number(table);
   }
 
-  private RequestWriter add(byte[] key, ShardRows.Operation operation, Table table) {
+  /// Starts an operation on a row of another shard.
+  RequestWriter add(byte[] key, ShardRows.Operation operation, Table table) {
     return add(shardOf(key), operation, table.id())
         .bytes(Arrays.copyOfRange(key, PREFIX_BYTES, key.length));
   }

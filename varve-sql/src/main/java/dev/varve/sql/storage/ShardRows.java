@@ -36,7 +36,11 @@ public final class ShardRows {
     VALIDATE_CHECK(14),
     VALIDATE_FOREIGN_KEY(15),
     REKEY(16),
-    SIZE(17);
+    SIZE(17),
+    FIND(18),
+    GET(19),
+    OPEN_TIMES(20),
+    NEXT_PAGE(21);
 
     private static final List<Operation> ALL = List.of(values());
 
@@ -126,6 +130,22 @@ public final class ShardRows {
       }
       case SCAN -> scan(replaced.getOrDefault(in.integer(), table), table, out);
       case SIZE -> out.number(context.estimateBytes(table.spaces().get(in.integer())));
+      case FIND -> out.value(new PlacedRows(context, table, 0L).find(in.values()));
+      case GET -> out.values(new PlacedRows(context, table, 0L).get(in.bytes()));
+      case OPEN_TIMES -> {
+        if (scanning != null) {
+          scanning.close();
+        }
+        scanning =
+            PlacedRows.open(
+                context,
+                table,
+                in.value(),
+                in.value(),
+                in.flag(),
+                in.list(in::integer).stream().mapToInt(i -> i).toArray());
+      }
+      case NEXT_PAGE -> PlacedRows.writePage(requireNonNull(scanning), out);
       default -> define(operation, table, in);
     }
   }

@@ -1,0 +1,140 @@
+package dev.varve.sql.storage;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Distribution;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.type.HashSlots;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a table, without a plan, on the shard that has the rows of one distribution value. The
+/// keys that it returns suit the statement's [TableWriter].
+public final class PlacedRows {
+  private static final int PAGE_BYTES = 32 << 10;
+
+  /// The rows of a scan.
+  public interface Scan extends AutoCloseable {
+    /// Returns the chosen columns of the next row, or null at the end.
+    @Nullable Object @Nullable [] next();
+
+    /// Returns the key of the last row.
+    byte[] key();
+
+    @Override
+    default void close() {}
+  }
+
+  private final StatementContext context;
+  private final Table table;
+  private final int shard;
+
+  /// Keeps the value's rows in their place until the transaction ends. If the table is not
+  /// distributed, the value does not matter.
+  public PlacedRows(StatementContext context, Table table, Object value) {
+    this.context = context;
+    this.table = table;
+    RemoteRows remote = Distribution.of(table) == null ? null : RemoteRows.of(context, table);
+    shard = remote == null ? ShardAccess.LOCAL : remote.place(HashSlots.of(value));
+  }
+
+  private RequestWriter ask(ShardRows.Operation operation) {
+    return context.remoteRows().add(shard, operation, table.id());
+  }
+
+  private RequestReader reply() {
+    return context.remoteRows().ask(shard);
+  }
+
+  /// Returns the key of the row with a primary key, or null.
+  public byte @Nullable [] find(@Nullable Object[] primaryKey) {
+    if (shard == ShardAccess.LOCAL) {
+      @Nullable Object[] found = context.get(table, primaryKey, new int[] {Table.ROW_KEY});
+      return found == null ? null : (byte[]) found[0];
+    }
+    ask(ShardRows.Operation.FIND).values(primaryKey);
+    return reply().value() instanceof byte[] key ? RemoteRows.key(shard, key) : null;
+  }
+
+  /// Returns all columns of a row that exists.
+  public @Nullable Object[] get(byte[] key) {
+    if (shard == ShardAccess.LOCAL) {
+      return requireNonNull(context.get(table, key, table.allColumns()));
+    }
+    context.remoteRows().add(key, ShardRows.Operation.GET, table);
+    return reply().values();
+  }
+
+  /// Scans a time series between two times, which are included. Null is no bound. The shard's rows
+  /// of other distribution values are among the results. Only one scan may be open.
+  public Scan scan(@Nullable Object first, @Nullable Object last, boolean reverse, int[] columns) {
+    if (shard != ShardAccess.LOCAL) {
+      RequestWriter out =
+          ask(ShardRows.Operation.OPEN_TIMES).value(first).value(last).flag(reverse);
+      out.list(IntStream.of(columns).boxed().toList(), (Integer column) -> out.number(column));
+      return new Pages();
+    }
+    RowCursor rows = open(context, table, first, last, reverse, columns);
+    return new Scan() {
+      @Override
+      public @Nullable Object @Nullable [] next() {
+        return rows.next() ? rows.row() : null;
+      }
+
+      @Override
+      public byte[] key() {
+        return rows.key();
+      }
+
+      @Override
+      public void close() {
+        rows.close();
+      }
+    };
+  }
+
+  static RowCursor open(
+      StatementContext context,
+      Table table,
+      @Nullable Object first,
+      @Nullable Object last,
+      boolean reverse,
+      int[] columns) {
+    return context.scan(
+        table,
+        table.accessPaths().getFirst(),
+        new IndexRange(new Object[0], first, true, last, true),
+        reverse,
+        columns);
+  }
+
+  /// Writes the next rows of a scan, or none at its end.
+  static void writePage(RowCursor rows, RequestWriter out) {
+    while (out.size() < PAGE_BYTES && rows.next()) {
+      out.bytes(rows.key()).values(rows.row());
+    }
+  }
+
+  private final class Pages implements Scan {
+    private @Nullable RequestReader page;
+    private byte[] key = {};
+
+    @Override
+    public @Nullable Object @Nullable [] next() {
+      if (page == null || !page.hasMore()) {
+        ask(ShardRows.Operation.NEXT_PAGE);
+        page = reply();
+      }
+      if (!page.hasMore()) {
+        return null;
+      }
+      key = page.bytes();
+      return page.values();
+    }
+
+    @Override
+    public byte[] key() {
+      return RemoteRows.key(shard, key);
+    }
+  }
+}
