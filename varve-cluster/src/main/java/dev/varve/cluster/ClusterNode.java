@@ -320,7 +320,7 @@ public final class ClusterNode implements AutoCloseable {
     sharding.controller.tick(sharding);
     replicas.all().stream()
         .filter(Replica::leads)
-        .forEach(replica -> sizes.put(replica.shard(), replica.data().keyBytes()));
+        .forEach(replica -> sizes.put(replica.shard(), replica.data().slotBytes(replica.shard())));
   }
 
   /// Keeps the node file current, so that the node finds its cluster after losing its data.

@@ -87,7 +87,7 @@ final class Controller {
   }
 
   /// Does the periodic work.
-  void tick(Sharding sharding) {
+  void tick(ShardService sharding) {
     for (Member node : peers.members()) {
       if (!first.leads() || peers.isReachable(node) || !seenAt.containsKey(node.id())) {
         seenAt.put(node.id(), System.nanoTime());
@@ -115,7 +115,7 @@ final class Controller {
   }
 
   /// Records what a shard's leader has achieved.
-  private void settle(Layout.Draft draft, Layout.Shard shard, Sharding sharding) {
+  private void settle(Layout.Draft draft, Layout.Shard shard, ShardService sharding) {
     boolean mayDelete = sharding.writeRefusal() == null;
     Report.Lead lead = status.lead(shard.id()).orElse(null);
     if (lead == null) {
@@ -136,7 +136,11 @@ final class Controller {
         layout().slotsOf(shard.id()) == 0
             && draft.migrations.stream()
                 .noneMatch(each -> each.from() == shard.id() || each.to() == shard.id());
-    if (mayDelete && shard.draining() && unused && isQuiet(sharding, shard.id())) {
+    if (mayDelete
+        && shard.draining()
+        && unused
+        && !sharding.mayHoldRows(shard.id())
+        && isQuiet(sharding, shard.id())) {
       draft.shards.remove(shard.id());
     }
   }

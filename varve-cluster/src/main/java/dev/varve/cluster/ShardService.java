@@ -124,6 +124,22 @@ final class ShardService implements Sharding {
   }
 
   @Override
+  public boolean isDraining(int shard) {
+    return controller.layout().shard(shard).map(Layout.Shard::draining).orElse(isDeleted(shard));
+  }
+
+  /// On the leader of shard 0, returns whether a data shard may still be needed for SQL rows.
+  boolean mayHoldRows(int shard) {
+    VarveServer server = holder.server();
+    return server == null || server.partitions().mayHoldRows(shard);
+  }
+
+  @Override
+  public long migrationLimit() {
+    return controller.layout().bytesPerSecond();
+  }
+
+  @Override
   public boolean leads(int shard, long term) {
     Replica replica = replicas.get(shard);
     return replica != null && replica.leads(term) && !staleSeats.includes(replica);

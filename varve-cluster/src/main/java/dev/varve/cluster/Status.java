@@ -6,6 +6,7 @@ import dev.varve.cluster.storage.Member;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.partition.Partition;
+import dev.varve.sql.storage.SlotMap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -184,6 +185,7 @@ record Status(Replicas replicas, Peers peers, Formation formation) {
             .toList(),
         !layout.migrations().isEmpty()
             || !layout.leaving().isEmpty()
+            || SlotMap.lags(replicas.first().data().store(), layout::shardOf)
             || !layout.shards().stream().allMatch(this::isSettled),
         new LayoutStatus.Identity(Objects.toString(formation.id(), ""), formation.version()));
   }

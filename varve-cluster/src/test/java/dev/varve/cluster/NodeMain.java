@@ -41,6 +41,9 @@ final class NodeMain {
             });
     NodeDirectory directory = new NodeDirectory(Path.of(arguments[0]));
     ServerConfig config = ServerConfig.defaults().with("http-port", "off");
+    if (System.getProperty("pg.port") != null) {
+      config = config.with("pg-port", System.getProperty("pg.port")).with("login-timeout", "0");
+    }
     ClusterNode node =
         arguments.length == 1
             ? ClusterNode.start(directory, config, Tuning.DEFAULTS)

@@ -37,6 +37,7 @@ final class ProcessCluster implements AutoCloseable {
 
   private final Path root;
   private final String jvmFlags;
+  private final List<Integer> pgPorts;
   private final @Nullable Bug bug;
   private final List<NodeFile> settings = new ArrayList<>();
   private final List<LinkProxy> links = new ArrayList<>();
@@ -44,6 +45,13 @@ final class ProcessCluster implements AutoCloseable {
 
   /// @param bug null for nodes on default settings, without proxies or simulated disks
   ProcessCluster(Path root, String jvmFlags, @Nullable Bug bug) throws IOException {
+    this(root, jvmFlags, bug, List.of());
+  }
+
+  /// @param pgPorts for each node that serves the PostgreSQL protocol
+  ProcessCluster(Path root, String jvmFlags, @Nullable Bug bug, List<Integer> pgPorts)
+      throws IOException {
+    this.pgPorts = pgPorts;
     this.root = root;
     this.jvmFlags = jvmFlags;
     this.bug = bug;
@@ -86,7 +94,8 @@ final class ProcessCluster implements AutoCloseable {
     for (int peer = 0; bug != null && peer < CAPACITY; peer++) {
       routes.put(settings.get(peer).peerPort(), link(node, peer).port());
     }
-    processes.put(node, spawn(command(directory, jvmFlags, routes, bug), log));
+    String flags = jvmFlags + (node < pgPorts.size() ? " -Dpg.port=" + pgPorts.get(node) : "");
+    processes.put(node, spawn(command(directory, flags, routes, bug), log));
   }
 
   /// Runs a new cluster with the same key at the peer address of a stopped node, until that node is

@@ -106,6 +106,11 @@ final class Proposer implements Committer {
     return propose(term, batch.changes(), Math.max(batch.byteSize(), weight));
   }
 
+  @Override
+  public void check(WriteBatch batch) {
+    var _ = admission.applyAsDouble(batch);
+  }
+
   /// In an even epoch, routing admits only commands that need no current data.
   @Override
   public CompletableFuture<?> readBarrier(long term, boolean plainKeyspaces) {

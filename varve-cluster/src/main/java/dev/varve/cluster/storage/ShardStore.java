@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One shard's data. Each commit includes the applied log index and needs no sync of its own: after
@@ -159,9 +160,11 @@ public final class ShardStore implements AutoCloseable {
     return change.keyspace().startsWith(LAYER_PREFIX + LAYER + ":");
   }
 
-  /// Returns the size of the keys' files and memtables.
-  public long keyBytes() {
-    return store.layerKeyspaces("redis").values().stream()
+  /// Returns the size of the files and memtables of what moves with slots: the keys, and in a data
+  /// shard the rows.
+  public long slotBytes(int shard) {
+    return (shard == 0 ? Stream.of("redis") : Stream.of("redis", Storage.LAYER))
+        .flatMap(layer -> store.layerKeyspaces(layer).values().stream())
         .map(Keyspace::stats)
         .mapToLong(stats -> stats.fileBytes() + stats.memoryBytes())
         .sum();

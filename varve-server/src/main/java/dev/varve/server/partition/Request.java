@@ -53,7 +53,10 @@ public enum Request {
   SWITCH,
   /// Deletes keys of slots that are not owned, optionally with a flag for a large step. The result
   /// is the slot at which to continue.
-  PURGE;
+  PURGE,
+
+  /// A message about distributed tables. Needs cluster version 2.
+  SQL;
 
   static final int BYTES_MAX = 64 << 20;
 
@@ -85,6 +88,17 @@ public enum Request {
     return sharding.send(ByteBuffer.wrap(bytes).getInt(1), bytes).thenApply(Request::result);
   }
 
+  /// Sends a message about distributed tables. The reply is empty if it was not delivered.
+  public static CompletableFuture<byte[]> sendSql(Sharding sharding, int shard, byte[] message) {
+    return send(sharding, SQL.to(shard).bytes(message))
+        .thenApply(Packet.Reader::bytes)
+        .exceptionallyCompose(
+            error ->
+                error.getCause() instanceof NotCommittedException
+                    ? CompletableFuture.completedFuture(new byte[0])
+                    : CompletableFuture.failedFuture(error));
+  }
+
   private static Packet.Reader result(byte[] response) {
     Packet.Reader in = new Packet.Reader(response);
     return switch (in.code()) {
@@ -106,7 +120,8 @@ public enum Request {
     }
   }
 
-  static Packet done() {
+  /// Starts the response to a request that has succeeded.
+  public static Packet done() {
     return new Packet().code(DONE);
   }
 

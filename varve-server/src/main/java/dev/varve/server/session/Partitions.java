@@ -60,6 +60,7 @@ public final class Partitions implements Host {
 
   /// Starts serving a replica.
   public CompletableFuture<?> attach(int id, Store store, Committer committer) {
+    service.sql.sharded().attach(id, store, committer);
     return CompletableFuture.runAsync(
         () -> {
           long cacheBytes = Math.min(CACHE_BYTES_MAX, store.options().memory().bytes() / 96);
@@ -72,6 +73,7 @@ public final class Partitions implements Host {
 
   /// Ends all use of a replica's store.
   public CompletableFuture<?> detach(int id) {
+    service.sql.sharded().detach(id);
     return CompletableFuture.runAsync(
         () -> {
           Partition partition = byId.remove(id);
@@ -88,7 +90,11 @@ public final class Partitions implements Host {
   public CompletableFuture<byte[]> handle(byte[] request) {
     Packet.Reader in = new Packet.Reader(request);
     Request kind = Request.read(in);
-    Partition partition = byId.get(in.integer());
+    int id = in.integer();
+    if (kind == Request.SQL) {
+      return service.sql.sharded().answer(id, in.bytes());
+    }
+    Partition partition = byId.get(id);
     return partition == null || service.stopRequest().isDone()
         ? CompletableFuture.completedFuture(Request.retry("a shard's leader changed"))
         : partition.handle(kind, in, request.length);
@@ -97,7 +103,19 @@ public final class Partitions implements Host {
   /// Returns what this node reports about a shard that it leads, or null.
   public Partition.@Nullable Summary summary(int id) {
     Partition partition = byId.get(id);
-    return partition == null ? null : partition.summary();
+    Partition.Summary keys = partition == null ? null : partition.summary();
+    return keys == null
+        ? null
+        : new Partition.Summary(
+            keys.keys(),
+            keys.commandsPerSecond() + service.sql.sharded().requestsPerSecond(id),
+            keys.hotKeys(),
+            keys.unfinished());
+  }
+
+  /// On the leader of shard 0, returns whether a data shard may still be needed for SQL rows.
+  public boolean mayHoldRows(int id) {
+    return service.sql.sharded().uses(id);
   }
 
   /// Returns a future that completes when a shard's commands so far have committed or failed.

@@ -22,6 +22,9 @@ public interface Committer {
   /// @throws RuntimeException if the batch was rejected and certainly has no effect
   CompletableFuture<?> commit(long term, WriteBatch batch);
 
+  /// Throws if [#commit] would reject a batch now. Any thread may call it.
+  default void check(WriteBatch batch) {}
+
   /// Returns a future that completes when the reads just evaluated in `term` may be revealed: they
   /// are current, and no crash can undo what they saw. Called for batches without writes.
   ///

@@ -6,27 +6,36 @@ import dev.varve.kv.LimitException;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.server.cluster.Cluster;
+import dev.varve.server.partition.Request;
+import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.NotCommittedException;
+import dev.varve.sql.storage.ShardLink;
+import dev.varve.sql.storage.SqlMemory;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/// Commits SQL transactions through the first shard's Raft group, during one term as its leader.
+/// Commits SQL transactions through a shard's Raft group, during one term as its leader.
 ///
 /// A batch holds the rows and all their index data, so followers apply it without running SQL.
-final class ReplicatedStorage implements Storage {
+final class ReplicatedStorage implements Storage, ShardLink {
+  private final ShardedTables node;
+  private final int shard;
   private final Store store;
-  private final Cluster cluster;
+  private final Committer committer;
   private final long term;
   private volatile boolean ended;
 
-  ReplicatedStorage(Store store, Cluster cluster, long term) {
+  ReplicatedStorage(ShardedTables node, int shard, Store store, Committer committer) {
+    this.node = node;
+    this.shard = shard;
     this.store = store;
-    this.cluster = cluster;
-    this.term = term;
+    this.committer = committer;
+    term = committer.term();
   }
 
   @Override
@@ -41,12 +50,13 @@ final class ReplicatedStorage implements Storage {
 
   @Override
   public boolean isUpgraded() {
-    return cluster.sharding().isUpgraded();
+    return node.sharding.isUpgraded();
   }
 
   /// Returns whether this node has led without a break. Once false, it stays false.
-  boolean isCurrent() {
-    if (!ended && !mayRun(cluster, term)) {
+  @Override
+  public boolean isCurrent() {
+    if (!ended && !node.mayRun(shard, term)) {
       ended = true;
     }
     return !ended;
@@ -57,7 +67,8 @@ final class ReplicatedStorage implements Storage {
     return cluster.leads(term) && cluster.sharding().writeRefusal() == null;
   }
 
-  void end() {
+  @Override
+  public void resign() {
     ended = true;
   }
 
@@ -70,8 +81,7 @@ final class ReplicatedStorage implements Storage {
   public CompletableFuture<Void> submit(WriteBatch batch) {
     requireCurrent();
     checkMemory(batch);
-    return cluster
-        .committer()
+    return committer
         .commit(term, batch)
         .handle(
             (_, error) -> {
@@ -118,11 +128,57 @@ final class ReplicatedStorage implements Storage {
     }
   }
 
-  /// Has a majority confirm that no other node had become the leader before this call.
-  void confirmReads() {
+  @Override
+  public void check(WriteBatch batch) {
+    checkMemory(batch);
+    committer.check(batch);
+  }
+
+  @Override
+  public SqlMemory memory() {
+    return node.memory;
+  }
+
+  @Override
+  public ShardLink link() {
+    return this;
+  }
+
+  @Override
+  public int shard() {
+    return shard;
+  }
+
+  @Override
+  public CompletableFuture<byte[]> send(int to, byte[] request) {
+    return Request.sendSql(node.sharding, to, request);
+  }
+
+  @Override
+  public Executor workers() {
+    return node.workers;
+  }
+
+  @Override
+  public int plannedShard(int slot) {
+    return node.sharding.shardOf(slot);
+  }
+
+  @Override
+  public boolean isLeaving(int other) {
+    return node.sharding.isDraining(other);
+  }
+
+  @Override
+  public void reached(String step) {
+    node.sharding.reached(step);
+  }
+
+  @Override
+  public void confirmReads() {
     requireCurrent();
     try {
-      cluster.committer().readBarrier(term, false).join();
+      committer.readBarrier(term, false).join();
     } catch (CompletionException _) {
       ended = true;
       throw deposed();

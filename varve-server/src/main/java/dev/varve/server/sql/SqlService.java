@@ -15,6 +15,7 @@ import dev.varve.server.shard.NotCommittedException;
 import dev.varve.server.shard.Vitals;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.session.Database;
+import dev.varve.sql.storage.ShardCoordinator;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.txn.Activity;
@@ -86,7 +87,8 @@ public final class SqlService implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("varve-sql-tunnels").factory());
 
-  private @Nullable Tables tables;
+  private final @Nullable ShardedTables sharded;
+  private volatile @Nullable Tables tables;
   private String lastFailure = "";
   private boolean closed;
 
@@ -97,11 +99,23 @@ public final class SqlService implements AutoCloseable {
     Following following = cluster == null ? null : cluster.following();
     log = following == null ? null : new LogTap(following);
     tunnels = following == null ? null : new Tunnels(following, this::isLeader);
+    sharded = cluster == null ? null : new ShardedTables(this, store, cluster.sharding());
     UploadFiles.deleteAbandoned();
     uploadBytesMax = config.number(Setting.MAX_UPLOAD);
     files = config.path(Setting.SQL_FILES_DIR);
     clientsMax = config.number(Setting.MAX_SQL_CLIENTS);
     rowBytesMax = config.number(Setting.MAX_CLIENT_BUFFER) / 4 * 3;
+  }
+
+  /// Returns a cluster node's part in the distributed tables.
+  public ShardedTables sharded() {
+    return requireNonNull(sharded);
+  }
+
+  /// Returns the coordinator if this node leads and has opened the tables, or null.
+  @Nullable ShardCoordinator openCoordinator() {
+    Tables open = tables;
+    return open != null && open.isCurrent() ? open.database().coordinator() : null;
   }
 
   /// Sets how `SQL COPY` runs. The formats belong to the PostgreSQL protocol, a higher layer.
@@ -114,6 +128,7 @@ public final class SqlService implements AutoCloseable {
     if (cluster == null) {
       refresh();
     } else {
+      sharded().start(vitals);
       vitals.watch(
           "varve-sql-leader",
           timer.scheduleWithFixedDelay(this::refresh, 0, CHECK_MILLIS, TimeUnit.MILLISECONDS));
@@ -151,7 +166,7 @@ public final class SqlService implements AutoCloseable {
         old.database().close();
       } finally {
         if (old.replication() != null) {
-          old.replication().end();
+          old.replication().resign();
         }
         if (old.copy() != null) {
           old.copy().end();
@@ -168,9 +183,7 @@ public final class SqlService implements AutoCloseable {
     }
     if (tables == null) {
       ReplicatedStorage replication =
-          cluster == null
-              ? null
-              : new ReplicatedStorage(store, cluster, cluster.committer().term());
+          cluster == null ? null : new ReplicatedStorage(sharded(), 0, store, cluster.committer());
       if (replication != null && !replication.isCurrent()) {
         throw notLeader();
       }
@@ -356,6 +369,9 @@ public final class SqlService implements AutoCloseable {
     synchronized (this) {
       closed = true;
       closeStale();
+    }
+    if (sharded != null) {
+      sharded.close();
     }
     workers.close();
   }

@@ -15,6 +15,7 @@ import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.NotCommittedException;
+import dev.varve.sql.storage.ShardCoordinator;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -138,6 +139,21 @@ public record WholeShards(Coordinator coordinator) {
   private <T> T pin(
       Transaction transaction, boolean keep, Function<Map<Integer, Long>, T> whileLocked) {
     transaction.flush();
+    // No SQL commits in a cluster that cannot write, and none is distributed before the upgrade.
+    T result =
+        sharding().isUpgraded() && sharding().writeRefusal() == null
+            ? ShardCoordinator.betweenCommits(
+                message -> Transaction.await(Request.sendSql(sharding(), 0, message)),
+                () -> whileLocked.apply(pinLocked(transaction, keep)))
+            : whileLocked.apply(pinLocked(transaction, keep));
+    if (result == null) {
+      throw new NotCommittedException("SQL commits could not be held back");
+    }
+    transaction.release();
+    return result;
+  }
+
+  private Map<Integer, Long> pinLocked(Transaction transaction, boolean keep) {
     Map<Integer, CompletableFuture<Packet.Reader>> asked = new TreeMap<>();
     transaction
         .shards()
@@ -159,9 +175,7 @@ public record WholeShards(Coordinator coordinator) {
     if (claims != Slots.COUNT || owned.cardinality() != Slots.COUNT) {
       throw new NotCommittedException("a slot is moving");
     }
-    T result = whileLocked.apply(indexes);
-    transaction.release();
-    return result;
+    return indexes;
   }
 
   /// Replaces the keys in a store with those of the whole cluster at one instant.

@@ -52,7 +52,7 @@ public final class RowMover {
     return target == shard || coordinator.slots.shards().contains(shard);
   }
 
-  /// Returns whether the cluster has had distributed tables on a data shard, or has any now.
+  /// Returns whether the cluster has, or has had, distributed tables.
   public boolean isNeeded() {
     return coordinator.slots != SlotMap.INITIAL || !tables(coordinator.store.schema()).isEmpty();
   }
@@ -67,15 +67,14 @@ public final class RowMover {
       return;
     }
     List<Table> tables = tables(coordinator.store.schema());
-    if (!tables.isEmpty()
-        && tables.stream().allMatch(table -> coordinator.store.open(table.space()).rows == 0)) {
-      try {
-        while (step(HashSlots.COUNT) >= 0) {
-          coordinator.link.reached("sql-spreading");
-        }
-      } catch (SqlException | VarveException _) {
-        // The tables exist. Later steps spread them.
+    boolean empty =
+        tables.stream().allMatch(each -> coordinator.store.open(each.space()).rows == 0);
+    try {
+      for (boolean more = !tables.isEmpty(); more; ) {
+        more = step(HashSlots.COUNT) >= 0 && empty;
       }
+    } catch (SqlException | VarveException _) {
+      // The tables exist. Later steps spread them.
     }
   }
 
@@ -90,10 +89,11 @@ public final class RowMover {
   private synchronized long step(int slotsAtLeast) {
     SlotMap map = coordinator.slots;
     ShardLink link = coordinator.link;
-    int first = 0;
-    while (first < HashSlots.COUNT && map.shardOf(first) == link.plannedShard(first)) {
-      first++;
+    if (map == SlotMap.INITIAL) {
+      change(new BitSet(), SlotMap.decode(map.encoded), _ -> {});
+      return 0;
     }
+    int first = map.firstMisplaced(link::plannedShard);
     if (first == HashSlots.COUNT) {
       stepSlots = FIRST_STEP_SLOTS;
       return dismiss(map);

@@ -147,6 +147,20 @@ public final class ShardCoordinator {
     return out.toBytes();
   }
 
+  /// Answers for a cut without a database, if no transaction has ever used a data shard. A cut is
+  /// then valid if that is still so at its end. Otherwise returns null.
+  public static byte @Nullable [] answerIfUnused(Store store, byte[] request) {
+    if (storedGeneration(store) != 0) {
+      return null;
+    }
+    return switch (request[0]) {
+      case ShardMessage.HOLD -> new byte[Long.BYTES];
+      case ShardMessage.RELEASE ->
+          new byte[] {(byte) (ByteBuffer.wrap(request).getLong(1) == 0 ? 1 : 0)};
+      default -> null;
+    };
+  }
+
   private int resolve(int shard, long asked, long id) {
     Branches running = asked == generation ? active.get(id) : null;
     if (running != null && running.isDeciding()) {
@@ -160,10 +174,10 @@ public final class ShardCoordinator {
   }
 
   private long hold() {
-    BitSet all = slots.dataShards();
-    // A shard that is getting its first slots is not in the map yet.
-    all.set(1, Math.max(all.length(), Short.MAX_VALUE));
-    long token = ThreadLocalRandom.current().nextLong();
+    // This includes a shard that is getting its first slots, and is not in the map yet.
+    BitSet all = new BitSet();
+    all.set(1, 1 << 16);
+    long token = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     holds.put(token, order.take(ShardOrder.Kind.CUT, all, new Interrupts()));
     CompletableFuture.delayedExecutor(HOLD_SECONDS, TimeUnit.SECONDS).execute(() -> release(token));
     return token;

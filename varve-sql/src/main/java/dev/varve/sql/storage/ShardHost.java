@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -40,8 +39,6 @@ public final class ShardHost {
   /// Counts the tasks of branches, which can outlast their last reply.
   private final AtomicInteger tasks = new AtomicInteger();
 
-  private final LongAdder requests = new LongAdder();
-
   // Guarded by this.
   private long generation;
   private boolean closed;
@@ -61,11 +58,6 @@ public final class ShardHost {
   /// waits for the coordinator.
   public static void recover(Storage storage) {
     new Intents(storage, requireNonNull(storage.link())).recover();
-  }
-
-  /// Returns the number of requests so far.
-  public long requests() {
-    return requests.sum();
   }
 
   /// Answers a request of the coordinator without blocking.
@@ -92,7 +84,6 @@ public final class ShardHost {
     if (reply == null) {
       return LOST;
     }
-    requests.increment();
     return reply
         .copy()
         .completeOnTimeout(ShardMessage.EMPTY, REPLY_MILLIS, TimeUnit.MILLISECONDS)
@@ -152,7 +143,7 @@ public final class ShardHost {
   }
 
   /// Asks the coordinator about the branches that have been silent, and ends those that it does not
-  /// know. Call it about once a second.
+  /// know. Call it every few seconds.
   public void sweep() {
     long now = System.nanoTime();
     List<Branch> silent =

@@ -17,12 +17,15 @@ import org.jspecify.annotations.Nullable;
 /// It is stored in shard 0, and changes in the transaction that moves the rows. It can therefore
 /// lag behind the cluster's layout.
 public final class SlotMap {
+  private static final int FORMAT = 1;
+
   /// The keyspace of the map, and of the records of the commit protocol.
   static final String KEYSPACE = "shards";
 
   static final byte[] KEY = {'m'};
+
+  /// The map until one is stored, which the first distributed table causes.
   static final SlotMap INITIAL = new SlotMap(List.of(0), new int[] {HashSlots.COUNT}, new int[1]);
-  private static final int FORMAT = 1;
 
   final byte[] encoded;
   private final List<Integer> shards;
@@ -46,9 +49,24 @@ public final class SlotMap {
   }
 
   /// Reads the map of a replica of shard 0.
-  public static SlotMap read(Store store) {
+  static SlotMap read(Store store) {
     return decode(
         store.findLayerKeyspace(Storage.LAYER, KEYSPACE).map(k -> k.get(KEY)).orElse(null));
+  }
+
+  /// Returns whether rows have yet to move to the shards that a layout gives their slots.
+  public static boolean lags(Store store, IntUnaryOperator layout) {
+    SlotMap map = read(store);
+    return map != INITIAL && map.firstMisplaced(layout) < HashSlots.COUNT;
+  }
+
+  /// Returns the first slot that a layout gives another shard, or the number of slots.
+  int firstMisplaced(IntUnaryOperator layout) {
+    int slot = 0;
+    while (slot < HashSlots.COUNT && shardOf(slot) == layout.applyAsInt(slot)) {
+      slot++;
+    }
+    return slot;
   }
 
   static SlotMap decode(byte @Nullable [] stored) {
@@ -73,12 +91,12 @@ public final class SlotMap {
   }
 
   /// Returns the shards that have the distributed tables, in ascending order.
-  public List<Integer> shards() {
+  List<Integer> shards() {
     return shards;
   }
 
   /// Returns the shard that holds a slot's rows.
-  public int shardOf(int slot) {
+  int shardOf(int slot) {
     return owners[rangeOf(slot)];
   }
 

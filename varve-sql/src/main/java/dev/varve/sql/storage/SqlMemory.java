@@ -1,6 +1,7 @@
 package dev.varve.sql.storage;
 
 import dev.varve.kv.MemoryReservation;
+import dev.varve.kv.Store;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.HashSet;
@@ -24,7 +25,7 @@ public final class SqlMemory {
   private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long POLL_MILLIS = 10;
 
-  private final Storage storage;
+  private final Store store;
   private final long budget;
   private final long limit;
 
@@ -33,9 +34,10 @@ public final class SqlMemory {
   private long total;
   private long cachedTotal;
 
-  SqlMemory(Storage storage) {
-    this.storage = storage;
-    budget = storage.store().options().memory().bytes();
+  /// Creates the memory of the databases within a store's budget.
+  public SqlMemory(Store store) {
+    this.store = store;
+    budget = store.options().memory().bytes();
     // A commit briefly needs more than was charged, so the heap must be twice as large.
     limit = Math.max(budget / 2, Math.min(budget, Runtime.getRuntime().maxMemory() / 2) / 16 * 13);
   }
@@ -208,7 +210,7 @@ public final class SqlMemory {
 
     private MemoryReservation reservation() {
       if (reservation == null) {
-        reservation = storage.store().memoryReservation();
+        reservation = store.memoryReservation();
       }
       return reservation;
     }

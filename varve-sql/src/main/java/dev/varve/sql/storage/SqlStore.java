@@ -101,7 +101,7 @@ public final class SqlStore {
     this.storage = storage;
     this.compiler = compiler;
     pipeline = new SubmittedCommits(storage);
-    memory = new SqlMemory(storage);
+    memory = storage.memory();
     staged = new StagedCommits(this);
     channels = new Channels(storage.store().options().memory().bytes());
     for (SpatialKind kind : SpatialKind.values()) {

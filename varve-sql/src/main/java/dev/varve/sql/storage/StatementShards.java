@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// A statement on one data shard takes its snapshot there with its first call. That agrees with the
 /// local snapshot unless a later commit has changed both; it then runs again on a cut.
 final class StatementShards implements ShardAccess {
+  private static final int REQUEST_BYTES_MAX = 48 << 20;
   private static final BitSet ALL_SLOTS = new BitSet();
 
   static {
@@ -223,6 +224,10 @@ final class StatementShards implements ShardAccess {
 
   /// Calls the counterpart on a data shard with a step that takes a request.
   CompletableFuture<byte[]> call(int step, int shard, byte[] request, boolean last) {
+    if (request.length > REQUEST_BYTES_MAX) {
+      throw new SqlException(
+          SqlState.PROGRAM_LIMIT_EXCEEDED, "a message to a shard may have at most 48 MiB");
+    }
     RemoteBranch branch = open(shard);
     branch
         .step(step)

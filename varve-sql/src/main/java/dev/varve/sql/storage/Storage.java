@@ -52,6 +52,11 @@ public interface Storage {
         : link.shard() == ShardAccess.LOCAL ? ShardRole.COORDINATOR : ShardRole.DATA_SHARD;
   }
 
+  /// Returns the memory of statements, which the databases of one node can share.
+  default SqlMemory memory() {
+    return new SqlMemory(store());
+  }
+
   /// Returns the cluster of a shard's leader, or null.
   default @Nullable ShardLink link() {
     return null;

@@ -1,0 +1,163 @@
+package dev.varve.server.sql;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.kv.Store;
+import dev.varve.server.cluster.Sharding;
+import dev.varve.server.partition.Request;
+import dev.varve.server.shard.Committer;
+import dev.varve.server.shard.Vitals;
+import dev.varve.sql.storage.ShardCoordinator;
+import dev.varve.sql.storage.SqlMemory;
+import dev.varve.sql.storage.Storage;
+import dev.varve.sql.type.SqlException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/// A node's part in the distributed tables: it serves the data shards that it leads, and as the
+/// coordinator it makes the rows follow the layout.
+///
+/// @threads safe
+public final class ShardedTables implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(ShardedTables.class.getName());
+  private static final int TICK_MILLIS = 200;
+
+  final Sharding sharding;
+  final Executor workers;
+
+  /// The databases of a node share one budget for their statements.
+  final SqlMemory memory;
+
+  private final Store first;
+  private final SqlService service;
+  private final Map<Integer, DataShard> shards = new ConcurrentHashMap<>();
+  private final ScheduledExecutorService timer =
+      Executors.newScheduledThreadPool(
+          2,
+          Thread.ofPlatform()
+              .name("varve-sql-shards-", 0)
+              .stackSize(SqlService.STACK_BYTES)
+              .factory());
+  private volatile boolean closed;
+  private String lastFailure = "";
+
+  ShardedTables(SqlService service, Store first, Sharding sharding) {
+    this.service = service;
+    this.first = first;
+    this.sharding = sharding;
+    workers = service.workers();
+    memory = new SqlMemory(first);
+  }
+
+  void start(Vitals vitals) {
+    for (Runnable task : List.<Runnable>of(this::tick, this::moveRows)) {
+      vitals.watch(
+          "varve-sql-shards",
+          timer.scheduleWithFixedDelay(task, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS));
+    }
+  }
+
+  private void tick() {
+    shards.values().forEach(DataShard::tick);
+  }
+
+  /// Returns whether a shard's leader may write in a term. A standby site's tables change under it.
+  boolean mayRun(int shard, long term) {
+    return sharding.leads(shard, term) && sharding.writeRefusal() == null;
+  }
+
+  /// Starts to serve a replica of a data shard.
+  public void attach(int shard, Store store, Committer committer) {
+    shards.put(shard, new DataShard(this, shard, store, committer));
+  }
+
+  /// Ends all use of a replica's store. Blocks.
+  public void detach(int shard) {
+    DataShard removed = shards.remove(shard);
+    if (removed != null) {
+      removed.close();
+    }
+  }
+
+  /// Returns how many requests for rows a data shard gets per second.
+  public long requestsPerSecond(int shard) {
+    DataShard found = shards.get(shard);
+    return found == null ? 0 : found.requestsPerSecond();
+  }
+
+  /// On the leader of shard 0, returns whether a data shard may still be needed for rows.
+  public boolean uses(int shard) {
+    ShardCoordinator coordinator = service.openCoordinator();
+    return coordinator != null
+        ? coordinator.mover().uses(shard)
+        : first.layers().contains(Storage.LAYER);
+  }
+
+  /// Answers a [Request#SQL] from any node.
+  public CompletableFuture<byte[]> answer(int shard, byte[] request) {
+    DataShard data = shards.get(shard);
+    CompletableFuture<byte[]> reply =
+        closed
+            ? null
+            : shard == 0
+                ? CompletableFuture.supplyAsync(() -> coordinate(request), workers)
+                : data == null ? null : data.answer(request);
+    return reply == null
+        ? CompletableFuture.completedFuture(Request.retry("the shard's tables are not open"))
+        : reply.thenApply(result -> Request.done().bytes(result).toBytes());
+  }
+
+  private byte[] coordinate(byte[] request) {
+    try {
+      byte[] unused = ShardCoordinator.answerIfUnused(first, request);
+      return unused != null && service.isLeader()
+          ? unused
+          : requireNonNull(service.tables().database().coordinator()).answer(request);
+    } catch (SqlException _) {
+      return new byte[0];
+    }
+  }
+
+  /// Moves rows until they are where the layout has their slots. After each step it rests for as
+  /// long as the step took, or longer to keep the limit on migrations.
+  private void moveRows() {
+    ShardCoordinator coordinator = service.openCoordinator();
+    try {
+      while (coordinator != null && !closed && coordinator.mover().isNeeded()) {
+        long began = System.nanoTime();
+        long bytes = coordinator.mover().step();
+        if (bytes < 0) {
+          return;
+        }
+        long took = System.nanoTime() - began;
+        while (bytes > 0
+            && !closed
+            && System.nanoTime() - began
+                < Math.max(2.0 * took, 1e9 * bytes / sharding.migrationLimit())) {
+          LockSupport.parkNanos(2_000_000);
+        }
+      }
+    } catch (RuntimeException | OutOfMemoryError e) {
+      boolean passing = e instanceof SqlException sql && sql.code().matches("40...|55P03|57P01");
+      if (!passing && !closed && service.isLeader() && !lastFailure.equals(e.toString())) {
+        lastFailure = e.toString();
+        LOG.log(System.Logger.Level.WARNING, "Cannot move rows to their shard yet", e);
+      }
+    }
+  }
+
+  /// Closes the data shards. The coordinator's storage must have ended, which stops a move.
+  @Override
+  public void close() {
+    closed = true;
+    timer.close();
+    List.copyOf(shards.keySet()).forEach(this::detach);
+  }
+}
