@@ -157,6 +157,8 @@ tune_server() {
       tuning="$tuning -XX:G1HeapRegionSize=1m"
       # The default step is a fifth of the maximum heap, which would double a small one.
       tuning="$tuning -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=1"
+      # If new objects may fill all free space, each memtable enlarges the heap.
+      tuning="$tuning -XX:G1MaxNewSizePercent=25"
       # An initial size above the default maximum would raise that maximum.
       memory_below 640 || tuning="$tuning -Xms160m"
       ;;
