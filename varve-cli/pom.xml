@@ -458,6 +458,22 @@
                       </mapper>
                     </data>
                     <data>
+                      <type>file</type>
+                      <src>${project.basedir}/src/dist/share/varve-cluster.service</src>
+                      <dst>/lib/systemd/system/varve-cluster.service</dst>
+                    </data>
+                    <data>
+                      <type>file</type>
+                      <src>${project.basedir}/src/dist/share/cluster.conf</src>
+                      <dst>/etc/varve/cluster.conf</dst>
+                      <conffile>true</conffile>
+                      <mapper>
+                        <!-- It may hold a password. -->
+                        <type>perm</type>
+                        <filemode>600</filemode>
+                      </mapper>
+                    </data>
+                    <data>
                       <type>link</type>
                       <linkName>/usr/bin/varve</linkName>
                       <linkTarget>/opt/varve/bin/varve</linkTarget>

@@ -49,6 +49,27 @@ final class ClusterFindings {
     return lines;
   }
 
+  /// As [#of], with advice on a cluster that works.
+  static List<String> withAdvice(List<ReplicaStatus> replicas, LayoutStatus layout) {
+    List<String> lines = new ArrayList<>(of(replicas, layout));
+    long voters =
+        replicas.stream()
+            .filter(each -> each.shard() == 0 && !each.role().equals("learner"))
+            .count();
+    if (voters < 3) {
+      lines.add("with fewer than three voters it cannot lose a node; add nodes");
+    }
+    if (layout.nodes().stream()
+            .map(LayoutStatus.Node::release)
+            .filter(each -> !each.isEmpty())
+            .distinct()
+            .count()
+        > 1) {
+      lines.add("the nodes run different releases; see 'varve cluster status'");
+    }
+    return lines;
+  }
+
   private static int supported(LayoutStatus.Node node) {
     return node.supported() == null ? 0 : node.supported();
   }

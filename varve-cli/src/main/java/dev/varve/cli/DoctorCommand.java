@@ -9,6 +9,8 @@ import dev.varve.kv.Advice;
 import dev.varve.kv.KeyspaceStats;
 import dev.varve.kv.LsmStats;
 import dev.varve.kv.StoreStats;
+import dev.varve.kv.UsageException;
+import dev.varve.server.client.RemoteCluster;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,16 +47,19 @@ final class DoctorCommand implements Callable<Integer> {
       StoreStats stats = lease.store().stats();
       List<Advice> advice = lease.store().advice();
       DiskWrites writes = DiskWrites.of(lease.store());
+      List<String> cluster = clusterFindings();
       if (console.isJson()) {
         JsonLine summary =
             new JsonLine()
                 .put("keyspaces", stats.keyspaces().size())
                 .put("diskBytes", stats.diskBytes())
                 .put("memoryBytesMax", stats.memoryBytesMax())
-                .put("advice", advice.size())
+                .put("advice", advice.size() + cluster.size())
                 .put("useIsKnown", root.isLongRunning());
         console.json(writes.addTo(summary));
         advice.forEach(each -> console.json(json(each)));
+        cluster.forEach(
+            each -> console.json(new JsonLine().put("topic", "cluster").put("change", each)));
         return ExitCode.DONE;
       }
       console.table(table(stats));
@@ -66,14 +71,30 @@ final class DoctorCommand implements Callable<Integer> {
         console.line("  because " + each.reason());
         each.figures().forEach(figure -> console.line("  " + figure.name() + ": " + text(figure)));
       }
+      for (String finding : cluster) {
+        console.line("");
+        console.line("the cluster: " + finding);
+      }
+      int count = advice.size() + cluster.size();
       console.line("");
-      console.line(
-          advice.isEmpty() ? "no recommendations" : Amounts.count(advice.size(), "recommendation"));
+      console.line(count == 0 ? "no recommendations" : Amounts.count(count, "recommendation"));
       if (!root.isLongRunning()) {
         console.note(UNKNOWN);
       }
     }
     return ExitCode.DONE;
+  }
+
+  private List<String> clusterFindings() {
+    String address = root.server().address();
+    if (address == null) {
+      return List.of();
+    }
+    try (RemoteCluster node = root.server().cluster(root.console(), address)) {
+      return ClusterFindings.withAdvice(node.replicas(), node.layout());
+    } catch (UsageException e) {
+      return List.of(); // The server is standalone, or this user may not see its cluster.
+    }
   }
 
   private static Table table(StoreStats stats) {

@@ -45,13 +45,14 @@ record PeerList(List<Address> peers) {
     }
   }
 
-  /// Returns the entry that leads to `bind` and `port`, or nothing if it may be one whose name does
-  /// not resolve yet. In that case an existing node keeps its `saved` address, if that is listed.
+  /// Returns the entry that leads to `bind` and `port`, or nothing if none does yet. An existing
+  /// node keeps its `saved` entry while that does not resolve.
   Optional<Address> findSelf(
       InetAddress bind, int port, @Nullable Address saved, Resolver resolver) {
     List<Address> own = new ArrayList<>();
     List<Address> unresolved = new ArrayList<>();
-    for (Address peer : peers.stream().filter(each -> each.port() == port).toList()) {
+    List<Address> candidates = peers.stream().filter(each -> each.port() == port).toList();
+    for (Address peer : candidates) {
       List<InetAddress> addresses = resolver.resolve(peer.host());
       if (addresses.isEmpty()) {
         unresolved.add(peer);
@@ -63,7 +64,10 @@ record PeerList(List<Address> peers) {
     if (own.size() > 1) {
       throw new UsageException("--peers names this node more than once: " + own);
     }
-    if (own.isEmpty() && unresolved.isEmpty()) {
+    // A record or an interface may still change, but hardly so that a name leads to loopback.
+    if (own.isEmpty()
+        && unresolved.isEmpty()
+        && (candidates.isEmpty() || bind.isLoopbackAddress())) {
       throw new UsageException(
           "no entry of --peers leads to this node, which listens for peers on port %s of %s; check --bind and --port, or name the entry with --host"
               .formatted(port, bind.isAnyLocalAddress() ? "every address" : bind.getHostAddress()));

@@ -54,6 +54,8 @@ final class PeerListTest {
   void a_node_must_be_listed_exactly_once() {
     names.putAll(Map.of("a", LOOPBACK, "b", LOOPBACK, "c", ELSEWHERE));
     assertThrows(UsageException.class, () -> self(ANY, 17_000, null));
-    assertThrows(UsageException.class, () -> self(ANY, 18_000, null));
+    assertThrows(UsageException.class, () -> self(ANY, 19_000, null));
+    assertThrows(UsageException.class, () -> self(LOOPBACK, 18_000, null));
+    assertEquals(Optional.empty(), self(ANY, 18_000, new Address("c", 18_000)));
   }
 }

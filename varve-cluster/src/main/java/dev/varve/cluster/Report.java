@@ -27,7 +27,8 @@ record Report(
     List<String> keys) {
   /// The version of this software.
   static final String RELEASE =
-      Objects.requireNonNullElse(Report.class.getPackage().getImplementationVersion(), "unknown");
+      Objects.requireNonNullElse(
+          Report.class.getPackage().getImplementationVersion(), "0.2.0-SNAPSHOT");
 
   /// The state of one of the node's replicas.
   ///

@@ -24,6 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Rotation of the cluster key.
 final class KeyRotationTest {
+  private static final List<KeyRotation.Step> STEPS =
+      List.of(KeyRotation.Step.TRUST, KeyRotation.Step.SIGN, KeyRotation.Step.RETIRE);
+
   @TempDir Path root;
 
   @Test
@@ -89,8 +92,7 @@ final class KeyRotationTest {
         int node = (at + rotation) % 3;
         try {
           if (at < 9) {
-            nodes[node] =
-                KeyRotation.Step.values()[1 + at / 3].apply(nodes[node], next.get(rotation));
+            nodes[node] = STEPS.get(at / 3).apply(nodes[node], next.get(rotation));
           }
         } catch (UsageException e) {
           progress[rotation] = 9;
@@ -110,7 +112,7 @@ final class KeyRotationTest {
     ClusterKey old = ClusterKey.generate();
     ClusterKey next = ClusterKey.generateAfter(old.newestSerial());
     ClusterKey before = old;
-    for (KeyRotation.Step step : List.of(KeyRotation.Step.values()).subList(1, 4)) {
+    for (KeyRotation.Step step : STEPS) {
       ClusterKey after = ClusterKey.parse(step.apply(before, next).toPem());
       assertTrue(connects(before, after), step::toString);
       before = after;
