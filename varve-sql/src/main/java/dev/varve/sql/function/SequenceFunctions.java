@@ -83,6 +83,14 @@ final class SequenceFunctions {
       throw new SqlException(
           SqlState.UNDEFINED_TABLE, "relation with OID " + a.get(0) + " does not exist");
     }
+    // The binder has checked a constant name, which arrives as an identifier.
+    if (!(a.get(0) instanceof Long)
+        && !schema.isTemporary(entry)
+        && !a.context().rights().allows(schema.entry(entry.namespace()), Privilege.USAGE)) {
+      throw new SqlException(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "permission denied for schema " + schema.entry(entry.namespace()).name());
+    }
     if (entry.kind() != EntryKind.SEQUENCE) {
       throw new SqlException(
           SqlState.WRONG_OBJECT_TYPE, Names.quote(entry.name()) + " is not a sequence");

@@ -25,6 +25,7 @@ record CatalogParser(Tokens in, QueryParser queries) {
 
   /// Parses a statement, or returns null if the next one is of another kind.
   @Nullable Ddl statement() {
+    rejectAdministration();
     CatalogCommand extension = new ExtensionParser(in).statement();
     if (extension != null) {
       return new Ddl.OfCatalog(extension);
@@ -308,6 +309,21 @@ record CatalogParser(Tokens in, QueryParser queries) {
       }
     }
     throw in.expected("TABLE, VIEW, INDEX, SCHEMA, SEQUENCE, TYPE or DOMAIN");
+  }
+
+  private void rejectAdministration() {
+    if (in.at("cluster")) {
+      throw in.unsupported("CLUSTER").withHint("A table is kept in the order of its primary key.");
+    }
+    if (in.at("checkpoint")) {
+      throw in.unsupported("CHECKPOINT")
+          .withHint(
+              "The store flushes by itself. On a server, the Redis command SAVE syncs the log.");
+    }
+    if (in.at("alter") && in.peek(1).is("system")) {
+      throw in.unsupported("ALTER SYSTEM")
+          .withHint("Use ALTER DATABASE ... SET, or the server's configuration file.");
+    }
   }
 
   private void rejectAbsentKind() {

@@ -142,6 +142,52 @@ class PrivilegesTest {
   }
 
   @Test
+  void naming_a_sequence_needs_usage_on_its_schema_but_a_default_or_a_view_does_not() {
+    try (Database database = Database.inMemory()) {
+      Session admin = database.session();
+      Session ann = as(database, "ann");
+      for (String sql :
+          List.of(
+              "CREATE SCHEMA hidden",
+              "CREATE SEQUENCE hidden.s",
+              "CREATE TABLE t (id BIGINT DEFAULT nextval('hidden.s'), name TEXT)",
+              "CREATE VIEW v AS SELECT nextval('hidden.s')",
+              "GRANT ALL ON SEQUENCE hidden.s TO ann",
+              "GRANT ALL ON t, v TO ann")) {
+        run(admin, sql);
+      }
+      run(ann, "INSERT INTO t (name) VALUES ('hidden.s')");
+      run(ann, "UPDATE t SET id = DEFAULT");
+      run(ann, "SELECT * FROM v");
+      String[] naming = {
+        "SELECT nextval('hidden.s')",
+        "SELECT nextval('hidden.s'::regclass)",
+        "SELECT currval('hidden.s')",
+        "SELECT setval('hidden.s', 9)",
+        "SELECT nextval(name) FROM t"
+      };
+      denied(ann, naming);
+      run(admin, "GRANT USAGE ON SCHEMA hidden TO ann");
+      List.of(naming).forEach(sql -> run(ann, sql));
+    }
+  }
+
+  @Test
+  void statements_that_administer_a_postgresql_server_are_unsupported_for_everyone() {
+    try (Database database = Database.inMemory()) {
+      for (String sql :
+          List.of(
+              "CHECKPOINT",
+              "CLUSTER",
+              "CLUSTER t USING i",
+              "ALTER SYSTEM SET work_mem = 1",
+              "ALTER SYSTEM RESET ALL")) {
+        assertTrue(outcome(database.session(), sql).startsWith("!0A000"), sql);
+      }
+    }
+  }
+
+  @Test
   void changes_in_with_and_merge_need_the_privileges_of_their_actions() {
     try (Database database = Database.inMemory()) {
       Session admin = database.session();

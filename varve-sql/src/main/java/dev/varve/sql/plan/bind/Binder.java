@@ -94,7 +94,7 @@ public final class Binder {
 
   boolean readsFiles;
 
-  /// The ids of the routines that the statement itself names.
+  /// The ids of the routines and sequences that the statement itself names.
   final Set<Integer> namedRoutines = new LinkedHashSet<>();
 
   private final Schema schema;
@@ -169,7 +169,8 @@ public final class Binder {
     return callsRoutines;
   }
 
-  /// Returns the ids of the routines that the statement itself names, and not a view that it reads.
+  /// Returns the ids of the routines and sequences that the statement itself names, and not a view
+  /// that it reads. The caller needs `USAGE` on their schemas.
   public List<Integer> namedRoutines() {
     return List.copyOf(namedRoutines);
   }

@@ -2,6 +2,7 @@ package dev.varve.sql.plan.bind;
 
 import dev.varve.sql.catalog.CounterSequence;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.Routine;
@@ -196,6 +197,9 @@ final class Resolver {
                         : binder.schema().relation(name);
     if (entry == null || entry.id() == 0) {
       return null;
+    }
+    if (pinned == null && entry.kind() == EntryKind.SEQUENCE) {
+      binder.namedRoutines.add(entry.id());
     }
     note(type, name, Form.LITERAL, entry, List.of());
     long oid = type ? Oids.ofType(entry.id()) : Oids.of(entry.id());
