@@ -28,6 +28,9 @@ final class KeyRotation {
   private static final String SERVICE = "key";
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+  /// No call between nodes waits longer for its answer, except for a checksum or a snapshot.
+  private static final Duration GRACE = Duration.ofSeconds(10);
+
   /// A request carries the name of its step.
   enum Step {
     /// Changes nothing, and shows that a node can take part.
@@ -163,7 +166,7 @@ final class KeyRotation {
     network.use(changed);
     key = changed;
     if (step == Step.RETIRE) {
-      network.renewConnections();
+      network.renewConnections(GRACE);
     }
   }
 }

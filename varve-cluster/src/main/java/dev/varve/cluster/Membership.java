@@ -56,7 +56,7 @@ final class Membership {
     }
     if (peers.isDiskLow(replica.self())) {
       successors().stream()
-          .filter(member -> !peers.isDiskLow(member))
+          .filter(member -> peers.isOnline(replica.shard(), member) && !peers.isDiskLow(member))
           .findFirst()
           .ifPresent(this::handOver);
     }
@@ -172,7 +172,8 @@ final class Membership {
     }
   }
 
-  /// Returns the online voters other than this node, those with enough disk space first.
+  /// Returns the other voters that are reachable and not stopping. Those that are current and have
+  /// enough disk space come first.
   List<Member> successors() {
     Configuration configuration = replica.configuration();
     return replica.data().members().stream()
@@ -181,8 +182,10 @@ final class Membership {
                 member.id() != replica.self().id()
                     && !member.isRemoved()
                     && configuration.contains(member.peerId())
-                    && peers.isOnline(replica.shard(), member))
-        .sorted(Comparator.comparing(peers::isDiskLow))
+                    && peers.isStaying(member))
+        .sorted(
+            Comparator.comparing((Member member) -> !peers.isOnline(replica.shard(), member))
+                .thenComparing(peers::isDiskLow))
         .toList();
   }
 

@@ -185,8 +185,7 @@ public final class NodeDirectory {
     try (RaftStore raft = new RaftStore(disk, raft(), _ -> {})) {
       new Snapshots(disk, shard(FIRST_SHARD)).replay(new RaftLog(raft, FIRST_SHARD));
       try (ShardStore data = new ShardStore(disk, shard(FIRST_SHARD))) {
-        NodeFile settings =
-            new NodeFile(old.address(), old.peerPort(), false, List.of(), old.zone());
+        NodeFile settings = old.withPeers(List.of(), false);
         prepared =
             data.layout().shards().isEmpty()
                 ? found(data.store(), settings, ClusterKey.generate(), 1)

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /// Exchanges reports with the other nodes. They drive routing, status and joining; safety does not
@@ -225,12 +226,20 @@ final class Peers {
 
   /// Returns whether the node of a member, in any shard, is low on disk space.
   boolean isDiskLow(Member member) {
+    return reportsOf(member).anyMatch(Report::diskLow);
+  }
+
+  /// Returns whether the node of a member, in any shard, is reachable and not stopping.
+  boolean isStaying(Member member) {
+    return reportsOf(member).anyMatch(report -> !report.stopping());
+  }
+
+  private Stream<Report> reportsOf(Member member) {
     return heard.values().stream()
         .map(Heard::report)
-        .anyMatch(
+        .filter(
             report ->
-                report.diskLow()
-                    && report.member().origin().equals(member.origin())
+                report.member().origin().equals(member.origin())
                     && report.groups().stream().anyMatch(group -> group.id() == member.id())
                     && isReachable(report.member()));
   }

@@ -12,10 +12,12 @@ import dev.varve.kv.UsageException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -35,11 +37,9 @@ final class KeyRotationTest {
     ClusterKey old = ClusterKey.generate();
     try (SlowLink link = new SlowLink();
         TestSite east = new TestSite(root.resolve("east"), link, old, 2, 4096);
-        TestSite west = new TestSite(root.resolve("west"), link, old, 1, 4096);
-        Network holder = Nodes.joiningNetwork(old)) {
+        TestSite west = new TestSite(root.resolve("west"), link, old, 1, 4096)) {
       west.site("FOLLOW " + east.peer());
       west.catchUp();
-      assertTrue(reaches(holder, east));
 
       link.cutAfter(0);
       assertTrue(east.call("CLUSTER ROTATEKEY").contains("the key is unchanged"));
@@ -49,31 +49,35 @@ final class KeyRotationTest {
       CompletableFuture<String> rotation =
           CompletableFuture.supplyAsync(
               () -> west.call("CLUSTER ROTATEKEY"), Thread.ofPlatform()::start);
-      // The connection that the old key opened is closed after a time, and none can replace it.
       AtomicInteger written = new AtomicInteger();
       Nodes.await(
-          () -> "the old key still works after " + rotation,
+          () -> "the rotation does not end",
           () -> {
             assertEquals("OK", east.call("SET last " + written.incrementAndGet()));
-            return rotation.isDone() && !reaches(holder, east);
+            return rotation.isDone();
           });
       for (String node : List.of("east/node-0", "east/node-1", "west/node-0")) {
         ClusterKey stored = ClusterKey.read(new NodeDirectory(root.resolve(node)).keyFile());
         assertEquals(List.of(rotation.join()), stored.trustedIds());
       }
-      try (Network again = Nodes.joiningNetwork(old)) {
-        assertFalse(reaches(again, east) || reaches(again, west));
+      for (TestSite site : List.of(east, west)) {
+        try (Network outsider = Nodes.joiningNetwork(old)) {
+          Throwable refusal =
+              outsider
+                  .call(
+                      Address.parse(site.peer()),
+                      Lane.SITE,
+                      "discover",
+                      new byte[0],
+                      Nodes.PATIENCE)
+                  .handle((_, error) -> error)
+                  .join();
+          assertTrue(Peers.explain(refusal).startsWith("TLS failed"), refusal::toString);
+        }
       }
       west.catchUp();
       assertEquals(written.toString(), west.call("GET last"));
     }
-  }
-
-  private static boolean reaches(Network network, TestSite site) {
-    return network
-        .call(Address.parse(site.peer()), Lane.SITE, "discover", new byte[0], Nodes.PATIENCE)
-        .handle((_, error) -> error == null || error.getCause() instanceof IllegalStateException)
-        .join();
   }
 
   /// Three rotations take their steps on three nodes in a random order, and stop if they fail.
@@ -118,6 +122,30 @@ final class KeyRotationTest {
       before = after;
     }
     assertFalse(connects(old, before));
+  }
+
+  @Test
+  void a_renewal_lets_calls_finish_and_then_closes_the_connections_of_the_old_key() {
+    ClusterKey old = ClusterKey.generate();
+    try (Network calling = Nodes.joiningNetwork(old);
+        Network called = Nodes.joiningNetwork(old)) {
+      Address address = new Address(Nodes.HOST, Nodes.freePort());
+      CompletableFuture<byte[]> answer = new CompletableFuture<>();
+      called.handleOthers("wait", _ -> answer);
+      called.listen(new InetSocketAddress(address.host(), address.port()), same -> same);
+      Supplier<CompletableFuture<byte[]>> call =
+          () -> calling.call(address, Lane.SITE, "wait", new byte[0], Nodes.PATIENCE);
+      CompletableFuture<byte[]> inFlight = call.get();
+      calling.renewConnections(Nodes.PATIENCE);
+      answer.complete(new byte[3]);
+      assertEquals(3, inFlight.join().length);
+      assertEquals(3, call.get().join().length);
+
+      called.use(ClusterKey.generate());
+      called.renewConnections(Duration.ZERO);
+      Nodes.await(
+          () -> "the old key works", () -> call.get().handle((_, error) -> error != null).join());
+    }
   }
 
   private static boolean connects(ClusterKey client, ClusterKey server) {

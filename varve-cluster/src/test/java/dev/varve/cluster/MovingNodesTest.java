@@ -2,10 +2,10 @@ package dev.varve.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.net.Address;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
@@ -18,7 +18,10 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -61,6 +64,21 @@ final class MovingNodesTest {
                 .equals("OK"));
   }
 
+  /// Returns the highest term of each shard that the nodes 0 and 1 know.
+  private List<Long> terms() {
+    return IntStream.range(0, 3)
+        .mapToObj(
+            shard ->
+                IntStream.of(0, 1)
+                    .boxed()
+                    .flatMap(node -> cluster.node(node).replicas().stream())
+                    .filter(each -> each.shard() == shard)
+                    .mapToLong(ReplicaStatus::term)
+                    .max()
+                    .orElseThrow())
+        .toList();
+  }
+
   private List<String> ids() {
     return cluster.node(0).layout().nodes().stream().map(LayoutStatus.Node::id).toList();
   }
@@ -70,18 +88,29 @@ final class MovingNodesTest {
   void a_stopping_node_hands_over_the_shards_that_it_was_given_and_gets_them_back() {
     assertTrue(
         cluster.call(0, "CLUSTER TRANSFER " + cluster.address(0) + " 9").contains("no shard 9"));
-    for (int shard = 2; shard >= 0; shard--) {
-      lead(2, shard);
+    CompletableFuture<?> handovers =
+        CompletableFuture.runAsync(
+            () -> {
+              lead(1, 0);
+              IntStream.of(2, 1, 0).forEach(shard -> lead(2, shard));
+            },
+            Thread.ofPlatform()::start);
+    while (!handovers.isDone()) {
+      String reply = DeclaredCluster.callOnce(cluster.address(0), "PUBLISH news 1");
+      assertTrue(reply.equals("0") || Nodes.hadNoEffect(reply), reply);
+      Waits.pause(Duration.ofMillis(10));
     }
+    handovers.join();
     // A balanced cluster's leaders are those of the layout, so nothing is left to undo the change.
     cluster.awaitHealthy();
     assertEquals(List.of(2, 2), List.of(cluster.leader(1, 0), cluster.leader(2, 0)));
 
-    ClusterNode stopping = cluster.node(2);
+    List<Long> terms = terms();
     cluster.stop(2);
-    for (ReplicaStatus replica : stopping.replicas()) {
-      assertFalse(replica.self() && replica.isLeader(), replica::toString);
-    }
+    // Without a handover, no term would begin before the election timeout.
+    List<Long> later = terms();
+    IntStream.range(0, 3)
+        .forEach(shard -> assertTrue(later.get(shard) > terms.get(shard), later::toString));
     assertEquals("[1, 2]", cluster.call(0, "MGET a b"));
     assertTrue(
         cluster

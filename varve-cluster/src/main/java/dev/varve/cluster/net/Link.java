@@ -11,6 +11,8 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /// One outgoing connection and its unanswered requests. No request leaves before the peer has said
@@ -111,6 +114,20 @@ final class Link {
       fail(result.cause());
       return;
     }
+    // A failed handshake closes the channel before it reports its cause there.
+    var _ =
+        result
+            .channel()
+            .pipeline()
+            .get(SslHandler.class)
+            .handshakeFuture()
+            .addListener(
+                handshake -> {
+                  if (handshake.cause() instanceof SSLException cause
+                      && !(cause instanceof SslHandshakeTimeoutException)) {
+                    fail(cause);
+                  }
+                });
     var _ = result.channel().closeFuture().addListener(_ -> close());
     greet();
   }

@@ -106,8 +106,8 @@ public final class Network implements AutoCloseable {
   }
 
   /// Replaces all connections, so that none outlives the key that authenticated it. Requests in
-  /// flight have the [stall limit][TimeLimits#stall] to finish on the old ones.
-  public void renewConnections() {
+  /// flight have `grace` to finish on the old ones.
+  public void renewConnections(Duration grace) {
     loop.execute(
         () -> {
           List<Link> replaced = List.copyOf(links.values());
@@ -121,7 +121,7 @@ public final class Network implements AutoCloseable {
                     replaced.forEach(draining::remove);
                     accepted.forEach(Caller::close);
                   },
-                  limits.stall().toNanos(),
+                  limits.stretch(grace).toNanos(),
                   TimeUnit.NANOSECONDS);
         });
   }

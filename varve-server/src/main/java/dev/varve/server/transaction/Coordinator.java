@@ -32,6 +32,9 @@ import java.util.function.Supplier;
 ///
 /// @threads safe
 public final class Coordinator implements AutoCloseable {
+  private static final int PUBLISH_ATTEMPTS = 100;
+  private static final Executor PUBLISH_RETRY =
+      CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
   private static final int RUNNING_MAX = 128;
   private static final int WAITING_MAX = 1024;
   private static final long HEARTBEAT_MILLIS = 400;
@@ -213,18 +216,31 @@ public final class Coordinator implements AutoCloseable {
         });
   }
 
-  /// Publishes a message through the leader of shard 0.
+  /// Publishes a message through the leader of shard 0, and waits for one during a handover.
   public CompletableFuture<Reply> publish(Args args) {
     Packet request = Request.PUBLISH.to(0);
-    return Request.send(sharding, request.list(args.from(0), request::bytes))
-        .handle(
-            (in, error) ->
-                error == null
-                    ? in.reply()
-                    : Reply.error(
-                        error.getCause() instanceof CommandException refusal
-                            ? String.valueOf(refusal.getMessage())
-                            : "UNCERTAIN the message may not have been sent: a leader was lost"));
+    return publish(request.list(args.from(0), request::bytes), PUBLISH_ATTEMPTS);
+  }
+
+  private CompletableFuture<Reply> publish(Packet request, int attempts) {
+    return Request.send(sharding, request)
+        .thenApply(Packet.Reader::reply)
+        .exceptionallyCompose(
+            error ->
+                error.getCause() instanceof NotCommittedException && attempts > 1
+                    ? CompletableFuture.supplyAsync(() -> attempts - 1, PUBLISH_RETRY)
+                        .thenCompose(left -> publish(request, left))
+                    : CompletableFuture.completedFuture(notPublished(error)));
+  }
+
+  private static Reply notPublished(Throwable error) {
+    return Reply.error(
+        switch (error.getCause()) {
+          case CommandException refusal -> String.valueOf(refusal.getMessage());
+          case NotCommittedException _ ->
+              "TRYAGAIN the message was not sent: shard 0 has no leader";
+          case null, default -> "UNCERTAIN the message may not have been sent: a leader was lost";
+        });
   }
 
   /// Lists the unfinished transactions of all shards that respond. Blocks.
