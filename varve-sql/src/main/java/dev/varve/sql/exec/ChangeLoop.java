@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// Applies a command's change to each row of its source, and stores what it returns.
 final class ChangeLoop {
   private final Environment environment;
+  private final Command command;
   private final Operator rows;
+  private final List<Var> layout;
   private final Correlation current;
   private final BooleanSupplier action;
   private final Evaluator[] outputs;
@@ -31,9 +33,11 @@ final class ChangeLoop {
   /// Compiles a command. One without a change returns every row.
   ChangeLoop(Environment environment, OperatorBuilder builder, Command command) {
     this.environment = environment;
+    this.command = command;
     Set<Var> read = Scalars.columns(command.expressions());
     OperatorBuilder.Node source = builder.build(command.source(), read);
     rows = source.operator();
+    layout = source.layout();
     environment.onFinish(rows::close);
     current = new Correlation(environment, read, source.layout());
     action =
@@ -56,9 +60,14 @@ final class ChangeLoop {
   /// @param toCaller whether the results leave the statement
   long run(@Nullable Spool returned, boolean toCaller) {
     triggers.begin();
+    BatchInsert vectors = BatchInsert.of(environment, command, layout);
     long count = 0;
     rows.open(Operator.ALL_ROWS);
     for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
+      if (vectors != null && returned == null && vectors.insert(batch)) {
+        count += batch.size;
+        continue;
+      }
       for (int row = 0; row < batch.size; row++) {
         current.bind(batch, row);
         if (!action.getAsBoolean()) {

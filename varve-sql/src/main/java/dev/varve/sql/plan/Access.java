@@ -27,10 +27,24 @@ public sealed interface Access {
   RowSource source(Table table);
 
   /// Reads the whole table.
-  record Full() implements Access {
+  ///
+  /// @param zones bounds by which a scan of a column table skips segments
+  record Full(List<Zone> zones) implements Access {
+    /// Creates a scan without zone bounds.
+    public Full() {
+      this(List.of());
+    }
+
+    @Override
+    public List<Scalar> operands() {
+      return zones.stream().map(Zone::value).toList();
+    }
+
     @Override
     public RowSource source(Table table) {
-      return table.isVirtual() ? new SystemScan(SystemTable.of(table), -1) : new WholeTable(table);
+      return table.isVirtual()
+          ? new SystemScan(SystemTable.of(table), -1)
+          : new WholeTable(table, Zone.sources(zones));
     }
   }
 
@@ -94,9 +108,7 @@ public sealed interface Access {
                       new IndexRanges.Choices(
                           values.size(), values.stream().anyMatch(v -> v.is(Op.ELEMENTS))))
               .toList(),
-          zones.stream()
-              .map(zone -> new IndexRanges.Zone(zone.column().ordinal(), zone.upper()))
-              .toList(),
+          Zone.sources(zones),
           end(low),
           end(high),
           reverse,
@@ -194,7 +206,13 @@ public sealed interface Access {
       Scalar condition) {}
 
   /// An inclusive bound on a column that has a zone map.
-  record Zone(Var column, boolean upper, Scalar value) {}
+  record Zone(Var column, boolean upper, Scalar value) {
+    private static List<IndexRanges.Zone> sources(List<Zone> zones) {
+      return zones.stream()
+          .map(zone -> new IndexRanges.Zone(zone.column.ordinal(), zone.upper))
+          .toList();
+    }
+  }
 
   /// An end of a range on the column after the prefix.
   record Bound(Scalar value, boolean inclusive) {}

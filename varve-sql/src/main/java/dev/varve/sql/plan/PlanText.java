@@ -144,7 +144,7 @@ public final class PlanText {
     String name = scan.table().name();
     String table = " on " + name + (name.equals(scan.alias()) ? "" : " " + scan.alias());
     return switch (scan.access()) {
-      case Access.Full _ -> "Table Scan" + table;
+      case Access.Full a -> "Table Scan" + table + zones(a.zones());
       case Access.Lookup a -> "Key Lookup" + table + " [" + list(a.operands(), ", ") + "]";
       case Access.Addresses a -> "Address Lookup" + table + " [" + list(a.operands(), ", ") + "]";
       case Access.Newest _ -> "Latest Scan" + table;
@@ -186,13 +186,18 @@ public final class PlanText {
         + (access.ranking() == null ? "" : " ranked by " + access.ranking().index().name());
   }
 
+  private static List<String> zoneMaps(List<Access.Zone> zones) {
+    return zones.stream().map(zone -> "zone map of " + zone.column()).distinct().toList();
+  }
+
+  private static String zones(List<Access.Zone> zones) {
+    return zones.isEmpty() ? "" : " [" + String.join(", ", zoneMaps(zones)) + "]";
+  }
+
   private static String bounds(Access.Range range) {
     StringJoiner text = new StringJoiner(", ", " [", "]").setEmptyValue("");
     range.prefix().forEach(values -> text.add(values.isEmpty() ? "NULL" : list(values, " or ")));
-    range.zones().stream()
-        .map(zone -> "zone map of " + zone.column())
-        .distinct()
-        .forEach(text::add);
+    zoneMaps(range.zones()).forEach(text::add);
     if (range.low() != null) {
       text.add((range.low().inclusive() ? ">= " : "> ") + of(range.low().value()));
     }

@@ -86,6 +86,7 @@ final class Batches {
     session.commands.offer(command);
     command.hasRun = true;
     Privileges.check(context, plan);
+    context.expectInserts(rows.size() - from);
     Prepared.RowInserter inserter = plan.inserter(context);
     int next = from;
     while (inserter != null

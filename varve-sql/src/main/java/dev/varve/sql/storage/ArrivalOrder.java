@@ -56,8 +56,9 @@ final class ArrivalOrder {
     try (Cursor segments = view.segments()) {
       for (segments.seekToFirst(); segments.isValid(); segments.next()) {
         Segment segment = view.segment(segments);
-        long size = (long) segments.borrowKey().length() + segment.bytes().length;
-        for (long id : segment.ids()) {
+        long size = (long) segments.borrowKey().length() + segment.storedBytes();
+        for (int row = 0; row < segment.rows; row++) {
+          long id = segment.id(row);
           sampler.add(id, (double) size / segment.rows);
           leastId = Math.min(leastId, id);
         }

@@ -142,6 +142,11 @@ public abstract sealed class CallingContext implements FunctionContext permits S
     return transaction.store.workers;
   }
 
+  /// Announces a number of inserts that are about to follow.
+  public void expectInserts(int rows) {
+    transaction.tables.expectsBulk |= VectorInsert.isBulk(rows);
+  }
+
   /// Returns whether the transaction has changed a table.
   public boolean hasOwnWrites(Table table) {
     WriteSet own = transaction.findWrites(table.space());

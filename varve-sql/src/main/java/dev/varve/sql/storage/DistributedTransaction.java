@@ -40,7 +40,7 @@ public abstract sealed class DistributedTransaction extends Transaction permits 
   }
 
   final boolean hasLocalChanges() {
-    return hasWrites() || changedSchema != null;
+    return hasWrites() || ((SqlTransaction) this).tables.hasAppended() || changedSchema != null;
   }
 
   final Branches branches() {

@@ -389,7 +389,7 @@ final class ForeignKeys {
 
   private void scanLatest(WriteSet set, KeyRange range, Consumer<Entries> action) {
     try (Entries entries =
-        new MergedEntries(
+        MergedEntries.of(
             SpaceState.of(set).committed(range), set, range, false, Integer.MAX_VALUE)) {
       while (entries.next()) {
         context.checkCancelled();

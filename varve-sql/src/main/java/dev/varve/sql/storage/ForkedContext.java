@@ -4,6 +4,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.setting.Notice;
 import java.time.Instant;
+import java.util.BitSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +32,8 @@ final class ForkedContext extends StatementContext {
   }
 
   @Override
-  byte @Nullable [] read(Space space, byte[] key) {
-    return view.get(space, key);
+  byte @Nullable [] read(Space space, byte[] key, @Nullable BitSet slots) {
+    return view.get(space, key, slots);
   }
 
   @Override

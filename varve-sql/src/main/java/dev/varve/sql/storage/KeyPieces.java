@@ -11,8 +11,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Consecutive key ranges of a row table that hold similar numbers of rows. They come from halving
-/// a range by the engine's estimates, which reads only the keys at the ends of each half.
+/// Consecutive key ranges of a table that hold similar numbers of rows. In the column store they
+/// end with segments. Otherwise they come from halving a range by the engine's estimates, which
+/// reads only the keys at the ends of each half.
 ///
 /// @threads safe
 public final class KeyPieces {
@@ -64,13 +65,17 @@ public final class KeyPieces {
   }
 
   private static boolean applies(StatementContext statement, Table table, int[] columns) {
-    return !table.space().columnar()
-        && isLarge(statement, table, statement.rowCount(table))
+    return isLarge(statement, table, statement.rowCount(table))
         && !statement.hasOwnWrites(table)
         && !VirtualColumns.among(table, columns);
   }
 
   private @Nullable KeyPieces divide(StatementContext statement, KeyRange all) {
+    if (table.space().columnar()) {
+      long each = Math.min(PIECE_ROWS, statement.rowCount(table) / PIECES_MIN);
+      ranges.addAll(statement.view.series(table.space()).split(all, (int) each));
+      return ranges.size() > 1 ? this : null;
+    }
     long rows = statement.view.of(table.space()).estimate(all).count();
     if (isLarge(statement, table, rows)) {
       halve(statement, all, rows, Math.clamp(rows / PIECE_ROWS, PIECES_MIN, PIECES_MAX), 0);

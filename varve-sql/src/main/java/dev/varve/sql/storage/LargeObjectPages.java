@@ -82,7 +82,7 @@ record LargeObjectPages(StatementContext context, int database) implements Large
     try (Entries entries =
         own == null || own.isEmpty()
             ? stored
-            : new MergedEntries(stored, own, range, false, Integer.MAX_VALUE)) {
+            : MergedEntries.of(stored, own, range, false, Integer.MAX_VALUE)) {
       return entries.next() ? entries.key() : null;
     }
   }

@@ -2,15 +2,19 @@ package dev.varve.sql.storage;
 
 import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
+import dev.varve.sql.txn.Appended;
 import dev.varve.sql.txn.WriteScan;
 import dev.varve.sql.txn.WriteSet;
 import org.jspecify.annotations.Nullable;
 
 /// Stored entries, overlaid with writes that are not stored with them yet.
 final class MergedEntries implements Entries {
+  private static final byte[] DELETED = {};
+
   private final Entries stored;
   private final WriteScan writes;
   private final boolean reverse;
+  private final boolean showsDeletions;
   private final ByteSlice ownValue = new ByteSlice();
   private byte @Nullable [] ahead;
   private byte @Nullable [] current;
@@ -18,15 +22,28 @@ final class MergedEntries implements Entries {
   private boolean storedValid;
   private boolean storedUsed = true;
 
-  /// Adds what a transaction wrote before a given statement.
-  MergedEntries(Entries stored, WriteSet writes, KeyRange range, boolean reverse, int statement) {
-    this(stored, writes.scan(range, reverse, statement), reverse);
-  }
-
-  MergedEntries(Entries stored, WriteScan writes, boolean reverse) {
+  /// @param showsDeletions whether a deletion becomes an entry with an empty value
+  MergedEntries(Entries stored, WriteScan writes, boolean reverse, boolean showsDeletions) {
     this.stored = stored;
     this.writes = writes;
     this.reverse = reverse;
+    this.showsDeletions = showsDeletions;
+  }
+
+  /// Adds what a transaction wrote before a given statement to entries that are still unread.
+  static Entries of(
+      Entries stored, WriteSet writes, KeyRange range, boolean reverse, int statement) {
+    Appended appended = writes.appended;
+    return of(
+        appended == null ? stored : of(stored, appended.scan(range, reverse, statement), reverse),
+        writes.scan(range, reverse, statement),
+        reverse);
+  }
+
+  static Entries of(Entries stored, WriteScan writes, boolean reverse) {
+    return stored instanceof SeriesEntries series
+        ? series.overlay(writes)
+        : new MergedEntries(stored, writes, reverse, false);
   }
 
   @Override
@@ -51,9 +68,9 @@ final class MergedEntries implements Entries {
       }
       WriteSet.Version version = writes.version();
       storedUsed = version != null && order == 0;
-      if (version != null && version.value() != null) {
+      if (version != null && (version.value() != null || showsDeletions)) {
         current = key;
-        ownValue.wrap(version.value());
+        ownValue.wrap(version.value() == null ? DELETED : version.value());
         return true;
       }
     }

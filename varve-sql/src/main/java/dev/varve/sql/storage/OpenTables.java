@@ -6,16 +6,26 @@ import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.SegmentEncoder.Encoded;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.ModeLock;
 import dev.varve.sql.txn.WriteSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The tables that one transaction changes or locks rows of.
 final class OpenTables {
   /// The changed times of each time series.
   Map<Space, SeriesChanges> seriesChanges = Map.of();
+
+  /// Null until the transaction appends rows to the column store.
+  private @Nullable Appends appends;
+
+  /// Whether many inserts have been announced, so that even the first is appended.
+  boolean expectsBulk;
 
   private final SqlTransaction transaction;
   private Map<Integer, TableRows> tables = Map.of();
@@ -53,7 +63,8 @@ final class OpenTables {
     return rows;
   }
 
-  /// Adds the writes to time series, and returns whether retention may be due.
+  /// Adds the writes to the column store, whose stored form depends on the latest segments. Returns
+  /// whether retention may be due.
   boolean writeSeries(WriteBatch batch, Schema schema) {
     boolean due = false;
     for (TableRows rows : tables.values()) {
@@ -61,9 +72,13 @@ final class OpenTables {
       WriteSet writes =
           table == null || !table.space().columnar() ? null : transaction.findWrites(table.space());
       if (table != null && writes != null) {
+        List<Encoded> appended = appends == null ? List.of() : appends.segments(writes);
+        if (!appended.isEmpty()) {
+          writes.space.lastCommit = transaction.store.pipeline.upcoming();
+        }
         due |=
-            (writes.hasStagedWrites() && transaction.isStaged())
-                || new SeriesCommit(table, writes, batch).write(transaction.store);
+            new SeriesCommit(transaction.store, table, writes, batch).write(appended)
+                || (writes.hasStagedWrites() && transaction.isStaged());
       }
     }
     return due;
@@ -72,6 +87,51 @@ final class OpenTables {
   /// Returns whether one of the tables is not spread by slot.
   boolean anyLocal() {
     return tables.values().stream().anyMatch(rows -> Distribution.of(rows.table) == null);
+  }
+
+  AppendedRows appending(WriteSet writes, boolean series) {
+    appends = appends == null ? new Appends(transaction) : appends;
+    return appends.of(writes, series);
+  }
+
+  boolean hasAppended() {
+    return appends != null && !appends.isEmpty();
+  }
+
+  long[] markAppends() {
+    return appends == null ? Appends.NONE : appends.mark();
+  }
+
+  void undoAppends(long[] mark) {
+    if (appends != null) {
+      appends.undo(mark);
+    }
+  }
+
+  /// Prepares the appended rows for the transaction's commit, and runs that.
+  <T> T commit(boolean hasReaders, Supplier<T> commit) {
+    return appends == null ? commit.get() : appends.commit(hasReaders, commit);
+  }
+
+  void noteReaders(int count) {
+    if (appends != null && count == 0) {
+      appends.readersEnded();
+    }
+  }
+
+  /// @param submitted whether the transaction's batch has gone to the storage
+  void close(boolean hasReaders, boolean submitted) {
+    if (appends != null) {
+      // A replicated or prepared commit that fails may still take effect.
+      boolean certain = transaction.store.storage.isLocal() && transaction.vote == null;
+      appends.close(hasReaders, submitted && !certain);
+    }
+  }
+
+  void validateAppends() {
+    if (appends != null) {
+      appends.validate();
+    }
   }
 
   /// Notifies the tables' derived indexes of the commit.

@@ -1,14 +1,12 @@
 package dev.varve.sql.storage;
 
+import static dev.varve.sql.storage.ColumnChunk.POWERS;
+
 import java.nio.ByteBuffer;
 
 /// Compresses the bit patterns of doubles without loss. Measurements are often short decimals, so a
 /// value is stored as its digits and the correction, usually zero, that restores its bits.
 final class PackedDoubles {
-  private static final double[] POWERS = {
-    1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16, 1e17,
-    1e18
-  };
   private static final byte BITS = 0;
   private static final byte DECIMAL = 1;
 
@@ -50,7 +48,7 @@ final class PackedDoubles {
   }
 
   /// Returns the number of decimal places that the values have, ignoring rounding errors.
-  private static int scale(long[] bits, int from, int to) {
+  static int scale(long[] bits, int from, int to) {
     int scale = 0;
     for (int i = from; i < to && scale < POWERS.length - 1; ) {
       double scaled = Double.longBitsToDouble(bits[i]) * POWERS[scale];

@@ -3,8 +3,9 @@ package dev.varve.sql.storage;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// Compresses integers by runs, a common factor, deltas and bit packing. Arithmetic wraps, so every
-/// value survives. Buffers are little-endian and have eight spare bytes at the end.
+/// Compresses the integers of a [ReleasedSegment] by runs, a common factor, deltas and bit packing.
+/// Arithmetic wraps, so every value survives. Buffers are little-endian and have eight spare bytes
+/// at the end.
 final class PackedLongs {
   static final int BLOCK = 32;
   private static final int DELTAS = 0x80;
@@ -38,6 +39,7 @@ final class PackedLongs {
     if (runs == 0) {
       return readBlocks(in, count);
     }
+    ByteInput.require(runs > 0 && runs <= count);
     long[] heads = readBlocks(in, runs);
     long[] lengths = readBlocks(in, runs);
     long[] values = new long[count];

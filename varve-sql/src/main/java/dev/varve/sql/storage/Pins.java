@@ -68,9 +68,9 @@ record Pins(StatementContext context) implements PinAccess {
         boolean first = true;
         for (segments.seek(from.bytes(view.segmentPrefix)); segments.isValid(); segments.next()) {
           boolean last = SeriesKey.of(segments.borrowKey()).time() > range.to();
-          long size = (long) segments.borrowKey().length() + segments.valueSize();
+          Segment segment = view.segment(segments);
+          long size = segments.borrowKey().length() + segment.storedBytes();
           if (first || last) {
-            Segment segment = view.segment(segments);
             size = size * (segment.rank(to) - segment.rank(from)) / segment.rows;
           }
           bytes += size;

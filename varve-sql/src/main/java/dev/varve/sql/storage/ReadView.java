@@ -10,6 +10,7 @@ import dev.varve.kv.UsageException;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.txn.WriteSet;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -64,24 +65,33 @@ final class ReadView {
     if (series == null) {
       series = new HashMap<>();
     }
-    return series.computeIfAbsent(space, _ -> new SeriesView(space, of(space), true));
+    return series.computeIfAbsent(space, _ -> new SeriesView(store, space, of(space), true));
+  }
+
+  KeyspaceView catalog() {
+    return atSnapshot(store.catalog().keyspace);
   }
 
   byte @Nullable [] get(Space space, byte[] key) {
+    return get(space, key, null);
+  }
+
+  /// The column store may return nulls for all but some slots, unless those are null.
+  byte @Nullable [] get(Space space, byte[] key, @Nullable BitSet slots) {
     StagedCommit above = staged.isEmpty() ? null : staged.get(space);
     WriteSet.Version version =
         above == null ? null : above.writes.latest(atSnapshot(above.staging), key);
     if (version != null) {
       return version.value();
     }
-    return space.columnar() ? series(space).get(key) : of(space).get(key);
+    return space.columnar() ? series(space).get(key, slots) : of(space).get(key);
   }
 
   Entries entries(Space space, KeyRange range, boolean reverse) {
     StagedCommit above = staged.isEmpty() ? null : staged.get(space);
     return above == null
         ? stored(space, range, reverse)
-        : new MergedEntries(
+        : MergedEntries.of(
             stored(space, range, reverse),
             above.writes.scan(atSnapshot(above.staging), range, reverse, Integer.MAX_VALUE),
             reverse);

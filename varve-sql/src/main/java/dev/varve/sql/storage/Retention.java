@@ -147,7 +147,7 @@ final class Retention {
     try {
       long horizon = store.rollUps.coarsen(table, checkedHorizon(table));
       SeriesView latest =
-          new SeriesView(table.space(), store.keyspace(table.space().engine()), false);
+          new SeriesView(store, table.space(), store.keyspace(table.space().engine()), false);
       for (boolean more = true; more && !closed; more = more && letCommitsPass(onTimer)) {
         try (SqlTransaction transaction =
             store.begin(Isolation.READ_COMMITTED, false, new Interrupts())) {

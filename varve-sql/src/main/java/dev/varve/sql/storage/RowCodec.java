@@ -91,7 +91,18 @@ final class RowCodec {
     putBits(bits, isFloat ? Long.BYTES : length(bits));
   }
 
-  void appendField(byte[] bytes, int from, int to) {
+  /// Appends a field with these bytes as its payload.
+  void appendValue(byte[] bytes, int from, int to) {
+    reserve(5);
+    buffer[size++] = (byte) Math.min(to - from + 1, LONG_FIELD);
+    if (to - from + 1 >= LONG_FIELD) {
+      INT.set(buffer, size, to - from);
+      size += 4;
+    }
+    appendPayload(bytes, from, to);
+  }
+
+  private void appendPayload(byte[] bytes, int from, int to) {
     if (to - from >= LARGE_BYTES) {
       large.add(new Large(size, bytes, from, to - from));
       largeBytes += to - from;
@@ -158,13 +169,7 @@ final class RowCodec {
               + Names.quote(column.name())
               + " exceeds the limit of 64 MiB per value or 256 MiB per row");
     }
-    reserve(5);
-    buffer[size++] = (byte) Math.min(bytes.length + 1, LONG_FIELD);
-    if (bytes.length + 1 >= LONG_FIELD) {
-      INT.set(buffer, size, bytes.length);
-      size += 4;
-    }
-    appendField(bytes, 0, bytes.length);
+    appendValue(bytes, 0, bytes.length);
   }
 
   private void reserve(int bytes) {
@@ -184,6 +189,11 @@ final class RowCodec {
   private static SqlException unknownVersion(int version) {
     return new SqlException(
         SqlState.DATA_CORRUPTED, "expected row format " + VERSION + ", found " + version);
+  }
+
+  /// Returns the offset of the payload of the field at `at`.
+  static int payload(byte[] bytes, int at) {
+    return at + ((bytes[at] & 0xff) == LONG_FIELD ? 5 : 1);
   }
 
   /// Returns the offset after the field at `at`.
@@ -213,7 +223,7 @@ final class RowCodec {
     if (header == 0) {
       return null;
     }
-    int from = at + (header == LONG_FIELD ? 5 : 1);
+    int from = payload(bytes, at);
     return switch (type.layout()) {
       case LONG -> type.fromLong(bits(bytes, from, header - 1));
       case DOUBLE -> Double.longBitsToDouble(bits(bytes, from, Long.BYTES));

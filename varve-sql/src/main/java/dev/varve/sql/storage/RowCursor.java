@@ -28,7 +28,34 @@ public final class RowCursor implements AutoCloseable {
     narrow(List.of());
   }
 
-  /// Lets a scan of a time series skip segments. The caller must still filter the rows.
+  /// Lets batches hold encoded vectors.
+  public void encode() {
+    if (rows instanceof SeriesEntries series) {
+      series.encode();
+    }
+  }
+
+  /// Leaves the marked columns of each batch to [#fill]. Returns false if this cursor cannot.
+  public boolean defer(boolean[] late) {
+    if (rows instanceof SeriesEntries series) {
+      series.defer(late);
+    }
+    return rows instanceof SeriesEntries;
+  }
+
+  /// Stores a deferred column of some rows of the last batch at the start of a cleared vector.
+  public void fill(int column, int[] chosen, int count, ColumnVector into) {
+    ((SeriesEntries) rows).fill(column, chosen, count, into);
+  }
+
+  /// Adds a bound to those of [#narrow(List)] while the scan runs.
+  public void narrow(ZoneBound bound) {
+    if (rows instanceof SeriesEntries series) {
+      series.narrow(bound);
+    }
+  }
+
+  /// Lets a scan of the column store skip segments. The caller must still filter the rows.
   public void narrow(List<ZoneBound> bounds) {
     if (rows instanceof SeriesEntries series) {
       series.select(table, columns, bounds);

@@ -5,9 +5,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.KeyspaceView;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -22,10 +20,8 @@ final class RowSampler {
   /// A run starts up to this many rows after a split, so that it matches no period in the data.
   private static final int RUN_OFFSET = 32;
 
-  /// A run of a time series is spread over one segment, which is decoded as a whole.
-  private static final int SEGMENT_RUN_ROWS = 64;
-
-  private static final int SEGMENT_STRIDE = 16;
+  /// The column store is sampled in as many segments as hold this many rows.
+  private static final int SEGMENT_ROWS = 2 << 20;
 
   /// Scanning is cheaper than seeking while a range has at most this many rows for each one wanted.
   private static final int SCANNED_SHARE = 8;
@@ -66,10 +62,7 @@ final class RowSampler {
               : context.view.entries(space, Keys.all(space), false);
       scan(all, (double) wanted / (double) rows);
     } else if (space.columnar()) {
-      split(
-          KeyRange.prefix(context.view.series(space).segmentPrefix),
-          (double) wanted / SEGMENT_RUN_ROWS,
-          0);
+      sampleSegments(rows, wanted);
     } else {
       split(Keys.all(space), (double) wanted / RUN_ROWS, 0);
     }
@@ -112,27 +105,39 @@ final class RowSampler {
   }
 
   private void readRun(byte[] key) {
-    Space space = table.space();
     run++;
-    if (space.columnar()) {
-      byte[] prefix = context.view.series(space).rowPrefix;
-      KeyRange rows = KeyRange.closed(prefix, SeriesKey.of(key).bytes(prefix));
-      List<@Nullable Object[]> found = new ArrayList<>();
-      try (RowCursor cursor = open(context.view.entries(space, rows, true))) {
-        for (int i = 0; i < SEGMENT_RUN_ROWS * SEGMENT_STRIDE && cursor.next(); i++) {
-          if (random.nextInt(SEGMENT_STRIDE) == 0) {
-            found.add(cursor.row());
-          }
+    KeyRange rows = Keys.all(table.space()).intersect(KeyRange.atLeast(key));
+    try (RowCursor cursor = open(context.view.entries(table.space(), rows, false))) {
+      for (int i = -random.nextInt(RUN_OFFSET); i < RUN_ROWS && cursor.next(); i++) {
+        if (i >= 0) {
+          visitor.visit(cursor.row(), run);
         }
       }
-      found.reversed().forEach(row -> visitor.visit(row, run));
-    } else {
-      KeyRange rows = Keys.all(space).intersect(KeyRange.atLeast(key));
-      try (RowCursor cursor = open(context.view.entries(space, rows, false))) {
-        for (int i = -random.nextInt(RUN_OFFSET); i < RUN_ROWS && cursor.next(); i++) {
-          if (i >= 0) {
-            visitor.visit(cursor.row(), run);
+    }
+  }
+
+  /// Takes single rows from evenly spaced segments.
+  private void sampleSegments(long rows, int wanted) {
+    SeriesView view = context.view.series(table.space());
+    double share = Math.min(1, (double) SEGMENT_ROWS / (double) rows);
+    double stride = Math.max(1, share * (double) rows / wanted);
+    double due = 0.5;
+    double position = 0;
+    try (Cursor segments = view.segments()) {
+      for (segments.seekToFirst(); segments.isValid(); segments.next()) {
+        context.checkCancelled();
+        due += share;
+        if (due >= 1) {
+          due--;
+          Segment segment = view.segment(segments);
+          for (; position < segment.rows; position += 2 * stride * random.nextDouble()) {
+            @Nullable Object[] row = new Object[columns.length];
+            for (int i = 0; i < row.length; i++) {
+              row[i] = segment.get(table.columns().get(columns[i]), (int) position);
+            }
+            visitor.visit(row, ++run);
           }
+          position -= segment.rows;
         }
       }
     }

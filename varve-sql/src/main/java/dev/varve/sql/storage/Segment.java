@@ -1,155 +1,222 @@
 package dev.varve.sql.storage;
 
+import static dev.varve.sql.storage.SegmentHeader.FIRST_SLOT;
+import static dev.varve.sql.storage.SegmentHeader.IDS;
+import static dev.varve.sql.storage.SegmentHeader.TIMES;
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.storage.ColumnChunk.LargeValue;
+import dev.varve.sql.storage.SegmentHeader.Part;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
-import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Consecutive rows of a time series, stored by column. A column is decoded when it is first read.
-/// `docs/format/sql-space-time.md` describes the bytes.
+/// Consecutive rows of the column store. A column is fetched when it is first read.
 ///
 /// @threads one at a time
-final class Segment {
-  static final byte VERSION = 1;
-  static final byte NULLS = 0;
-  static final byte TIME = 1;
-  static final byte LONGS = 2;
-  static final byte DOUBLES = 3;
-  static final byte DICTIONARY = 4;
+final class Segment implements SortedRows {
+  /// Reads the entries that a segment has besides its header.
+  interface Source {
+    ColumnChunk chunk(SegmentHeader header, int part);
 
-  /// The directory entry before those of the slots.
-  static final int ROW_IDS = -1;
+    byte[] largeValue(LargeValue value);
+  }
 
   final SeriesKey last;
   final int rows;
-  private final byte[] bytes;
-  private final ByteBuffer in;
-  private final @Nullable SegmentColumn[] columns;
-  private final RowCodec codec = new RowCodec();
-  private long @Nullable [] times;
-  private long @Nullable [] ids;
+  final SegmentHeader header;
+  private final Source source;
+  private final @Nullable ColumnReader[] readers;
+  private @Nullable RowCodec codec;
 
-  Segment(SeriesKey last, byte[] bytes) {
+  /// The row after the one that was found last, which is often wanted next.
+  private int following;
+
+  Segment(SeriesKey last, byte[] bytes, Source source) {
     this.last = last;
-    this.bytes = bytes;
-    in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    if (in.get() != VERSION) {
-      throw new SqlException(
-          SqlState.DATA_CORRUPTED, "expected segment format " + VERSION + ", found " + bytes[0]);
-    }
-    rows = in.getInt();
-    columns = new SegmentColumn[in.getInt()];
+    this.source = source;
+    header = new SegmentHeader(bytes);
+    rows = header.rows;
+    readers = new ColumnReader[header.parts.length];
   }
 
-  /// Returns where the offset of a slot's column is stored.
-  static int directory(int slot) {
-    return 1 + Integer.BYTES * (3 + slot);
+  @Override
+  public int rows() {
+    return rows;
   }
 
-  byte[] bytes() {
-    return bytes;
+  int slots() {
+    return readers.length - FIRST_SLOT;
   }
 
-  private long[] times() {
-    if (times == null) {
-      times = PackedLongs.read(in.position(directory(columns.length)), rows);
-    }
-    return times;
+  /// Returns the size of the segment's keys and values, apart from the header's key.
+  long storedBytes() {
+    return header.bytes.length + header.outsideBytes;
   }
 
-  long[] ids() {
-    if (ids == null) {
-      ids = PackedLongs.read(in.position(in.getInt(directory(ROW_IDS))), rows);
-    }
-    return ids;
+  SeriesKey first() {
+    return header.first != null ? header.first : key(0);
   }
 
-  SeriesKey key(int row) {
-    return new SeriesKey(times()[row], ids()[row]);
+  @Override
+  public long time(int row) {
+    return part(TIMES).number(row);
   }
 
-  int compare(int row, SeriesKey key) {
-    int order = Long.compare(times()[row], key.time());
-    return order != 0 ? order : Long.compare(ids()[row], key.id());
+  @Override
+  public long id(int row) {
+    return part(IDS).number(row);
   }
 
-  /// Returns the number of rows before a key.
-  int rank(SeriesKey key) {
-    if (key.time() > last.time()) {
+  @Override
+  public int rank(SeriesKey key) {
+    if (key.isAfter(last)) {
       return rows;
     }
-    int low = 0;
-    for (int high = key.time() == Long.MIN_VALUE ? 0 : rows; low < high; ) {
-      int middle = (low + high) >>> 1;
-      if (compare(middle, key) < 0) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
+    return key.time() == Long.MIN_VALUE || !key.isAfter(first()) ? 0 : rank(key, 0, rows);
   }
 
-  /// Moves to a slot's column and returns its encoding.
-  private byte open(int slot) {
-    int offset = in.getInt(directory(slot));
-    return offset == 0 ? NULLS : in.position(offset).get();
+  @Override
+  public int find(SeriesKey key) {
+    boolean follows = following > 0 && following < rows && compare(following, key) == 0;
+    int row = follows ? following : rank(key);
+    following = row + 1;
+    return follows || (row < rows && compare(row, key) == 0) ? row : -1;
   }
 
-  private SegmentColumn column(int slot) {
-    SegmentColumn column = columns[slot];
-    if (column == null) {
-      byte encoding = open(slot);
-      in.position(in.position() + (encoding == LONGS || encoding == DOUBLES ? 2 * Long.BYTES : 0));
-      column =
-          encoding == TIME ? new SegmentColumn(times()) : new SegmentColumn(encoding, in, rows);
-      columns[slot] = column;
+  private ColumnReader part(int index) {
+    ColumnReader reader = readers[index];
+    if (reader == null) {
+      reader = new ColumnReader(chunk(index), source::largeValue);
+      readers[index] = reader;
     }
-    return column;
+    return reader;
+  }
+
+  private ColumnChunk chunk(int index) {
+    Part part = header.parts[index];
+    if (header.first == null) {
+      return ReleasedSegment.chunk(header, index);
+    }
+    return part.offset() < 0
+        ? source.chunk(header, index)
+        : new ColumnChunk(
+            part.kind(),
+            new ByteInput(header.bytes, part.offset(), part.offset() + part.length()),
+            rows);
+  }
+
+  /// Returns the reader of a slot, or null if all its rows are null.
+  @Nullable ColumnReader slot(int slot) {
+    int kind = header.parts[FIRST_SLOT + slot].kind();
+    return kind == ColumnChunk.NULLS
+        ? null
+        : part(kind == ColumnChunk.TIME ? TIMES : FIRST_SLOT + slot);
+  }
+
+  /// Returns the reader of a column, or null if it has the same value in all rows.
+  @Nullable ColumnReader column(Column column) {
+    ColumnReader reader = column.slot() < slots() ? slot(column.slot()) : null;
+    if (reader != null) {
+      SqlType.Layout layout = column.type().layout();
+      int kind = reader.chunk.kind;
+      ByteInput.require(
+          (layout == SqlType.Layout.LONG) == (kind == ColumnChunk.LONGS)
+              && (layout == SqlType.Layout.DOUBLE) == (kind == ColumnChunk.DOUBLES));
+    }
+    return reader;
+  }
+
+  private @Nullable Object constant(Column column) {
+    return column.slot() < slots() ? null : Casts.assign(column.missing(), column.type());
   }
 
   /// Returns whether the zone map shows that no row satisfies the bound.
   boolean excludes(Column column, ZoneBound bound) {
-    if (column.slot() >= columns.length) {
+    if (column.slot() >= slots()) {
       return false;
     }
-    byte encoding = open(column.slot());
-    if (encoding != LONGS && encoding != DOUBLES) {
-      return encoding == NULLS;
+    Part part = header.parts[FIRST_SLOT + column.slot()];
+    part = part.kind() == ColumnChunk.TIME && header.first != null ? header.parts[TIMES] : part;
+    if (part.kind() != ColumnChunk.LONGS && part.kind() != ColumnChunk.DOUBLES) {
+      return part.kind() == ColumnChunk.NULLS;
     }
-    long extreme = in.getLong(in.position() + (bound.upper() ? 0 : Long.BYTES));
-    int order = Values.compare(SegmentColumn.number(column.type(), extreme), bound.value());
+    Object extreme = ColumnReader.box(column.type(), bound.upper() ? part.min() : part.max());
+    int order = Values.compare(extreme, bound.value());
     return bound.upper() ? order > 0 : order < 0;
   }
 
   @Nullable Object get(Column column, int row) {
-    return column.slot() < columns.length
-        ? column(column.slot()).get(column.type(), row)
-        : Casts.assign(column.missing(), column.type());
+    ColumnReader reader = column(column);
+    return reader == null ? constant(column) : reader.get(column.type(), row);
   }
 
-  void copy(Column column, int from, int count, ColumnVector into, int at) {
-    if (column.slot() < columns.length) {
-      column(column.slot()).copy(from, count, into, at);
-    } else {
-      Object missing = get(column, from);
-      for (int i = 0; i < count; i++) {
-        into.set(at + i, missing);
+  /// Stores the selected rows at the start of a vector without nulls.
+  ///
+  /// @param encode whether the vector may hold codes of a dictionary
+  void read(Column column, RowSelection selected, ColumnVector into, boolean encode) {
+    ColumnReader reader = column(column);
+    if (reader != null) {
+      reader.read(selected, into, encode);
+      return;
+    }
+    Object value = constant(column);
+    for (int i = 0; i < selected.count; i++) {
+      into.set(i, value);
+    }
+  }
+
+  /// Returns a bound on the length of a column's values, or 0 if they are short.
+  int longest(Column column) {
+    int kind = column.slot() < slots() ? header.parts[FIRST_SLOT + column.slot()].kind() : 0;
+    return kind == ColumnChunk.LARGE_WORDS
+        ? requireNonNull(column(column)).chunk.words.longest()
+        : kind == ColumnChunk.WORDS ? (int) (header.weight / rows) : 0;
+  }
+
+  @Override
+  public byte[] row(int row) {
+    return row(row, null);
+  }
+
+  /// Returns a row with nulls in all slots but the wanted ones, or all of it if that is null.
+  byte[] row(int row, @Nullable BitSet wanted) {
+    RowCodec out = codec == null ? new RowCodec() : codec;
+    codec = out;
+    out.start();
+    for (int slot = 0; slot < slots(); slot++) {
+      ColumnReader reader = wanted == null || wanted.get(slot) ? slot(slot) : null;
+      if (reader == null) {
+        out.appendNull();
+      } else {
+        reader.appendTo(out, row);
       }
     }
+    return out.finish();
   }
 
-  /// Returns a row in the form of [RowCodec].
-  byte[] row(int row) {
-    codec.start();
-    for (int slot = 0; slot < columns.length; slot++) {
-      column(slot).appendTo(codec, row);
+  /// Returns the keys of the segment's entries besides its header, without some large values.
+  List<byte[]> outsideKeys(SeriesView view, Set<LargeValue> kept) {
+    List<byte[]> keys = new ArrayList<>();
+    for (int index = 0; index < readers.length; index++) {
+      if (header.parts[index].offset() < 0) {
+        keys.add(view.partKey(header.number, index));
+      }
+      if (header.parts[index].kind() == ColumnChunk.LARGE_WORDS) {
+        ColumnChunk.Words words = part(index).chunk.words;
+        words.large().stream()
+            .mapToObj(words::largeValue)
+            .filter(value -> !kept.contains(value))
+            .forEach(value -> keys.add(view.partKey(value.segment(), value.part())));
+      }
     }
-    return codec.finish();
+    return keys;
   }
 }

@@ -1,202 +1,197 @@
 package dev.varve.sql.storage;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
+import dev.varve.kv.ByteSlice;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.type.SqlType;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.util.ArrayList;
+import dev.varve.sql.type.ColumnVector;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.IntStream;
-import java.util.zip.Deflater;
+import org.jspecify.annotations.Nullable;
 
-/// Encodes consecutive rows of a time series as a [Segment].
-final class SegmentWriter {
-  /// A row in the form of [RowCodec].
-  record Row(SeriesKey key, byte[] bytes) {}
+/// Collects rows by column, in the order of their keys, for a [SegmentEncoder].
+///
+/// @threads one at a time while it changes
+final class SegmentWriter implements SortedRows {
+  final Table table;
 
-  /// Bounds what a field adds to its own size, including a discarded encoding.
-  private static final int FIELD_OVERHEAD = 32;
+  /// Has null for the time column and for dropped ones.
+  final @Nullable ColumnBuffer[] slots;
 
-  private static final int SHORT_FIELD = 4096;
+  final int timeSlot;
+  long[] times = {};
+  long[] ids = {};
+  private final SegmentLimits limits;
+  private final WordBuffer[] dictionaries;
+  private int rows;
 
-  private final byte[][] rows;
+  /// The row in which each column has its value for rows that are older than it.
+  private byte @Nullable [] missing;
 
-  /// The offset of the current slot's field in each row.
-  private final int[] fields;
-
-  private ByteBuffer out = ByteBuffer.allocate(0);
-
-  private SegmentWriter(List<Row> source) {
-    rows = source.stream().map(Row::bytes).toArray(byte[][]::new);
-    fields = new int[rows.length];
-    Arrays.fill(fields, 1);
-  }
-
-  static byte[] encode(Table table, List<Row> rows) {
-    return new SegmentWriter(rows).write(table, rows);
-  }
-
-  private byte[] write(Table table, List<Row> source) {
-    int slots = table.columns().isEmpty() ? 0 : table.columns().getLast().slot() + 1;
-    reserve(Segment.directory(slots));
-    out.put(Segment.VERSION).putInt(rows.length).putInt(slots).position(Segment.directory(slots));
-    long[] keys = new long[rows.length];
-    Arrays.setAll(keys, i -> source.get(i).key.time());
-    PackedLongs.write(out, keys);
-    out.putInt(Segment.directory(Segment.ROW_IDS), out.position());
-    Arrays.setAll(keys, i -> source.get(i).key.id());
-    PackedLongs.write(out, keys);
-    int slot = 0;
-    for (Column column : table.columns()) {
-      for (; slot < column.slot(); slot++) {
-        advance(table);
-      }
-      reserve(0);
-      out.putInt(Segment.directory(slot), out.position());
-      if (table.series() != null && slot == table.series().slot()) {
-        out.put(Segment.TIME);
-      } else {
-        writeColumn(column.type());
-      }
+  SegmentWriter(Table table, SegmentLimits limits) {
+    this.table = table;
+    this.limits = limits;
+    List<Column> columns = table.columns();
+    slots = new ColumnBuffer[columns.isEmpty() ? 0 : columns.getLast().slot() + 1];
+    timeSlot = table.series() == null ? -1 : table.series().slot();
+    for (Column column : columns) {
+      slots[column.slot()] = column.slot() == timeSlot ? null : new ColumnBuffer(column.type());
     }
-    byte[] segment = new byte[out.putLong(0).position()];
-    out.get(0, segment);
-    return segment;
+    dictionaries =
+        Arrays.stream(slots)
+            .<WordBuffer>mapMulti(
+                (buffer, found) -> {
+                  if (buffer != null && buffer.words != null) {
+                    found.accept(buffer.words);
+                  }
+                })
+            .toArray(WordBuffer[]::new);
   }
 
-  private void reserve(int bytes) {
-    int needed = bytes + FIELD_OVERHEAD * (rows.length + 16);
-    if (out.remaining() < needed) {
-      out =
-          ByteBuffer.allocate(out.position() + Math.min(out.position(), 1 << 20) + needed + 16_384)
-              .order(ByteOrder.LITTLE_ENDIAN)
-              .put(out.flip());
+  @Override
+  public int rows() {
+    return rows;
+  }
+
+  @Override
+  public long time(int row) {
+    return times[row];
+  }
+
+  @Override
+  public long id(int row) {
+    return ids[row];
+  }
+
+  /// Returns the memory that the rows take.
+  long weight() {
+    long weight = (long) rows * rowWeight();
+    for (WordBuffer words : dictionaries) {
+      weight += words.weight();
     }
+    return weight;
   }
 
-  /// Moves to the next slot. A row that is older than that slot gains the fields it lacks.
-  private void advance(Table table) {
-    for (int i = 0; i < rows.length; i++) {
-      fields[i] = RowCodec.skip(rows[i], fields[i]);
-      if (fields[i] == rows[i].length) {
-        rows[i] = extended(table, rows[i]);
-      }
-    }
+  private int rowWeight() {
+    return Long.BYTES * (2 + table.columns().size());
   }
 
-  private static byte[] extended(Table table, byte[] row) {
-    byte[] full = new RowCodec().encode(table, RowCodec.decode(table, row));
-    int rest = 1;
-    for (int at = 1; at < row.length; at = RowCodec.skip(row, at)) {
-      rest = RowCodec.skip(full, rest);
-    }
-    return Keys.concat(row, Arrays.copyOfRange(full, rest, full.length));
+  /// Returns how many more rows fit, if their values are short.
+  int free() {
+    return Math.clamp(
+        Math.ceilDiv(limits.bytes() - weight(), rowWeight()), 0, limits.rows() - rows);
   }
 
-  private boolean isNull(int row) {
-    return rows[row][fields[row]] == 0;
-  }
-
-  private void writeColumn(SqlType type) {
-    int present = 0;
-    for (int i = 0; i < rows.length; i++) {
-      present += isNull(i) ? 0 : 1;
-    }
-    if (present == 0) {
-      out.put(Segment.NULLS);
-    } else if (type.layout() == SqlType.Layout.OBJECT) {
-      writeDictionary(
-          present, type.kind() == SqlType.Kind.TEXT || type.kind() == SqlType.Kind.JSON);
-    } else {
-      writeNumbers(present, type.layout() == SqlType.Layout.DOUBLE);
-    }
-  }
-
-  private void writeNulls(int present) {
-    PackedLongs.writeNumber(out, present);
-    if (present < rows.length) {
-      PackedLongs.write(
-          out, IntStream.range(0, rows.length).mapToLong(i -> isNull(i) ? 1 : 0).toArray());
-    }
-  }
-
-  private void writeNumbers(int present, boolean floats) {
-    long[] values = new long[present];
-    long min = Long.MAX_VALUE;
-    long max = Long.MIN_VALUE;
-    for (int i = 0, at = 0; i < rows.length; i++) {
-      if (!isNull(i)) {
-        long bits = RowCodec.bits(rows[i], fields[i] + 1, rows[i][fields[i]] - 1);
-        values[at++] = bits;
-        min = Math.min(min, ordered(bits, floats));
-        max = Math.max(max, ordered(bits, floats));
-      }
-    }
-    out.put(floats ? Segment.DOUBLES : Segment.LONGS)
-        .putLong(ordered(min, floats))
-        .putLong(ordered(max, floats));
-    writeNulls(present);
-    if (floats) {
-      PackedDoubles.write(out, values);
-    } else {
-      PackedLongs.write(out, values);
-    }
-  }
-
-  /// Converts between a double's bits and a long that sorts like the double.
-  private static long ordered(long bits, boolean floats) {
-    return floats ? bits ^ ((bits >> 63) >>> 1) : bits;
-  }
-
-  private void writeDictionary(int present, boolean deflate) {
-    Map<Object, Integer> known = new HashMap<>();
-    List<ByteBuffer> words = new ArrayList<>();
-    long[] codes = new long[present];
-    int length = 0;
-    for (int i = 0, at = 0; i < rows.length; i++) {
-      if (!isNull(i)) {
-        int size = RowCodec.skip(rows[i], fields[i]) - fields[i];
-        // Latin-1 strings hold any bytes, and hash and compare faster than buffers, but are copies.
-        Object field =
-            size <= SHORT_FIELD
-                ? new String(rows[i], fields[i], size, ISO_8859_1)
-                : ByteBuffer.wrap(rows[i], fields[i], size);
-        int code = known.computeIfAbsent(field, _ -> words.size());
-        if (code == words.size()) {
-          words.add(ByteBuffer.wrap(rows[i], fields[i], size));
-          length += size;
+  private void reserve(int more) {
+    if (rows + more > ids.length) {
+      int capacity = Math.max(rows + more, Math.min(4 * rows + 16, rows + free()));
+      times = Arrays.copyOf(times, capacity);
+      ids = Arrays.copyOf(ids, capacity);
+      for (ColumnBuffer buffer : slots) {
+        if (buffer != null) {
+          buffer.grow(capacity);
         }
-        codes[at++] = code;
       }
-    }
-    reserve(length);
-    out.put(Segment.DICTIONARY);
-    writeNulls(present);
-    PackedLongs.write(out, codes);
-    out.putInt(words.size()).putInt(length).putInt(length);
-    int start = out.position();
-    words.forEach(out::put);
-    if (deflate && length > 256) {
-      deflate(start, length);
     }
   }
 
-  /// Compresses the last bytes of the output, if they shrink.
-  private void deflate(int start, int length) {
-    try (Deflater deflater = new Deflater(Deflater.BEST_SPEED)) {
-      deflater.setInput(out.array(), start, length);
-      deflater.finish();
-      byte[] packed = new byte[length - 1];
-      int size = deflater.deflate(packed);
-      if (deflater.finished()) {
-        out.position(start - Integer.BYTES).putInt(size).put(packed, 0, size);
+  /// Adds a row in the form of [RowCodec].
+  void add(SeriesKey key, ByteSlice row) {
+    reserve(1);
+    byte[] bytes = row.array();
+    int end = row.offset() + row.length();
+    int slot = 0;
+    for (int at = RowCodec.firstField(bytes, row.offset()); slot < slots.length && at < end; ) {
+      ColumnBuffer buffer = slots[slot++];
+      if (buffer != null) {
+        buffer.set(rows, bytes, at);
+      }
+      at = RowCodec.skip(bytes, at);
+    }
+    addMissing(slot, 1);
+    times[rows] = key.time();
+    ids[rows++] = key.id();
+  }
+
+  /// Adds consecutive rows of a segment.
+  void add(Segment source, int from, int count) {
+    reserve(count);
+    for (int slot = 0; slot < Math.min(slots.length, source.slots()); slot++) {
+      ColumnBuffer buffer = slots[slot];
+      if (buffer != null) {
+        buffer.set(rows, source.slot(slot), from, count);
       }
     }
+    addMissing(source.slots(), count);
+    for (int i = from; i < from + count; i++) {
+      times[rows] = source.time(i);
+      ids[rows++] = source.id(i);
+    }
+  }
+
+  /// Adds rows from a vector for each column, with consecutive ids.
+  void add(ColumnVector[] columns, int from, int count, long firstId) {
+    reserve(count);
+    Arrays.fill(times, rows, rows + count, 0);
+    try {
+      for (int i = 0; i < columns.length; i++) {
+        ColumnBuffer buffer = slots[table.columns().get(i).slot()];
+        if (buffer != null) {
+          buffer.set(rows, columns[i], from, count);
+        } else {
+          System.arraycopy(columns[i].longs, from, times, rows, count);
+        }
+      }
+    } catch (RuntimeException | OutOfMemoryError e) {
+      truncate(rows);
+      throw e;
+    }
+    for (int i = 0; i < count; i++) {
+      ids[rows + i] = firstId + i;
+    }
+    rows += count;
+  }
+
+  private void addMissing(int firstSlot, int count) {
+    if (firstSlot >= slots.length) {
+      return;
+    }
+    if (missing == null) {
+      RowCodec codec = new RowCodec();
+      codec.start();
+      missing = codec.encode(table, RowCodec.decode(table, codec.finish()));
+    }
+    for (int slot = 0, at = 1; slot < slots.length; slot++, at = RowCodec.skip(missing, at)) {
+      ColumnBuffer buffer = slots[slot];
+      for (int i = 0; buffer != null && slot >= firstSlot && i < count; i++) {
+        buffer.set(rows + i, missing, at);
+      }
+    }
+  }
+
+  /// Keeps only the first rows.
+  void truncate(int kept) {
+    rows = kept;
+    for (ColumnBuffer buffer : slots) {
+      if (buffer != null) {
+        buffer.truncate(kept);
+      }
+    }
+  }
+
+  @Override
+  public byte[] row(int row) {
+    RowCodec out = new RowCodec();
+    out.start();
+    for (int slot = 0; slot < slots.length; slot++) {
+      ColumnBuffer buffer = slots[slot];
+      if (buffer != null) {
+        buffer.appendTo(out, row);
+      } else if (slot == timeSlot) {
+        out.appendNumber(times[row], false);
+      } else {
+        out.appendNull();
+      }
+    }
+    return out.finish();
   }
 }

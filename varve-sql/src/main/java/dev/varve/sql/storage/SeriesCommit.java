@@ -3,167 +3,222 @@ package dev.varve.sql.storage;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.Cursor;
+import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
+import dev.varve.kv.RangeEstimate;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
+import dev.varve.sql.storage.SegmentEncoder.Encoded;
 import dev.varve.sql.txn.WriteSet;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Adds a transaction's writes to a time series to its batch. The caller holds the commit lock.
+/// Adds a transaction's writes to the column store to its batch. The caller holds the commit lock.
 ///
 /// A *span* runs from the end of one segment to the end of the next; the last span has no segment.
 /// A span's changes are stored as loose entries until there are enough to pay for rewriting it.
+/// [SegmentMerges] does that for a large segment, unless much of it has changed.
 final class SeriesCommit {
-  private static final int LOOSE_ROWS_MAX = 256;
+  static final int LOOSE_ROWS_MAX = 256;
   private static final int LOOSE_BYTES_MAX = 64 << 10;
 
   /// A segment is rewritten when it has one change for this many rows.
   private static final int ROWS_PER_CHANGE = 16;
 
-  private static final int SEGMENT_ROWS_MAX = 1536;
-  private static final int SEGMENT_BYTES_MAX = 192 << 10;
+  /// A commit rewrites a segment of up to this many rows as soon as that is due.
+  private static final int QUICK_ROWS = 4096;
 
+  private final SqlStore store;
   private final Table table;
   private final WriteSet writes;
   private final WriteBatch batch;
   private final Keyspace keyspace;
   private final SeriesView view;
-  private long size;
+  private final SegmentChanges changes;
   private long oldest = Long.MAX_VALUE;
 
-  SeriesCommit(Table table, WriteSet writes, WriteBatch batch) {
+  /// The first row of the transaction's own segments, if it has any.
+  private @Nullable SeriesKey appendedFrom;
+
+  SeriesCommit(SqlStore store, Table table, WriteSet writes, WriteBatch batch) {
+    this.store = store;
     this.table = table;
     this.writes = writes;
     this.batch = batch;
     keyspace = writes.space.keyspace;
-    view = new SeriesView(table.space(), keyspace, true);
-    size = view.size();
+    view = new SeriesView(store, table.space(), keyspace, true);
+    changes = new SegmentChanges(view, batch);
+  }
+
+  static int changesMax(int rows) {
+    return rows / ROWS_PER_CHANGE;
+  }
+
+  /// Returns whether the loose entries of a segment's span pay for rewriting it.
+  static boolean isDue(Segment segment, long count, long bytes) {
+    return count >= Math.max(1, changesMax(segment.rows))
+        || bytes
+            >= Math.max(LOOSE_BYTES_MAX, segment.rows > QUICK_ROWS ? segment.header.weight / 8 : 0);
   }
 
   /// Returns whether the commit exceeds the table's size limit or adds an expired row.
-  boolean write(SqlStore store) {
+  ///
+  /// @param appended new segments in order, which overlap no stored one
+  boolean write(List<Encoded> appended) {
+    appendedFrom = appended.isEmpty() ? null : appended.getFirst().first();
+    WriteSet.Node node = writes.first();
     try (Cursor segments = view.segments()) {
-      for (WriteSet.Node node = writes.first(); node != null; ) {
+      while (node != null
+          && (appendedFrom == null || appendedFrom.isAfter(SeriesKey.of(node.key)))) {
         node = node.version() == null ? node.next : writeSpan(segments, node);
       }
     }
-    batch.put(keyspace, view.sizeKey, ByteBuffer.allocate(Long.BYTES).putLong(size).array());
+    if (appendedFrom != null) {
+      oldest = Math.min(oldest, appendedFrom.time());
+      appended.forEach(changes::add);
+      // Those spans have changed in this batch, so it cannot rewrite them.
+      SeriesKey last = writeLoose(node, null, true);
+      mayMerge(appendedFrom, appended.getLast().last());
+      if (last != null) {
+        mayMerge(last, last);
+      }
+    }
+    changes.finish();
     TimeSeries series = table.series();
     if (series == null) {
       return false;
     }
     long horizon = Retention.horizon(series, System.currentTimeMillis());
-    return (series.maxBytes() > 0 && size > series.maxBytes())
+    return (series.maxBytes() > 0 && changes.size > series.maxBytes())
         || (oldest < horizon && oldest < horizon - ZoneLags.micros(store, table));
+  }
+
+  private void mayMerge(SeriesKey from, SeriesKey to) {
+    store.columns.merges.request(table.space(), from, to);
   }
 
   /// Writes the changes in the span of `first`, and returns the node after them.
   private WriteSet.@Nullable Node writeSpan(Cursor segments, WriteSet.Node first) {
     SeriesKey key = SeriesKey.of(first.key);
     oldest = Math.min(oldest, key.time());
-    Segment segment = segments.seek(key.bytes(view.segmentPrefix)) ? view.segment(segments) : null;
-    KeyRange span =
-        segment == null
-            ? KeyRange.prefix(view.rowPrefix)
-            : KeyRange.closed(view.rowPrefix, segment.last.bytes(view.rowPrefix));
-    if (segment == null ? segments.seekToLast() : segments.previous()) {
+    boolean found = segments.seek(key.bytes(view.segmentPrefix));
+    Segment segment = found ? view.segment(segments) : null;
+    KeyRange span = KeyRange.prefix(view.rowPrefix);
+    if (appendedFrom != null && (segment == null || segment.last.isAfter(appendedFrom))) {
+      segment = null;
+      span = KeyRange.of(view.rowPrefix, appendedFrom.bytes(view.rowPrefix));
+    } else if (segment != null) {
+      span = SeriesView.span(view.rowPrefix, null, segment.last);
+    }
+    if (found ? segments.previous() : segments.seekToLast()) {
       span =
           span.intersect(
               KeyRange.greaterThan(SeriesKey.of(segments.borrowKey()).bytes(view.rowPrefix)));
     }
     WriteSet.Node end = writes.atLeast(requireNonNull(span.to()));
-    if (isDue(span, first, segment == null ? LOOSE_ROWS_MAX : segment.rows / ROWS_PER_CHANGE)) {
-      remove(span, segment);
-      rewrite(span);
-      return end;
-    }
-    for (WriteSet.Node node = first; node != null && node != end; node = node.next) {
-      WriteSet.Version version = node.version();
-      if (version != null) {
-        writeLoose(node.key, version.value(), segment != null);
-      }
+    if (isRewritten(span, first, end, segment)) {
+      rewrite(span, segment);
+    } else {
+      var _ = writeLoose(first, end, segment != null);
     }
     return end;
   }
 
-  private boolean isDue(KeyRange span, WriteSet.Node first, int changesMax) {
-    int changes = 0;
+  private boolean isRewritten(
+      KeyRange span, WriteSet.Node first, WriteSet.@Nullable Node end, @Nullable Segment segment) {
+    long count = 0;
     long bytes = 0;
-    for (WriteSet.Node node = first;
-        node != null && changes < changesMax && span.contains(node.key);
-        node = node.next) {
-      changes++;
+    for (WriteSet.Node node = first; node != null && node != end; node = node.next) {
+      count++;
       WriteSet.Version version = node.version();
       bytes += version != null && version.value() != null ? version.value().length : 0;
     }
+    if (segment != null && segment.rows > QUICK_ROWS) {
+      RangeEstimate loose = keyspace.estimate(span);
+      if (2 * (count + loose.count()) >= segment.rows
+          && batch.byteSize() < SegmentLimits.of(store, table).bytes()) {
+        return true;
+      }
+      if (isDue(segment, count + loose.count(), bytes + loose.bytes())) {
+        mayMerge(segment.last, segment.last);
+      }
+      return false;
+    }
     try (Cursor loose = keyspace.cursor(span)) {
       for (loose.seekToFirst(); loose.isValid(); loose.next()) {
-        changes++;
+        count++;
         bytes += loose.valueSize();
       }
     }
-    return changes >= changesMax || bytes >= LOOSE_BYTES_MAX;
+    return segment != null
+        ? isDue(segment, count, bytes)
+        : count >= LOOSE_ROWS_MAX || bytes >= LOOSE_BYTES_MAX || appendedFrom != null;
   }
 
-  private void writeLoose(byte[] key, byte @Nullable [] row, boolean overSegment) {
-    byte[] old = keyspace.get(key);
-    size -= old == null ? 0 : key.length + old.length;
-    if (row != null || overSegment) {
-      put(key, row == null ? new byte[0] : row);
-    } else {
-      batch.delete(keyspace, key);
-    }
-  }
-
-  private void remove(KeyRange span, @Nullable Segment segment) {
-    try (Cursor loose = keyspace.cursor(span)) {
-      for (loose.seekToFirst(); loose.isValid(); loose.next()) {
-        delete(loose.key(), loose.valueSize());
-      }
-    }
-    if (segment != null) {
-      delete(segment.last.bytes(view.segmentPrefix), segment.bytes().length);
-    }
-  }
-
-  private void rewrite(KeyRange span) {
-    List<SegmentWriter.Row> rows = new ArrayList<>();
-    long bytes = 0;
-    try (Entries merged =
-        new MergedEntries(
-            new SeriesEntries(view, span, false), writes, span, false, Integer.MAX_VALUE)) {
-      while (merged.next()) {
-        rows.add(new SegmentWriter.Row(SeriesKey.of(merged.key()), merged.value().toArray()));
-        bytes += rows.getLast().bytes().length;
-        if (rows.size() == SEGMENT_ROWS_MAX || bytes >= SEGMENT_BYTES_MAX) {
-          // A third stays behind, so that the last segment is not tiny.
-          seal(rows.subList(0, rows.size() - rows.size() / 3));
-          bytes = rows.stream().mapToLong(row -> row.bytes().length).sum();
+  /// Returns the last key that it wrote.
+  private @Nullable SeriesKey writeLoose(
+      WriteSet.@Nullable Node first, WriteSet.@Nullable Node end, boolean overSegment) {
+    byte[] last = null;
+    for (WriteSet.Node node = first; node != null && node != end; node = node.next) {
+      WriteSet.Version version = node.version();
+      if (version != null) {
+        last = node.key;
+        byte[] old = keyspace.get(last);
+        changes.size -= old == null ? 0 : last.length + old.length;
+        if (version.value() != null || overSegment) {
+          changes.put(last, version.value() == null ? new byte[0] : version.value());
+        } else {
+          batch.delete(keyspace, last);
         }
       }
     }
-    seal(rows);
+    return last == null ? null : SeriesKey.of(last);
   }
 
-  private void seal(List<SegmentWriter.Row> rows) {
-    if (!rows.isEmpty()) {
-      put(rows.getLast().key().bytes(view.segmentPrefix), SegmentWriter.encode(table, rows));
-      rows.clear();
+  private void rewrite(KeyRange span, @Nullable Segment segment) {
+    removeLoose(span);
+    if (segment != null) {
+      changes.removeHeader(segment);
+    }
+    try (SeriesEntries rows =
+        new SeriesEntries(view, span, false).overlay(writes.scan(span, false, Integer.MAX_VALUE))) {
+      if (store.gate.isOpen()) {
+        SegmentChanges.rewrite(
+            table,
+            view,
+            rows,
+            encoded -> {
+              changes.add(encoded);
+              mayMerge(encoded.last(), encoded.last());
+            });
+      } else {
+        ReleasedSegmentWriter.rewrite(
+            table, rows, (last, bytes) -> changes.put(last.bytes(view.segmentPrefix), bytes));
+      }
+    }
+    if (segment != null) {
+      changes.removeOutside(segment);
     }
   }
 
-  private void put(byte[] key, byte[] value) {
-    batch.put(keyspace, key, value);
-    size += key.length + value.length;
-  }
-
-  private void delete(byte[] key, long valueSize) {
-    batch.delete(keyspace, key);
-    size -= key.length + valueSize;
+  /// One range delete is shorter in the log, but would slow the reads of an LSM tree.
+  private void removeLoose(KeyRange span) {
+    byte[] first = null;
+    byte[] last = null;
+    try (Cursor loose = keyspace.cursor(span)) {
+      for (loose.seekToFirst(); loose.isValid(); loose.next()) {
+        last = loose.key();
+        first = first == null ? last : first;
+        changes.size -= last.length + loose.valueSize();
+        if (table.space().engine() == EngineKind.LSM) {
+          batch.delete(keyspace, last);
+        }
+      }
+    }
+    if (first != null && last != null && table.space().engine() != EngineKind.LSM) {
+      batch.deleteRange(keyspace, KeyRange.closed(first, last));
+    }
   }
 }

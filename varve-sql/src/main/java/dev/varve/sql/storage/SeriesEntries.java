@@ -7,16 +7,22 @@ import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.txn.WriteScan;
 import dev.varve.sql.type.ColumnVector;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The committed rows of a time series in a key range: its segments, merged with its loose entries.
+/// The rows of the column store in a key range: its segments, merged with its loose entries and
+/// with any writes that are not stored yet.
 final class SeriesEntries implements Entries {
+  /// A batch ends early at this size, which bounds the memory of wide rows.
   private static final int BATCH_BYTES = 1 << 20;
 
+  /// A batch ends at a loose entry if it then has this many rows, and so stays encoded.
+  private static final int RUN_ROWS = 256;
+
   private final SeriesView view;
-  private final Stored loose;
   private final Cursor segments;
   private final SeriesKey from;
   private final SeriesKey to;
@@ -25,9 +31,18 @@ final class SeriesEntries implements Entries {
   private @Nullable Table table;
   private int[] columns = {};
   private List<ZoneBound> bounds = List.of();
+  private final List<ZoneBound> laterBounds = new ArrayList<>(0);
+  private @Nullable SeriesBatch batch;
+  private boolean encodes;
+  private boolean[] deferred = {};
+  private Runnable afterClose = () -> {};
+
+  /// The loose entries and writes. An empty value is a deletion.
+  private Entries loose;
 
   private @Nullable SeriesKey looseKey;
   private boolean looseUsed = true;
+  private int looseInSegment;
   private @Nullable Segment segment;
   private boolean segmentsEnded;
 
@@ -52,6 +67,17 @@ final class SeriesEntries implements Entries {
     segments = view.segments();
   }
 
+  /// Lays writes over the rows, before the first is read.
+  SeriesEntries overlay(WriteScan writes) {
+    loose = new MergedEntries(loose, writes, reverse, true);
+    return this;
+  }
+
+  SeriesEntries afterClose(Runnable action) {
+    afterClose = action;
+    return this;
+  }
+
   /// Chooses the columns of [#readRow] and [#readBatch], and the bounds for skipping segments.
   void select(Table table, int[] columns, List<ZoneBound> bounds) {
     this.table = table;
@@ -59,14 +85,34 @@ final class SeriesEntries implements Entries {
     this.bounds = bounds;
   }
 
+  /// Lets batches hold codes of dictionaries.
+  void encode() {
+    encodes = true;
+  }
+
+  /// Leaves the marked columns of each batch to [#fill].
+  void defer(boolean[] late) {
+    deferred = late;
+  }
+
+  /// Adds a bound, in place of any on the same side of its column.
+  void narrow(ZoneBound bound) {
+    laterBounds.removeIf(old -> old.column() == bound.column() && old.upper() == bound.upper());
+    laterBounds.add(bound);
+    if (low < high && excludes(segment(), List.of(bound))) {
+      low = high;
+    }
+  }
+
   @Override
   public boolean next() {
+    return next(true);
+  }
+
+  private boolean next(boolean leavesSegment) {
     while (true) {
-      if (looseUsed) {
-        looseKey = loose.next() ? SeriesKey.of(loose.borrowKey()) : null;
-      }
-      while (low == high && !segmentsEnded) {
-        nextSegment();
+      if (!prepare(leavesSegment)) {
+        return false;
       }
       int order = order();
       looseUsed = order >= 0;
@@ -77,9 +123,37 @@ final class SeriesEntries implements Entries {
         return true;
       }
       row = -1;
-      if (looseKey == null || loose.cursor.valueSize() > 0) {
-        return looseKey != null;
+      if (looseKey == null) {
+        return false;
       }
+      noteLoose();
+      if (loose.value().length() > 0) {
+        return true;
+      }
+    }
+  }
+
+  /// Finds the next loose entry and the next rows of a segment.
+  private boolean prepare(boolean leavesSegment) {
+    if (looseUsed) {
+      looseKey = loose.next() ? SeriesKey.of(loose.borrowKey()) : null;
+      looseUsed = false;
+    }
+    while (low == high && !segmentsEnded) {
+      if (!leavesSegment) {
+        return false;
+      }
+      nextSegment();
+    }
+    return true;
+  }
+
+  /// A merge that a restart has interrupted is due again when a scan meets its entries.
+  private void noteLoose() {
+    if (low < high
+        && ++looseInSegment == SeriesCommit.changesMax(segment().rows) + RUN_ROWS
+        && loose instanceof Stored) {
+      view.store.columns.merges.request(view.space, segment().last, segment().last);
     }
   }
 
@@ -88,7 +162,7 @@ final class SeriesEntries implements Entries {
     if (low == high) {
       return 1;
     }
-    if (looseKey == null) {
+    if (looseKey == null || (!reverse && looseKey.isAfter(segment().last))) {
       return -1;
     }
     return reverse ? -segment().compare(high - 1, looseKey) : segment().compare(low, looseKey);
@@ -105,13 +179,24 @@ final class SeriesEntries implements Entries {
     }
     Segment found = view.segment(segments);
     segment = found;
-    if (bounds.stream().anyMatch(bound -> found.excludes(column(bound.column()), bound))) {
-      segmentsEnded = reverse ? found.last.time() < from.time() : found.last.time() > to.time();
+    looseInSegment = 0;
+    if (excludes(found, bounds) || excludes(found, laterBounds)) {
+      segmentsEnded = reverse ? from.isAfter(found.last) : found.last.isAfter(to);
     } else {
       low = found.rank(from);
       high = found.rank(to);
       segmentsEnded = reverse ? low > 0 : high < found.rows;
     }
+  }
+
+  private boolean excludes(Segment found, List<ZoneBound> all) {
+    for (ZoneBound bound : all) {
+      Column column = bound.column() == Table.ROW_KEY ? null : column(bound.column());
+      if (column != null && !column.isVirtual() && found.excludes(column, bound)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean moveSegments() {
@@ -126,9 +211,13 @@ final class SeriesEntries implements Entries {
     return requireNonNull(table).columns().get(position);
   }
 
+  SeriesKey place() {
+    return row < 0 ? requireNonNull(looseKey) : segment().key(row);
+  }
+
   @Override
   public byte[] key() {
-    return row < 0 ? loose.key() : segment().key(row).bytes(view.rowPrefix);
+    return row < 0 ? loose.key() : place().bytes(view.rowPrefix);
   }
 
   @Override
@@ -145,55 +234,81 @@ final class SeriesEntries implements Entries {
     return row >= 0;
   }
 
-  /// A batch ends with its segment, which bounds the memory of wide rows.
+  /// Returns the end of the next rows of the segment that precede the loose entry, going forward.
+  private int endOfRun(int max) {
+    int end = Math.min(high, low + max);
+    return looseKey == null || looseKey.isAfter(segment().last)
+        ? end
+        : low == end || segment().compare(low, looseKey) >= 0
+            ? low
+            : segment().rank(looseKey, low, end);
+  }
+
+  /// Adds the current row to a writer, with some that follow it in its segment.
+  void copyTo(SegmentWriter writer) {
+    if (row < 0) {
+      writer.add(place(), loose.value());
+    } else {
+      low = endOfRun(Math.min(RUN_ROWS, writer.free()) - 1);
+      writer.add(segment(), row, low - row);
+    }
+  }
+
+  /// A batch ends with its segment.
   @Override
   public int readBatch(ColumnVector[] into, int max) {
-    int count = 0;
+    SeriesBatch rows =
+        batch == null ? new SeriesBatch(requireNonNull(table), columns, view.rowPrefix) : batch;
+    batch = rows;
+    var _ = prepare(true);
+    int wanted = rowsThatFit(max);
+    int end = reverse || low == high ? low : endOfRun(wanted);
+    if (end > low && end - low >= Math.min(Math.min(wanted, high - low), RUN_ROWS)) {
+      rows.setRun(segment(), low, end - low);
+      low = end;
+    } else {
+      gather(rows, max);
+    }
+    for (int i = 0; rows.count > 0 && i < columns.length; i++) {
+      if (i >= deferred.length || !deferred[i]) {
+        rows.read(i, null, rows.count, into[i], encodes);
+      }
+    }
+    return rows.count;
+  }
+
+  private int rowsThatFit(int max) {
+    long bytes = 1;
+    for (int i = 0; low < high && i < columns.length; i++) {
+      bytes += columns[i] == Table.ROW_KEY ? 0 : segment().longest(column(columns[i]));
+    }
+    return Math.clamp(BATCH_BYTES / bytes, 1, max);
+  }
+
+  private void gather(SeriesBatch rows, int max) {
+    rows.clear();
     long looseBytes = 0;
-    while (count < max
-        && looseBytes < BATCH_BYTES
-        && (count == 0 || low < high || segmentsEnded)
-        && next()) {
+    for (int wanted = max;
+        rows.count < wanted && looseBytes < BATCH_BYTES && next(rows.count == 0); ) {
+      wanted = rows.count == 0 ? rowsThatFit(max) : wanted;
       if (row >= 0) {
-        count += copyRun(into, count, max - count);
+        rows.add(segment(), row);
       } else {
-        looseBytes += loose.cursor.valueSize();
-        copyLoose(into, count++);
+        looseBytes += loose.value().length();
+        rows.add(loose);
       }
     }
-    return count;
   }
 
-  /// Copies the current row and those that follow it before the next loose entry.
-  private int copyRun(ColumnVector[] into, int at, int max) {
-    int count = 1;
-    if (!reverse) {
-      low = Math.min(Math.min(high, row + max), looseKey == null ? high : segment().rank(looseKey));
-      count = low - row;
-    }
-    for (int i = 0; i < columns.length; i++) {
-      if (columns[i] != Table.ROW_KEY) {
-        segment().copy(column(columns[i]), row, count, into[i], at);
-        continue;
-      }
-      for (int n = 0; n < count; n++) {
-        into[i].objects[at + n] = segment().key(row + n).bytes(view.rowPrefix);
-      }
-    }
-    return count;
-  }
-
-  private void copyLoose(ColumnVector[] into, int at) {
-    Object[] values = new Object[columns.length];
-    RowCodec.decode(requireNonNull(table), loose.value(), loose.key(), columns, values, 0);
-    for (int i = 0; i < values.length; i++) {
-      into[i].set(at, values[i]);
-    }
+  /// Reads a deferred column for some rows of the last batch.
+  void fill(int column, int[] rows, int count, ColumnVector into) {
+    requireNonNull(batch).read(column, rows, count, into, encodes);
   }
 
   @Override
   public void close() {
     loose.close();
     segments.close();
+    afterClose.run();
   }
 }

@@ -6,6 +6,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.Comparator;
 
 /// The place of a row in the column store: its time, then its row id. The time is 0 in a table that
 /// is not a time series.
@@ -18,6 +19,9 @@ record SeriesKey(long time, long id) {
   static final int SIZE = 4;
   static final int CLOCK = 5;
   static final int COVERAGE = 15;
+  static final int PART = 16;
+  static final Comparator<SeriesKey> ORDER =
+      Comparator.comparingLong(SeriesKey::time).thenComparingLong(SeriesKey::id);
   private static final int BYTES = 2 * Long.BYTES;
 
   private static final VarHandle LONG =
@@ -47,6 +51,10 @@ record SeriesKey(long time, long id) {
     return bound.length > rowPrefix.length + BYTES
         ? new SeriesKey(padded.time, padded.id + 1)
         : padded;
+  }
+
+  boolean isAfter(SeriesKey other) {
+    return time != other.time ? time > other.time : id > other.id;
   }
 
   byte[] bytes(byte[] prefix) {

@@ -4,15 +4,21 @@ import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.type.SqlType;
 
-/// Checks what a time series stores besides its values: the row order, zone maps and size.
+/// Checks what the column store holds besides its values: the row order, zone maps and sizes.
 final class SeriesVerifier {
   private SeriesVerifier() {}
 
   /// Returns the number of faults found.
   static long faults(StatementContext context, Table table) {
     SeriesView view = context.view.series(table.space());
-    long faults = view.size() == view.measure(KeyRange.of(view.rowPrefix, view.sizeKey)) ? 0 : 1;
+    long outside = view.measure(KeyRange.prefix(view.partPrefix));
+    for (long number : SegmentUploads.pending(context.view.catalog(), table.space())) {
+      outside -= view.measure(view.partKeys(number));
+    }
+    long inside = view.measure(KeyRange.of(view.rowPrefix, view.sizeKey));
+    long faults = view.size() == inside + outside ? 0 : 1;
     SeriesKey previous = new SeriesKey(Long.MIN_VALUE, 0);
     try (Cursor segments = view.segments()) {
       for (segments.seekToFirst(); segments.isValid(); segments.next()) {
@@ -22,16 +28,18 @@ final class SeriesVerifier {
           faults += segment.compare(row, previous) > 0 && isInZones(table, segment, row) ? 0 : 1;
           previous = segment.key(row);
         }
-        faults += previous.equals(segment.last) ? 0 : 1;
+        faults += previous.equals(segment.last) && segment.first().equals(segment.key(0)) ? 0 : 1;
+        outside -= segment.header.outsideBytes;
       }
     }
-    return faults;
+    return faults + (outside == 0 ? 0 : 1);
   }
 
   private static boolean isInZones(Table table, Segment segment, int row) {
     for (int i = 0; i < table.columns().size(); i++) {
       Column column = table.columns().get(i);
-      Object value = segment.get(column, row);
+      Object value =
+          column.type().layout() == SqlType.Layout.OBJECT ? null : segment.get(column, row);
       if (value != null
           && (segment.excludes(column, new ZoneBound(i, true, value))
               || segment.excludes(column, new ZoneBound(i, false, value)))) {

@@ -1,13 +1,17 @@
 package dev.varve.sql.storage;
 
+import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
+import dev.varve.kv.Snapshot;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.txn.SharedSpace;
 import dev.varve.sql.txn.WriteScan;
 import dev.varve.sql.txn.WriteSet;
 import java.lang.ref.SoftReference;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
@@ -32,10 +36,36 @@ final class SpaceState extends SharedSpace {
 
   private final StagedCommits staged;
 
-  SpaceState(Space space, Keyspace keyspace, StagedCommits staged) {
+  /// The first rows of the id ranges that transactions are [appending][AppendedRows] in.
+  final NavigableSet<SeriesKey> fences = new ConcurrentSkipListSet<>(SeriesKey.ORDER);
+
+  private long lastSegmentNumber;
+
+  SpaceState(SqlStore store, Space space, Keyspace keyspace) {
     super(space, keyspace);
-    this.staged = staged;
-    series = space.columnar() ? new SeriesView(space, keyspace, false) : null;
+    staged = store.staged;
+    series = space.columnar() ? new SeriesView(store, space, keyspace, false) : null;
+  }
+
+  /// Returns whether a segment must end between two rows.
+  boolean hasFence(SeriesKey after, SeriesKey through) {
+    SeriesKey fence = fences.higher(after);
+    return fence != null && !fence.isAfter(through);
+  }
+
+  /// Returns a number that no stored segment has. Starting from the clock also avoids those of
+  /// deleted segments, which another node may have cached.
+  long newSegmentNumber() {
+    synchronized (fences) {
+      if (lastSegmentNumber == 0) {
+        byte[] prefix = SeriesKey.prefix(space, SeriesKey.PART);
+        try (Cursor parts = keyspace.cursor(KeyRange.prefix(prefix))) {
+          long stored = parts.seekToLast() ? parts.borrowKey().getLong(prefix.length) : 0;
+          lastSegmentNumber = Math.max(stored, System.currentTimeMillis() << 10);
+        }
+      }
+      return ++lastSegmentNumber;
+    }
   }
 
   static SpaceState of(WriteSet writes) {
@@ -64,7 +94,7 @@ final class SpaceState extends SharedSpace {
     if (version != null) {
       return version.value();
     }
-    return series != null ? series.get(key) : super.committed(key);
+    return series != null ? series.get(key, null) : super.committed(key);
   }
 
   /// Scans the latest committed entries.
@@ -78,13 +108,15 @@ final class SpaceState extends SharedSpace {
       return stored(range, reverse);
     }
     WriteScan writes = commit.scan(range, reverse);
-    return new MergedEntries(stored(range, reverse), writes, reverse);
+    return MergedEntries.of(stored(range, reverse), writes, reverse);
   }
 
   private Entries stored(KeyRange range, boolean reverse) {
-    return series == null
-        ? new Entries.Stored(keyspace.cursor(range), reverse)
-        : new SeriesEntries(new SeriesView(space, keyspace, false), range, reverse);
+    if (series == null) {
+      return new Entries.Stored(keyspace.cursor(range), reverse);
+    }
+    Snapshot snapshot = series.store.storage.store().snapshot();
+    return new SeriesEntries(series.at(snapshot), range, reverse).afterClose(snapshot::close);
   }
 
   /// Returns the position that the counters hold after the running commit.

@@ -26,6 +26,7 @@ public final class SqlMemory {
   private static final long POLL_MILLIS = 10;
 
   private final Store store;
+  final ColumnCache columns;
   private final long budget;
   private final long limit;
 
@@ -38,6 +39,7 @@ public final class SqlMemory {
   public SqlMemory(Store store) {
     this.store = store;
     budget = store.options().memory().bytes();
+    columns = new ColumnCache(store);
     // A commit briefly needs more than was charged, so the heap must be twice as large.
     limit = Math.max(budget / 2, Math.min(budget, Runtime.getRuntime().maxMemory() / 2) / 16 * 13);
   }
@@ -48,6 +50,16 @@ public final class SqlMemory {
       session.memory = new Account(session);
     }
     return session.memory;
+  }
+
+  /// Reserves memory, if necessary in place of cached columns.
+  public boolean tryReserve(MemoryReservation reservation, long bytes) {
+    while (!reservation.tryReserve(bytes)) {
+      if (!columns.release(bytes)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /// Returns the memory that all sessions have reserved.
@@ -90,7 +102,7 @@ public final class SqlMemory {
       try {
         if (guaranteed) {
           held.reserve(bytes);
-        } else if (!held.awaitReserve(bytes)) {
+        } else if (!tryReserve(held, bytes) && !held.awaitReserve(bytes)) {
           throw refusal(
               needed,
               "other sessions and the store's data leave too little of the "
@@ -174,6 +186,11 @@ public final class SqlMemory {
       if (reservation != null) {
         reservation.release(Math.max(0, reservation.bytes() - reserved - cached));
       }
+    }
+
+    /// Returns the memory of all sessions.
+    public SqlMemory shared() {
+      return SqlMemory.this;
     }
 
     /// Lets the engines use bytes that a commit is about to release. They still count here.

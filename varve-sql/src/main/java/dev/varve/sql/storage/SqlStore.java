@@ -81,6 +81,7 @@ public final class SqlStore {
 
   final UpgradeGate gate;
   final StagedCommits staged;
+  final ColumnStore columns;
   private final SqlMemory memory;
 
   private final Map<EngineKind, Keyspace> keyspaces = new ConcurrentHashMap<>();
@@ -102,6 +103,7 @@ public final class SqlStore {
     this.compiler = compiler;
     pipeline = new SubmittedCommits(storage);
     memory = storage.memory();
+    columns = new ColumnStore(this);
     staged = new StagedCommits(this);
     channels = new Channels(storage.store().options().memory().bytes());
     for (SpatialKind kind : SpatialKind.values()) {
@@ -153,7 +155,7 @@ public final class SqlStore {
   }
 
   void load(CatalogRecords catalog) {
-    lastId.set(catalog.readHeader());
+    lastId.set(Math.max(catalog.readHeader(), columns.uploads.recover(catalog.keyspace())));
     schema = new Schema(catalog.readCatalog(this::nextId), SearchPath.PUBLIC);
     for (Entry entry : schema.catalog().entries()) {
       entry.definition().spaces().forEach(space -> catalog.readCounters(open(space)));
@@ -283,6 +285,7 @@ public final class SqlStore {
     workers.close();
     rollUps.close();
     staged.close();
+    columns.close();
     retention.close();
     derivedIndexes.close(true);
     if (storage.isLocal()) {
@@ -364,7 +367,7 @@ public final class SqlStore {
   /// Returns the space in which schema changes take their locks.
   SpaceState catalog() {
     return spaces.computeIfAbsent(
-        CATALOG, _ -> new SpaceState(CATALOG, keyspace(CatalogRecords.NAME), staged));
+        CATALOG, _ -> new SpaceState(this, CATALOG, keyspace(CatalogRecords.NAME)));
   }
 
   int nextId() {
@@ -373,7 +376,7 @@ public final class SqlStore {
 
   SpaceState open(Space space) {
     return spaces.computeIfAbsent(
-        space, _ -> new SpaceState(space, keyspace(space.engine()), staged));
+        space, _ -> new SpaceState(this, space, keyspace(space.engine())));
   }
 
   /// Returns null if the space was dropped.
@@ -464,6 +467,7 @@ public final class SqlStore {
       @Nullable StagedCommit decision,
       boolean pipelined) {
     transaction.validateReads();
+    transaction.tables.validateAppends();
     if (own != null) {
       gate.checkSchemaChange();
     }
@@ -473,7 +477,8 @@ public final class SqlStore {
     Schema changed = merged == null ? null : new Schema(merged.committed(), SearchPath.PUBLIC);
     Set<Space> unused = changed == null ? Set.of() : unused(changes, transaction.obsolete);
     transaction.interrupts.zoneLags.write(this, batch, changed == null ? schema : changed);
-    transaction.writeSeries(batch, changed == null ? schema : changed);
+    transaction.retentionDue |=
+        transaction.tables.writeSeries(batch, changed == null ? schema : changed);
     rollUps.committing(transaction, batch, changed == null ? schema : changed);
     LatestRows.committing(transaction);
     CatalogRecords catalog = new CatalogRecords(catalog().keyspace);
@@ -508,10 +513,14 @@ public final class SqlStore {
     if (transaction.usesReserve
         || (decision != null
             ? transaction.onlyRemoves()
-            : Removals.mayUseReserve(transaction.written(), changes))) {
+            : !transaction.tables.hasAppended()
+                && Removals.mayUseReserve(transaction.written(), changes))) {
       batch.markFreesSpace();
     }
-    unsynced.starting(number, transaction.written(), changed != null || decision != null);
+    unsynced.starting(
+        number,
+        transaction.written(),
+        changed != null || decision != null || transaction.tables.hasAppended());
     lastWrites.clear();
     transaction.submit();
     changingSchema = changed != null || decision != null;

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A SQL transaction: a snapshot, statements, tables and an optional schema change.
@@ -34,9 +35,11 @@ import org.jspecify.annotations.Nullable;
 /// @lifetime until [#commit] or [#close]
 public final class SqlTransaction extends DistributedTransaction implements AutoCloseable {
   /// A point to which the transaction can be rolled back.
+  @SuppressWarnings("ArrayRecordComponent")
   public record Mark(
       int statement,
       long writes,
+      long[] appended,
       long locks,
       TransactionLocks.Mark others,
       @Nullable Schema schema,
@@ -99,7 +102,7 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
   private List<String> exports = List.of();
   private boolean ended;
   private boolean submitted;
-  private boolean retentionDue;
+  boolean retentionDue;
 
   SqlTransaction(SqlStore store, Isolation isolation, boolean readOnly, Interrupts interrupts) {
     super(interrupts, store.lockWaits);
@@ -291,7 +294,14 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
   private Mark point() {
     requireOpen();
     long shards = branches == null ? 0 : branches.position;
-    return new Mark(statement, writeCount(), lockCount(), locks.mark(), changedSchema, shards);
+    return new Mark(
+        statement,
+        writeCount(),
+        tables.markAppends(),
+        lockCount(),
+        locks.mark(),
+        changedSchema,
+        shards);
   }
 
   /// Undoes later changes, and releases the locks taken for them.
@@ -308,6 +318,7 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
   void undo(Mark mark, boolean releasesLocks) {
     undoBranches(mark.shards(), releasesLocks);
     undoAfter(mark.writes());
+    tables.undoAppends(mark.appended());
     if (signals != null) {
       signals.undoAfter(mark.statement());
     }
@@ -455,7 +466,8 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
       }
       deferred.checkBeforeCommit(this);
       takeTicket();
-      durable = branches == null ? apply() : branches.commit(this::apply);
+      Supplier<CompletableFuture<Void>> local = () -> tables.commit(readers > 0, this::apply);
+      durable = branches == null ? local.get() : branches.commit(local);
     } catch (OutOfMemoryError e) {
       if (!submitted) {
         throw e;
@@ -540,17 +552,13 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
     submitted = true;
   }
 
-  /// Adds the writes to time series. Their stored form depends on the latest committed segments.
-  void writeSeries(WriteBatch batch, Schema schema) {
-    retentionDue |= tables.writeSeries(batch, schema);
-  }
-
   /// Counts an open result that may read this transaction's writes, or the end of one.
   void addReaders(int count) {
     readers += count;
     if (readers == 0 && stagedWrites != null) {
       stagedWrites.close();
     }
+    tables.noteReaders(readers);
   }
 
   private void releaseView() {
@@ -573,6 +581,7 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
     if (!exports.isEmpty()) {
       exports.forEach(store.exportedSnapshots::remove);
     }
+    tables.close(readers > 0, submitted);
     store.forget(obsolete);
     if (isWriter()) {
       store.writers.decrementAndGet();

@@ -1,5 +1,7 @@
 package dev.varve.sql.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.Isolation;
 import dev.varve.kv.KeyRange;
@@ -7,6 +9,7 @@ import dev.varve.kv.Keyspace;
 import dev.varve.kv.LimitException;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.txn.StagedWrites;
@@ -216,20 +219,22 @@ final class StagedCommit {
     byte @Nullable [] commit() {
       if (last != null) {
         if (series != null) {
-          var _ = new SeriesCommit(table(), series, batch).write(store);
+          Table table = requireNonNull(tableOf(store.schema(), state.space));
+          var _ = new SeriesCommit(store, table, series, batch).write(List.of());
         }
         state.raiseCeiling(last);
         store.commitAside(grows ? batch : batch.markFreesSpace());
       }
       return last;
     }
+  }
 
-    private Table table() {
-      return store.schema().catalog().entries().stream()
-          .flatMap(entry -> entry.definition() instanceof Table table ? Stream.of(table) : null)
-          .filter(table -> table.space().equals(state.space))
-          .findFirst()
-          .orElseThrow();
-    }
+  /// Returns the table whose rows are in a space, or null.
+  static @Nullable Table tableOf(Schema schema, Space space) {
+    return schema.catalog().entries().stream()
+        .flatMap(entry -> entry.definition() instanceof Table table ? Stream.of(table) : null)
+        .filter(table -> table.space().equals(space))
+        .findFirst()
+        .orElse(null);
   }
 }

@@ -23,14 +23,12 @@ import dev.varve.sql.syntax.Name;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.WriteSet;
-import dev.varve.sql.type.Names;
-import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -356,7 +354,9 @@ public sealed class StatementContext extends CallingContext implements AutoClose
     Entries entries = entries(index.space(), keys, reverse);
     return cursor(
         table,
-        index.holdsRows() ? entries : new Entries.Indexed(entries, key -> indexedRow(table, key)),
+        index.holdsRows()
+            ? entries
+            : new Entries.Indexed(entries, new IndexedRows(this, table, columns)),
         columns);
   }
 
@@ -424,20 +424,11 @@ public sealed class StatementContext extends CallingContext implements AutoClose
 
   /// Reads rows whose keys came from an index.
   public RowCursor fetch(Table table, Iterable<byte[]> keys, int[] columns) {
-    return cursor(table, new Entries.Listed(keys, key -> indexedRow(table, key)), columns);
+    return cursor(table, new Entries.Listed(keys, new IndexedRows(this, table, columns)), columns);
   }
 
   byte[] indexedRow(Table table, byte[] key) {
-    byte[] row = read(table.space(), key);
-    if (row == null) {
-      throw new SqlException(
-          SqlState.DATA_CORRUPTED,
-          "an index of "
-              + Names.quote(table.name())
-              + " refers to a missing row; run 'varve verify --deep', or REINDEX if a function of"
-              + " the index has changed");
-    }
-    return row;
+    return IndexedRows.read(this, table, key, null);
   }
 
   RowCursor cursor(Table table, Entries entries, int[] columns) {
@@ -458,9 +449,13 @@ public sealed class StatementContext extends CallingContext implements AutoClose
     cursors.remove(cursor);
   }
 
-  byte @Nullable [] read(Space space, byte[] key) {
+  final byte @Nullable [] read(Space space, byte[] key) {
+    return read(space, key, null);
+  }
+
+  byte @Nullable [] read(Space space, byte[] key, @Nullable BitSet slots) {
     WriteSet own = transaction.findWrites(space);
-    WriteSet.Version version = own == null ? null : own.version(key, statement);
+    WriteSet.Version version = own == null ? null : own.visible(key, statement);
     if (version != null) {
       return version.value();
     }
@@ -468,7 +463,7 @@ public sealed class StatementContext extends CallingContext implements AutoClose
       transaction.reads.add(space, KeyRange.closed(key, key));
     }
     transaction.observe(key);
-    return view.get(space, key);
+    return view.get(space, key, slots);
   }
 
   Entries entries(Space space, KeyRange range, boolean reverse) {
@@ -483,7 +478,7 @@ public sealed class StatementContext extends CallingContext implements AutoClose
     WriteSet own = transaction.findWrites(space);
     return own == null || own.isEmpty()
         ? stored
-        : new MergedEntries(stored, own, range, reverse, statement);
+        : MergedEntries.of(stored, own, range, reverse, statement);
   }
 
   /// Returns the statement's writer for a table.

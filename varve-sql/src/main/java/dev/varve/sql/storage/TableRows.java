@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.txn.ModeLock;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.txn.WriteSet.Node;
+import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.Values;
@@ -35,6 +36,12 @@ final class TableRows {
   private final byte @Nullable [] seriesPrefix;
   private final int timeColumn;
   private final RowCodec codec = new RowCodec();
+
+  private @Nullable AppendedRows appended;
+  private int inserts;
+
+  /// The last key that got a new row id in the column store.
+  private byte @Nullable [] newKey;
 
   /// The key of the row that was stored last.
   byte @Nullable [] lastKey;
@@ -63,16 +70,70 @@ final class TableRows {
       return Keys.of(table, primary, row, primary.columns());
     }
     if (seriesPrefix != null) {
-      long id =
-          oldKey == null ? writes.space.lastRowId.incrementAndGet() : SeriesKey.of(oldKey).id();
+      long id = oldKey == null ? newRowId() : SeriesKey.of(oldKey).id();
       long time = timeColumn < 0 ? 0 : DateTimes.micros(requireNonNull(row[timeColumn]));
-      return new SeriesKey(time, id).bytes(seriesPrefix);
+      byte[] key = new SeriesKey(time, id).bytes(seriesPrefix);
+      newKey = oldKey == null ? key : null;
+      return key;
     }
     return oldKey != null
         ? oldKey
         : Keys.start(table.space())
             .writeLong(writes.space.lastRowId.incrementAndGet())
             .toByteArray();
+  }
+
+  private long newRowId() {
+    AppendedRows appending = timeColumn < 0 ? appending() : null;
+    return appending == null ? writes.space.lastRowId.incrementAndGet() : appending.newId();
+  }
+
+  /// A synced table numbers its rows without gaps, unless it is a time series.
+  boolean mayAppend() {
+    return transaction.store.gate.isOpen() && (capture == null || timeColumn >= 0);
+  }
+
+  /// Returns null until the transaction has inserted enough rows for a segment, or is about to.
+  private @Nullable AppendedRows appending() {
+    if (appended == null
+        && (transaction.tables.expectsBulk || VectorInsert.isBulk(inserts))
+        && mayAppend()) {
+      appended = transaction.tables.appending(writes, timeColumn >= 0);
+    }
+    return appended;
+  }
+
+  /// Adds a row to a segment, if its key is new and follows the others.
+  private boolean append(byte[] key, byte[] stored, boolean existing) {
+    AppendedRows rows = timeColumn < 0 ? appended : appending();
+    inserts++;
+    if (rows == null || !(existing || key == newKey) || !rows.accepts(SeriesKey.of(key))) {
+      return false;
+    }
+    rows.add(table, SeriesKey.of(key), stored);
+    return true;
+  }
+
+  /// Adds valid rows to a table without indexes, unless they are out of order.
+  boolean append(ColumnVector[] columns, int count) {
+    AppendedRows rows = transaction.tables.appending(writes, timeColumn >= 0);
+    appended = rows;
+    if (times != null) {
+      long[] micros = columns[timeColumn].longs;
+      for (int row = 1; row < count; row++) {
+        if (micros[row] < micros[row - 1]) {
+          return false;
+        }
+      }
+      if (!rows.accepts(new SeriesKey(micros[0], writes.space.lastRowId.get() + 1))) {
+        return false;
+      }
+      for (int row = 0; row < count; row++) {
+        times.written.add(micros[row], micros[row]);
+      }
+    }
+    rows.add(table, columns, count);
+    return true;
   }
 
   /// Locks a key for writing. With a fixed snapshot, the key must not have changed since then.
@@ -141,7 +202,9 @@ final class TableRows {
       @Nullable Object[] row,
       boolean existing) {
     Index primary = table.primaryKey();
-    if (seriesPrefix != null || !pack(context, writes, key, stored, primary != null)) {
+    if (seriesPrefix != null
+        ? !append(key, stored, existing)
+        : !pack(context, writes, key, stored, primary != null)) {
       // No other transaction can have changed a key that contains this row's id.
       Node node =
           seriesPrefix == null
@@ -293,7 +356,7 @@ final class TableRows {
     KeyRange range = KeyRange.prefix(shared.key);
     transaction.observe(shared.set.space.space);
     try (Entries entries =
-        new MergedEntries(
+        MergedEntries.of(
             SpaceState.of(shared.set).committed(range),
             shared.set,
             range,

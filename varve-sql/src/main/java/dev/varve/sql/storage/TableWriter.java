@@ -69,6 +69,10 @@ public final class TableWriter {
         && !context.schema().entry(table.id()).flags().contains(Entry.Flag.FOREIGN_KEYS_DISABLED);
   }
 
+  boolean isLocal() {
+    return remote == null;
+  }
+
   /// Returns the triggers that can fire, or null if there are none.
   public @Nullable Triggers triggers() {
     return triggers;
@@ -339,6 +343,9 @@ public final class TableWriter {
 
   private boolean isWritten(Node node) {
     WriteSet.Version version = node.version();
+    if (version == null && node.set.appended != null) {
+      version = node.set.appended.version(node.key, Integer.MAX_VALUE);
+    }
     return version != null && version.statement() >= context.statement;
   }
 

@@ -1,6 +1,9 @@
 package dev.varve.sql.table;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.storage.RowCursor;
+import dev.varve.sql.storage.ZoneBound;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
@@ -13,9 +16,28 @@ class CursorRows implements RowSource.Rows {
   private static final int FEW_ROWS = 16;
 
   private @Nullable RowCursor cursor;
+  private boolean @Nullable [] deferred;
 
   CursorRows(@Nullable RowCursor first) {
     cursor = first;
+  }
+
+  @Override
+  public boolean defer(boolean[] late) {
+    deferred = cursor != null && cursor.defer(late) ? late : null;
+    return deferred != null;
+  }
+
+  @Override
+  public void fill(int column, int[] rows, int count, ColumnVector into) {
+    requireNonNull(cursor).fill(column, rows, count, into);
+  }
+
+  @Override
+  public void narrow(ZoneBound bound) {
+    if (cursor != null) {
+      cursor.narrow(bound);
+    }
   }
 
   /// Opens the cursor that follows the current one, if any.
@@ -31,6 +53,9 @@ class CursorRows implements RowSource.Rows {
   final void continueWith(Supplier<@Nullable RowCursor> next) {
     close();
     cursor = next.get();
+    if (cursor != null && deferred != null) {
+      var _ = cursor.defer(deferred);
+    }
   }
 
   /// Stores a row, and returns the size of its large values.
@@ -47,7 +72,11 @@ class CursorRows implements RowSource.Rows {
   public int read(ColumnVector[] into, int max) {
     int count = 0;
     long bytes = 0;
-    while (cursor != null && max <= FEW_ROWS && count < max && bytes < TARGET_BYTES) {
+    while (cursor != null
+        && deferred == null
+        && max <= FEW_ROWS
+        && count < max
+        && bytes < TARGET_BYTES) {
       if (cursor.next()) {
         bytes += store(cursor.row(), into, count++);
       } else {
@@ -55,6 +84,7 @@ class CursorRows implements RowSource.Rows {
       }
     }
     while (cursor != null && count == 0) {
+      cursor.encode();
       count = cursor.nextBatch(into, max);
       if (count == 0) {
         continueWith(this::following);

@@ -51,7 +51,19 @@ public record IndexRanges(
   public record Choices(int count, boolean arrays) {}
 
   /// An inclusive bound by which a column store skips segments.
-  public record Zone(int column, boolean upper) {}
+  public record Zone(int column, boolean upper) {
+    /// Pairs the zones with the operands from `first` on.
+    static List<ZoneBound> bounds(List<Zone> zones, @Nullable Object[] operands, int first) {
+      List<ZoneBound> bounds = new ArrayList<>();
+      for (int i = 0; i < zones.size(); i++) {
+        Object value = operands[first + i];
+        if (value != null) {
+          bounds.add(new ZoneBound(zones.get(i).column, zones.get(i).upper, value));
+        }
+      }
+      return bounds;
+    }
+  }
 
   @Override
   public Rows open(Request request) {
@@ -72,10 +84,11 @@ public record IndexRanges(
     if (index.holdsRows()) {
       return RowPieces.of(
           KeyPieces.of(statement, table, index, ranges.getFirst(), reverse, request.columns()),
-          false);
+          false,
+          bounds(request.operands()));
     }
     return optional && isLarge(statement, ranges)
-        ? RowPieces.of(KeyPieces.of(statement, table, request.columns()), true)
+        ? RowPieces.of(KeyPieces.of(statement, table, request.columns()), true, List.of())
         : null;
   }
 
@@ -140,15 +153,7 @@ public record IndexRanges(
   }
 
   private List<ZoneBound> bounds(@Nullable Object[] arguments) {
-    List<ZoneBound> bounds = new ArrayList<>();
-    int at = leading.stream().mapToInt(Choices::count).sum();
-    for (Zone zone : zones) {
-      Object value = arguments[at++];
-      if (value != null) {
-        bounds.add(new ZoneBound(zone.column, zone.upper, value));
-      }
-    }
-    return bounds;
+    return Zone.bounds(zones, arguments, leading.stream().mapToInt(Choices::count).sum());
   }
 
   /// Returns the ranges in scan order.

@@ -1,15 +1,20 @@
 package dev.varve.sql.table;
 
 import dev.varve.sql.storage.KeyPieces;
+import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.ZoneBound;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The pieces of a row table.
+/// The pieces of a table.
 ///
 /// @param replaceIndex whether the whole table is read in place of an index
-record RowPieces(KeyPieces keys, boolean replaceIndex) implements RowSource.Pieces {
-  static @Nullable RowPieces of(@Nullable KeyPieces keys, boolean replaceIndex) {
-    return keys == null ? null : new RowPieces(keys, replaceIndex);
+record RowPieces(KeyPieces keys, boolean replaceIndex, List<ZoneBound> bounds)
+    implements RowSource.Pieces {
+  static @Nullable RowPieces of(
+      @Nullable KeyPieces keys, boolean replaceIndex, List<ZoneBound> bounds) {
+    return keys == null ? null : new RowPieces(keys, replaceIndex, bounds);
   }
 
   @Override
@@ -19,7 +24,9 @@ record RowPieces(KeyPieces keys, boolean replaceIndex) implements RowSource.Piec
 
   @Override
   public RowSource.Rows open(int piece, StatementContext worker) {
-    return new CursorRows(keys.open(piece, worker)) {
+    RowCursor cursor = keys.open(piece, worker);
+    cursor.narrow(bounds);
+    return new CursorRows(cursor) {
       @Override
       public boolean abandonedIndex() {
         return replaceIndex;

@@ -1,19 +1,36 @@
 package dev.varve.sql.table;
 
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.pgcatalog.Rows;
 import dev.varve.sql.storage.KeyPieces;
+import dev.varve.sql.storage.RowCursor;
+import dev.varve.sql.storage.ZoneBound;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// All rows of a table, whether it stores rows or columns.
-public record WholeTable(Table table) implements RowSource {
+/// All rows of a table, whether it stores rows or columns. The operands are the zone bounds, by
+/// which the column store may leave rows out.
+public record WholeTable(Table table, List<IndexRanges.Zone> zones) implements RowSource {
+  /// Creates a source without bounds.
+  public WholeTable(Table table) {
+    this(table, List.of());
+  }
+
   @Override
   public Rows open(Request request) {
-    return new CursorRows(request.statement().scan(table, request.columns()));
+    RowCursor cursor = request.statement().scan(table, request.columns());
+    if (!zones.isEmpty()) {
+      cursor.narrow(bounds(request));
+    }
+    return new CursorRows(cursor);
   }
 
   @Override
   public @Nullable Pieces split(Request request) {
-    return RowPieces.of(KeyPieces.of(request.statement(), table, request.columns()), false);
+    return RowPieces.of(
+        KeyPieces.of(request.statement(), table, request.columns()), false, bounds(request));
+  }
+
+  private List<ZoneBound> bounds(Request request) {
+    return IndexRanges.Zone.bounds(zones, request.operands(), 0);
   }
 }

@@ -116,6 +116,9 @@ public final class WriteSet {
   public final SharedSpace space;
   public long rowDelta;
 
+  /// The new rows of a columnar space that are not in this set, if there have been any.
+  public @Nullable Appended appended;
+
   @Nullable StagedPart staged;
   int spills;
 
@@ -272,7 +275,7 @@ public final class WriteSet {
 
   /// Returns whether the set has no keys, in memory or staged.
   public boolean isEmpty() {
-    return first() == null && staged == null && packed == null;
+    return first() == null && staged == null && packed == null && appended == null;
   }
 
   /// Returns whether some writes are staged, so that the nodes are not all of them.
@@ -390,12 +393,23 @@ public final class WriteSet {
   /// Returns the latest value of a locked key whose node is not at hand.
   public byte @Nullable [] latest(byte[] key) {
     Version version = version(key, Integer.MAX_VALUE);
-    return version != null ? version.value() : space.committed(key);
+    return version != null ? version.value() : unwritten(key);
   }
 
   /// Returns the latest value of a locked key, including this transaction's own writes.
   public byte @Nullable [] latest(Node node) {
     Version version = node.version();
-    return version != null ? version.value() : space.committed(node.key);
+    return version != null ? version.value() : unwritten(node.key);
+  }
+
+  private byte @Nullable [] unwritten(byte[] key) {
+    Version version = appended == null ? null : appended.version(key, Integer.MAX_VALUE);
+    return version != null ? version.value() : space.committed(key);
+  }
+
+  /// Like [#version], and also finds an appended row.
+  public @Nullable Version visible(byte[] key, int statement) {
+    Version version = version(key, statement);
+    return version == null && appended != null ? appended.version(key, statement) : version;
   }
 }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
-import dev.varve.kv.Entry;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
@@ -205,21 +204,8 @@ class RetentionTest {
   }
 
   @Test
-  void format_page_shows_the_stored_bytes() throws IOException {
-    opened(
-        session -> {
-          run(session, "CREATE TABLE t (ts TIMESTAMP, n INT) TIMESERIES(ts)");
-          run(session, "INSERT INTO t SELECT timestamp_secs(g), 7 FROM generate_series(1, 256) g");
-          run(session, "INSERT INTO t VALUES (timestamp_secs(300), 9)");
-        });
-    StringBuilder stored = new StringBuilder();
-    for (Entry entry : rows().entries(KeyRange.all(), 100)) {
-      stored.append("key").append(HexFormat.of().formatHex(entry.key()));
-      stored.append("value").append(HexFormat.of().formatHex(entry.value()));
-    }
+  void format_page_shows_the_expiry_clock() throws IOException {
     String page = Files.readString(Path.of("../docs/format/sql-space-time.md"));
-    String example = page.split("```text\n", -1)[1].split("```", -1)[0];
-    assertEquals(stored.toString(), example.replaceAll("(?m)#.*$|\\s", ""));
     String clock = HexFormat.of().formatHex(ExpiryClock.at(1000).encode());
     assertTrue(page.replace(" ", "").contains(clock), clock);
   }

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ public final class Workspace {
   private final Supplier<StatementContext> context;
   private final Supplier<Store> store;
   private final Runnable cancellation;
+  private BiPredicate<MemoryReservation, Long> attempt = MemoryReservation::tryReserve;
   private final Set<SpillFile> files = new HashSet<>();
   private @Nullable MemoryReservation reservation;
   private long reserved;
@@ -40,6 +42,8 @@ public final class Workspace {
 
   public Workspace(Supplier<StatementContext> context) {
     this(context, () -> context.get().store(), () -> context.get().checkCancelled());
+    attempt =
+        (held, bytes) -> context.get().transaction().memory().shared().tryReserve(held, bytes);
   }
 
   /// Creates a workspace that outlives its statement, and so can only store rows.
@@ -118,7 +122,7 @@ public final class Workspace {
     }
     if (force) {
       reservation.reserve(bytes);
-    } else if (HEAP_USED.get() + bytes > HEAP_LIMIT || !reservation.tryReserve(bytes)) {
+    } else if (HEAP_USED.get() + bytes > HEAP_LIMIT || !attempt.test(reservation, bytes)) {
       return false;
     }
     charge(bytes);

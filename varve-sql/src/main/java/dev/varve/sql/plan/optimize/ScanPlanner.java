@@ -180,7 +180,9 @@ final class ScanPlanner {
   }
 
   private Candidate bestSingleIndex() {
-    Candidate best = finish(new Access.Full(), tableRows, SEEK_COST + tableRows, false, conditions);
+    boolean zoned = scan.table().space().columnar() && scan.table().series() == null;
+    Access.Full all = new Access.Full(zoned ? zones(null) : List.of());
+    Candidate best = finish(all, tableRows, SEEK_COST + tableRows, false, conditions);
     for (int i = 0; scan.table().isVirtual() && i < restrictions.size(); i++) {
       best = goal.cheaper(best, systemLookup(restrictions.get(i)));
     }
@@ -375,7 +377,7 @@ final class ScanPlanner {
         optional ? conditions : without(used));
   }
 
-  private List<Access.Zone> zones(Var time) {
+  private List<Access.Zone> zones(@Nullable Var time) {
     List<Access.Zone> zones = new ArrayList<>();
     for (Restriction r : restrictions) {
       if (r.column() != time

@@ -1,0 +1,266 @@
+package dev.varve.sql.storage;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.kv.Snapshot;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.storage.SegmentEncoder.Encoded;
+import dev.varve.sql.txn.WriteSet;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The [AppendedRows] of one transaction: their memory, their uploads and their commit.
+///
+/// One full part at a time is compressed and [uploaded][SegmentUploads] on another thread while the
+/// next one fills. The commit then adds only the headers. A part that cannot become a segment,
+/// because a concurrent commit has stored one in its place, is copied to the write set first.
+///
+/// @threads one at a time
+final class Appends {
+  /// The mark of a transaction that has appended nothing.
+  static final long[] NONE = {};
+
+  /// A writer, its spare capacity and the one that is being uploaded.
+  private static final int COPIES = 3;
+
+  private static final long STEP_BYTES = 256 << 10;
+
+  /// Signals that the commit must be prepared again.
+  private static final class Overlap extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    Overlap() {
+      super(null, null, false, false);
+    }
+  }
+
+  private record Upload(Space space, long number) {}
+
+  private final SqlTransaction transaction;
+  private final SqlStore store;
+  private final List<AppendedRows> tables = new ArrayList<>();
+  private final List<Upload> uploads = new ArrayList<>();
+  private final long budget;
+
+  /// The part whose upload is running or has failed, and its table.
+  private @Nullable AppendedPart pending;
+
+  private @Nullable AppendedRows pendingTable;
+  private @Nullable CompletableFuture<Encoded> flight;
+  private long bufferBytes;
+  private long charged;
+  private @Nullable Snapshot forReaders;
+
+  Appends(SqlTransaction transaction) {
+    this.transaction = transaction;
+    store = transaction.store;
+    budget = store.storage.store().options().memory().bytes();
+  }
+
+  AppendedRows of(WriteSet writes, boolean series) {
+    AppendedRows rows = find(writes);
+    if (rows == null) {
+      rows = new AppendedRows(this, transaction, writes, series);
+      tables.add(rows);
+    }
+    return rows;
+  }
+
+  private @Nullable AppendedRows find(WriteSet writes) {
+    return tables.stream().filter(rows -> rows.writes == writes).findAny().orElse(null);
+  }
+
+  boolean isEmpty() {
+    return tables.stream().allMatch(rows -> rows.count == 0);
+  }
+
+  long[] mark() {
+    long[] counts = new long[tables.size()];
+    for (int i = 0; i < counts.length; i++) {
+      counts[i] = tables.get(i).count;
+    }
+    return counts;
+  }
+
+  void undo(long[] mark) {
+    for (int i = 0; i < tables.size(); i++) {
+      tables.get(i).truncate(i < mark.length ? mark[i] : 0);
+    }
+  }
+
+  /// Pays for the open parts, or seals the largest if memory is short.
+  void makeSpace() {
+    long needed = 0;
+    for (int i = 0; i < tables.size(); i++) {
+      needed += COPIES * tables.get(i).openWeight();
+    }
+    if (needed <= bufferBytes) {
+      return;
+    }
+    if (needed > 4 * STEP_BYTES && (needed > budget / 4 || store.memory().total() > budget / 2)) {
+      tables.stream().max(Comparator.comparingLong(AppendedRows::openWeight)).orElseThrow().seal();
+    } else {
+      long more = Math.max(needed - bufferBytes, Math.min(STEP_BYTES, needed));
+      charge(more);
+      bufferBytes += more;
+    }
+  }
+
+  private void charge(long bytes) {
+    transaction.memory.charge(bytes);
+    charged += bytes;
+  }
+
+  /// Starts to upload a part, once the one before is stored.
+  void upload(AppendedRows table, AppendedPart part) {
+    settle();
+    pending = part;
+    pendingTable = table;
+    flight =
+        CompletableFuture.supplyAsync(
+            uploading(table, part),
+            task -> Thread.ofPlatform().name("varve-sql-segments").daemon().start(task));
+  }
+
+  private Supplier<Encoded> uploading(AppendedRows table, AppendedPart part) {
+    Upload upload = new Upload(table.state.space, table.state.newSegmentNumber());
+    uploads.add(upload);
+    SegmentWriter writer = requireNonNull(part.writer);
+    SeriesView view = table.view;
+    return () ->
+        store.columns.uploads.upload(
+            upload.space, SegmentEncoder.encode(writer, view, upload.number));
+  }
+
+  /// Completes the pending upload. It throws a failure once, and then tries again.
+  private void settle() {
+    AppendedPart part = pending;
+    if (part != null) {
+      CompletableFuture<Encoded> running = flight;
+      flight = null;
+      Encoded result =
+          running == null ? uploading(requireNonNull(pendingTable), part).get() : join(running);
+      pending = null;
+      charge(part.uploaded(result));
+    }
+  }
+
+  private static Encoded join(CompletableFuture<Encoded> running) {
+    try {
+      return running.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  /// Waits until no other thread reads a part that is about to be cut or dropped.
+  void release(AppendedPart part, boolean dropped) {
+    if (part == pending) {
+      discardFlight();
+      pending = dropped ? null : part;
+    }
+  }
+
+  private void discardFlight() {
+    if (flight != null) {
+      var _ = flight.handle((_, _) -> true).join();
+      flight = null;
+    }
+  }
+
+  /// Runs the transaction's commit, which calls [#validate] and [#segments] under the commit lock.
+  <T> T commit(boolean hasReaders, Supplier<T> commit) {
+    Schema schema = transaction.changedSchema != null ? transaction.changedSchema : store.schema();
+    while (true) {
+      settle();
+      for (AppendedRows table : tables) {
+        table.returnIds();
+        if (StagedCommit.tableOf(schema, table.state.space) != null) {
+          prepare(table);
+        }
+      }
+      keepReadable(hasReaders);
+      try {
+        return commit.get();
+      } catch (Overlap _) {
+        // The next attempt converts that part.
+      }
+    }
+  }
+
+  private void prepare(AppendedRows table) {
+    boolean loose = table.isBetterLoose();
+    for (AppendedPart part : table.parts) {
+      if (part.converted) {
+        continue;
+      }
+      SegmentWriter writer = part.writer;
+      if (loose || part.cut || table.overlaps(part)) {
+        table.convert(part);
+      } else if (writer != null && part.encoded == null) {
+        part.encoded =
+            writer.weight() > StagedCommits.batchBytes(store)
+                ? uploading(table, part).get()
+                : SegmentEncoder.encode(writer, table.view, table.state.newSegmentNumber());
+      }
+    }
+  }
+
+  void validate() {
+    for (AppendedRows table : tables) {
+      for (AppendedPart part : table.parts) {
+        if (!part.converted && part.encoded != null && table.overlaps(part)) {
+          throw new Overlap();
+        }
+      }
+    }
+  }
+
+  /// Returns the segments that the commit adds to a space.
+  List<Encoded> segments(WriteSet writes) {
+    AppendedRows table = find(writes);
+    return table == null
+        ? List.of()
+        : table.parts.stream()
+            .filter(part -> !part.converted)
+            .map(part -> requireNonNull(part.encoded))
+            .toList();
+  }
+
+  /// Lets open results read the uploads, which may be deleted once the transaction has ended.
+  private void keepReadable(boolean hasReaders) {
+    if (hasReaders && forReaders == null && !uploads.isEmpty()) {
+      Snapshot snapshot = store.storage.store().snapshot();
+      forReaders = snapshot;
+      tables.forEach(table -> table.view = table.view.at(snapshot));
+    }
+  }
+
+  void readersEnded() {
+    if (forReaders != null) {
+      forReaders.close();
+    }
+  }
+
+  /// Deletes the uploads that no commit has adopted.
+  ///
+  /// @param undecided whether the commit may still take effect, so that the next open must do that
+  void close(boolean hasReaders, boolean undecided) {
+    discardFlight();
+    transaction.memory.charge(-charged);
+    tables.forEach(AppendedRows::close);
+    keepReadable(hasReaders);
+    if (!undecided) {
+      uploads.forEach(upload -> store.columns.uploads.abandon(upload.space, upload.number));
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.ColumnChunk.LargeValue;
+import dev.varve.sql.storage.SegmentEncoder.Encoded;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// Adds changes of segments and loose entries to a batch, and keeps the recorded size right. The
+/// caller holds the commit lock.
+final class SegmentChanges {
+  private final SeriesView view;
+  private final Keyspace keyspace;
+  private final WriteBatch batch;
+  private final Set<LargeValue> carried = new HashSet<>();
+  long size;
+
+  SegmentChanges(SeriesView latest, WriteBatch batch) {
+    view = latest;
+    keyspace = view.store.keyspace(view.space.engine());
+    this.batch = batch;
+    size = view.size();
+  }
+
+  /// Encodes rows as segments, none of which spans the rows that a transaction is appending.
+  static void rewrite(Table table, SeriesView view, SeriesEntries rows, Consumer<Encoded> sink) {
+    SpaceState state = view.store.find(view.space);
+    SegmentLimits limits = SegmentLimits.of(view.store, table);
+    for (boolean more = state != null && rows.next(); more && state != null; ) {
+      SegmentWriter writer = new SegmentWriter(table, limits);
+      SeriesKey fence = state.fences.higher(rows.place());
+      do {
+        rows.copyTo(writer);
+        more = rows.next();
+      } while (more && writer.free() > 0 && (fence == null || fence.isAfter(rows.place())));
+      sink.accept(SegmentEncoder.encode(writer, view, state.newSegmentNumber()));
+    }
+  }
+
+  /// Adds a segment, which may have been [uploaded][SegmentUploads].
+  void add(Encoded segment) {
+    put(segment.last().bytes(view.segmentPrefix), segment.header());
+    segment.outside().forEach(entry -> batch.put(keyspace, entry.getKey(), entry.getValue()));
+    if (segment.uploaded()) {
+      view.store.columns.uploads.adopt(batch, view.space, segment.number());
+    }
+    carried.addAll(segment.carried());
+    size += segment.outsideBytes();
+  }
+
+  /// Deletes a segment's header. This must precede the addition of one with the same last row.
+  void removeHeader(Segment segment) {
+    delete(segment.last.bytes(view.segmentPrefix), segment.header.bytes.length);
+  }
+
+  /// Deletes the rest of a segment, except for the large values of those that were added.
+  void removeOutside(Segment segment) {
+    segment.outsideKeys(view, carried).forEach(key -> batch.delete(keyspace, key));
+    size -= segment.header.outsideBytes;
+  }
+
+  void put(byte[] key, byte[] value) {
+    batch.put(keyspace, key, value);
+    size += key.length + value.length;
+  }
+
+  void delete(byte[] key, long valueSize) {
+    batch.delete(keyspace, key);
+    size -= key.length + valueSize;
+  }
+
+  void finish() {
+    batch.put(keyspace, view.sizeKey, ByteBuffer.allocate(Long.BYTES).putLong(size).array());
+  }
+}

@@ -1,0 +1,276 @@
+package dev.varve.sql.storage;
+
+import static dev.varve.sql.storage.ColumnChunk.POWERS;
+import static dev.varve.sql.storage.IntegerList.BLOCK;
+
+import dev.varve.sql.catalog.TimeSeries;
+import dev.varve.sql.storage.ColumnChunk.LargeValue;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.Deflater;
+
+/// Compresses the rows of a [SegmentWriter], which it leaves unchanged.
+final class SegmentEncoder {
+  /// A segment's entries.
+  ///
+  /// @param number part of the keys of `outside`
+  /// @param outside its chunks and large values, unless they are [uploaded][SegmentUploads]
+  /// @param carried the large values of older segments that it refers to
+  record Encoded(
+      SeriesKey first,
+      SeriesKey last,
+      byte[] header,
+      long number,
+      List<Map.Entry<byte[], byte[]>> outside,
+      List<LargeValue> carried,
+      long outsideBytes,
+      boolean uploaded) {
+    Encoded asUploaded() {
+      return new Encoded(first, last, header, number, List.of(), carried, outsideBytes, true);
+    }
+  }
+
+  /// A segment of up to this many rows keeps longer chunks in its header, to save entries.
+  private static final int FEW_ROWS = 512;
+
+  private static final int INLINE_BYTES = 512;
+  private static final int INLINE_BYTES_OF_FEW = 4096;
+  private static final int HEADER_BYTES = 32 << 10;
+
+  private final SegmentWriter source;
+  private final SeriesView view;
+  private final long number;
+  private final int rows;
+  private final ByteOutput parts = new ByteOutput();
+  private final ByteOutput chunk = new ByteOutput();
+  private final IntegerListWriter lists = new IntegerListWriter(chunk);
+  private final long[] scratch;
+  private final List<Map.Entry<byte[], byte[]>> outside = new ArrayList<>();
+  private final List<LargeValue> carried = new ArrayList<>();
+  private long outsideBytes;
+  private long largeBytes;
+  private int nextLargePart;
+
+  private SegmentEncoder(SegmentWriter source, SeriesView view, long number) {
+    this.source = source;
+    this.view = view;
+    this.number = number;
+    rows = source.rows();
+    scratch = new long[rows];
+    nextLargePart = SegmentHeader.FIRST_SLOT + source.slots.length;
+  }
+
+  /// Encodes at least one row.
+  ///
+  /// @param number one that no other segment of the space has had
+  static Encoded encode(SegmentWriter source, SeriesView view, long number) {
+    return new SegmentEncoder(source, view, number).encode();
+  }
+
+  private Encoded encode() {
+    start(0);
+    writeLongs(SegmentHeader.TIMES, source.times);
+    start(0);
+    writeLongs(SegmentHeader.IDS, source.ids);
+    for (int slot = 0; slot < source.slots.length; slot++) {
+      ColumnBuffer column = source.slots[slot];
+      if (column == null) {
+        parts.put(slot == source.timeSlot ? ColumnChunk.TIME : ColumnChunk.NULLS);
+      } else {
+        writeColumn(SegmentHeader.FIRST_SLOT + slot, column);
+      }
+    }
+    ByteOutput header = new ByteOutput().put(SegmentHeader.VERSION).number(rows);
+    header.number(source.time(0)).number(source.id(0));
+    header.number(source.weight() - largeBytes).number(outsideBytes);
+    if (outsideBytes != 0) {
+      header.number(number);
+    }
+    header.number(source.slots.length).put(parts.bytes, 0, parts.size);
+    return new Encoded(
+        source.key(0),
+        source.key(rows - 1),
+        header.padded(),
+        number,
+        outside,
+        carried,
+        outsideBytes,
+        false);
+  }
+
+  private void start(int flags) {
+    chunk.size = 0;
+    chunk.put(flags);
+  }
+
+  private void writeColumn(int part, ColumnBuffer column) {
+    boolean[] nulls = column.nulls;
+    int absent = 0;
+    for (int row = 0; nulls != null && row < rows; row++) {
+      scratch[row] = nulls[row] ? 1 : 0;
+      absent += (int) scratch[row];
+    }
+    if (absent == rows) {
+      parts.put(ColumnChunk.NULLS);
+      return;
+    }
+    start(absent == 0 ? 0 : ColumnChunk.HAS_NULLS);
+    long[] values = column.values;
+    if (absent > 0) {
+      lists.write(scratch, rows);
+      values = withoutGaps(column);
+    }
+    if (column.words != null) {
+      lists.write(values, rows);
+      writeWords(part, column.words, column.type);
+    } else if (column.type.layout() == SqlType.Layout.DOUBLE) {
+      writeDoubles(part, values);
+    } else {
+      writeLongs(part, values);
+    }
+  }
+
+  /// Gives each null row a neighbour's value, which widens no frame and lengthens a run.
+  private long[] withoutGaps(ColumnBuffer column) {
+    int first = 0;
+    while (column.isNull(first)) {
+      first++;
+    }
+    long[] values = new long[rows];
+    long value = column.values[first];
+    for (int row = 0; row < rows; row++) {
+      value = column.isNull(row) ? value : column.values[row];
+      values[row] = value;
+    }
+    return values;
+  }
+
+  private void writeLongs(int part, long[] values) {
+    lists.write(values, rows);
+    parts.put(ColumnChunk.LONGS).number(lists.min).number(lists.max - lists.min);
+    place(part);
+  }
+
+  private void writeDoubles(int part, long[] bits) {
+    long min = Long.MAX_VALUE;
+    long max = Long.MIN_VALUE;
+    for (int row = 0; row < rows; row++) {
+      min = Math.min(min, ordered(bits[row]));
+      max = Math.max(max, ordered(bits[row]));
+    }
+    parts.put(ColumnChunk.DOUBLES).number(ordered(min)).number(ordered(max) - ordered(min));
+    int start = chunk.size;
+    writeDigits(bits);
+    int end = chunk.size;
+    // Long decimals may be widened floats, whose bits pack better.
+    if (end - start > Float.BYTES * rows) {
+      lists.write(bits, rows);
+    }
+    int length = chunk.size - end;
+    if (length > 0 && length < end - start) {
+      System.arraycopy(chunk.bytes, end, chunk.bytes, start, length);
+      chunk.size = start + length;
+    } else {
+      chunk.size = end;
+      chunk.bytes[0] |= ColumnChunk.SCALED;
+    }
+    place(part);
+  }
+
+  /// Converts between a double's bits and a long that sorts like the double.
+  private static long ordered(long bits) {
+    return bits ^ ((bits >> 63) >>> 1);
+  }
+
+  /// Measurements are often short decimals, so a value becomes its digits and the correction,
+  /// usually zero, that restores its bits.
+  private void writeDigits(long[] bits) {
+    long[] scales = new long[Math.ceilDiv(rows, BLOCK)];
+    long[] corrections = new long[rows];
+    for (int block = 0; block < scales.length; block++) {
+      int from = block * BLOCK;
+      int to = Math.min(from + BLOCK, rows);
+      scales[block] = PackedDoubles.scale(bits, from, to);
+      double power = POWERS[(int) scales[block]];
+      for (int i = from; i < to; i++) {
+        scratch[i] = (long) Math.rint(Double.longBitsToDouble(bits[i]) * power);
+        corrections[i] = bits[i] - Double.doubleToRawLongBits(scratch[i] / power);
+      }
+    }
+    lists.write(scratch, rows);
+    lists.write(scales, scales.length);
+    lists.write(corrections, rows);
+  }
+
+  private void writeWords(int part, WordBuffer words, SqlType type) {
+    for (int code = 0; code < words.count; code++) {
+      scratch[code] = (long) words.offsets[code + 1] - words.offsets[code];
+    }
+    words.large.keySet().forEach(code -> scratch[code] = -1);
+    chunk.number(words.count);
+    lists.write(scratch, words.count);
+    int head = chunk.size;
+    int start = chunk.number(words.bytes.size).size;
+    chunk.put(words.bytes.bytes, 0, words.bytes.size);
+    words.large.forEach(
+        (code, value) -> store(value).write(chunk.bytes, start + words.offsets[code]));
+    if (words.bytes.size > 256 && deflates(type)) {
+      deflate(head, start);
+    }
+    parts.put(words.large.isEmpty() ? ColumnChunk.WORDS : ColumnChunk.LARGE_WORDS);
+    place(part);
+  }
+
+  /// The store's own compression decodes faster, but does not help a table's size limit or its log.
+  private boolean deflates(SqlType type) {
+    TimeSeries series = source.table.series();
+    return (type.kind() == SqlType.Kind.TEXT || type.kind() == SqlType.Kind.JSON)
+        && (rows <= FEW_ROWS || (series != null && series.hasRetention()));
+  }
+
+  /// Compresses the chunk from `start` on, and replaces its length at `head`, if it shrinks.
+  private void deflate(int head, int start) {
+    try (Deflater deflater = new Deflater(Deflater.BEST_SPEED)) {
+      deflater.setInput(chunk.bytes, start, chunk.size - start);
+      deflater.finish();
+      byte[] packed = new byte[chunk.size - start - 1];
+      int size = deflater.deflate(packed);
+      if (deflater.finished()) {
+        chunk.size = head;
+        chunk.number(size).put(packed, 0, size);
+        chunk.bytes[0] |= ColumnChunk.DEFLATED;
+      }
+    }
+  }
+
+  private LargeValue store(Object value) {
+    if (value instanceof byte[] bytes) {
+      largeBytes += bytes.length;
+      add(nextLargePart, bytes);
+      return new LargeValue(number, nextLargePart++, bytes.length);
+    }
+    LargeValue stored = (LargeValue) value;
+    carried.add(stored);
+    outsideBytes += view.partKey(stored.segment(), stored.part()).length + stored.length();
+    return stored;
+  }
+
+  private void place(int part) {
+    int limit =
+        parts.size > HEADER_BYTES ? 16 : rows <= FEW_ROWS ? INLINE_BYTES_OF_FEW : INLINE_BYTES;
+    if (chunk.size <= limit) {
+      parts.number(chunk.size).put(chunk.bytes, 0, chunk.size);
+    } else {
+      parts.number(0);
+      add(part, chunk.padded());
+    }
+  }
+
+  private void add(int part, byte[] value) {
+    byte[] key = view.partKey(number, part);
+    outside.add(Map.entry(key, value));
+    outsideBytes += key.length + value.length;
+  }
+}

@@ -1,0 +1,31 @@
+package dev.varve.sql.storage;
+
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TimeSeries;
+
+/// The size at which a table's segments end.
+///
+/// @param bytes the limit of [SegmentWriter#weight]
+record SegmentLimits(int rows, long bytes) {
+  /// Retention rewrites the segments that it deletes from, so they stay small.
+  private static final int RETAINED_ROWS = 4096;
+
+  private static final long BYTES_MIN = 192 << 10;
+  private static final long BYTES_MAX = 16 << 20;
+
+  static SegmentLimits of(SqlStore store, Table table) {
+    long bytes = Math.min(BYTES_MAX, store.storage.store().options().memory().bytes() / 16);
+    TimeSeries series = table.series();
+    if (series != null && series.maxBytes() > 0) {
+      bytes = Math.min(bytes, series.maxBytes() / 64);
+    }
+    return new SegmentLimits(
+        series != null && series.hasRetention() ? RETAINED_ROWS : SegmentHeader.ROWS_MAX,
+        Math.max(BYTES_MIN, bytes));
+  }
+
+  /// Returns whether a segment is worth merging with its neighbours.
+  boolean isSmall(SegmentHeader header) {
+    return header.rows < rows / 4 && header.weight < bytes / 4;
+  }
+}

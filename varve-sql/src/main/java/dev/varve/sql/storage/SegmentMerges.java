@@ -1,0 +1,276 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.Cursor;
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.RangeEstimate;
+import dev.varve.kv.VarveException;
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.SegmentEncoder.Encoded;
+import dev.varve.sql.type.SqlException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+
+/// Joins small segments, and rewrites large ones with their loose entries, in the background. A
+/// merge reads a snapshot and changes no row, so it takes no lock but that of its final commit.
+///
+/// @threads safe
+final class SegmentMerges {
+  private static final System.Logger LOG = System.getLogger(SegmentMerges.class.getName());
+
+  /// Small segments are joined when they fill a segment, or are this many.
+  private static final int RUN_SEGMENTS = 64;
+
+  /// Between two large segments no more will come, so this many are enough.
+  private static final int CLOSED_RUN_SEGMENTS = 4;
+
+  private static final long IDLE_MILLIS = 5000;
+
+  /// The rows near which segments have changed.
+  private record Request(SeriesKey from, SeriesKey to) {
+    Request with(Request other) {
+      return new Request(
+          from.isAfter(other.from) ? other.from : from, to.isAfter(other.to) ? to : other.to);
+    }
+  }
+
+  /// Adjacent segments, and the last row of the one before them.
+  private record Run(@Nullable SeriesKey after, List<Segment> segments) {
+    KeyRange keys(byte[] prefix) {
+      return SeriesView.span(prefix, after, segments.getLast().last);
+    }
+  }
+
+  private final SqlStore store;
+  private volatile boolean closed;
+
+  // Guarded by this.
+  private final SequencedMap<Space, Request> requests = new LinkedHashMap<>();
+  private @Nullable Thread worker;
+  private boolean working;
+
+  SegmentMerges(SqlStore store) {
+    this.store = store;
+  }
+
+  /// Asks for a look at the segments of some rows, after the running commit.
+  synchronized void request(Space space, SeriesKey from, SeriesKey to) {
+    if (closed || store.isReadOnly() || !store.gate.isOpen()) {
+      return;
+    }
+    requests.merge(space, new Request(from, to), Request::with);
+    if (worker == null) {
+      worker = Thread.ofPlatform().name("varve-sql-merge").daemon().start(this::work);
+    }
+    notifyAll();
+  }
+
+  private synchronized Map.@Nullable Entry<Space, Request> take() {
+    working = false;
+    notifyAll();
+    try {
+      long end = System.nanoTime() + IDLE_MILLIS * 1_000_000;
+      while (requests.isEmpty() && !closed && System.nanoTime() < end) {
+        wait(IDLE_MILLIS);
+      }
+    } catch (InterruptedException _) {
+      requests.clear();
+    }
+    working = !closed && !requests.isEmpty();
+    worker = working ? worker : null;
+    return working ? requests.pollFirstEntry() : null;
+  }
+
+  private void work() {
+    for (Map.Entry<Space, Request> next = take(); next != null; next = take()) {
+      try {
+        step(next.getKey(), next.getValue());
+      } catch (VarveException | SqlException | OutOfMemoryError e) {
+        LOG.log(System.Logger.Level.DEBUG, "Cannot merge segments now", e);
+      } catch (RuntimeException e) {
+        LOG.log(System.Logger.Level.WARNING, "Cannot merge segments", e);
+      }
+    }
+  }
+
+  private void step(Space space, Request request) {
+    ReadView snapshot;
+    synchronized (store) {
+      snapshot = store.view();
+    }
+    try {
+      Table table = StagedCommit.tableOf(snapshot.schema, space);
+      SpaceState state = store.find(space);
+      if (table == null || state == null) {
+        return;
+      }
+      if (snapshot.staged.containsKey(space)) {
+        // The remaining steps of that commit would change these segments again.
+        request(space, request.from, request.to);
+        pause();
+        return;
+      }
+      SeriesView view = snapshot.series(space);
+      Run run = choose(view, state, SegmentLimits.of(store, table), request);
+      if (run != null) {
+        merge(table, view, run);
+        SeriesKey last = run.segments.getLast().last;
+        if (request.to.isAfter(last)) {
+          request(space, new SeriesKey(last.time(), last.id() + 1), request.to);
+        }
+      }
+    } finally {
+      snapshot.release();
+    }
+  }
+
+  private synchronized void pause() {
+    try {
+      for (long end = System.nanoTime() + 100_000_000; !closed && System.nanoTime() < end; ) {
+        wait(100);
+      }
+    } catch (InterruptedException _) {
+      requests.clear();
+    }
+  }
+
+  private static @Nullable Run choose(
+      SeriesView view, SpaceState state, SegmentLimits limits, Request request) {
+    try (Cursor cursor = view.segments()) {
+      SeriesKey after = seekStart(view, cursor, limits, request.from);
+      List<Segment> run = new ArrayList<>();
+      long rows = 0;
+      long weight = 0;
+      for (SeriesKey previous = after; cursor.isValid(); cursor.next()) {
+        Segment segment = view.segment(cursor);
+        rows += segment.rows;
+        weight += segment.header.weight;
+        boolean small = limits.isSmall(segment.header);
+        boolean fenced = previous != null && state.hasFence(previous, segment.last);
+        if (run.size() >= CLOSED_RUN_SEGMENTS
+            && (!small || fenced || rows > limits.rows() || weight > limits.bytes())) {
+          return new Run(after, run);
+        }
+        Run alone = new Run(previous, List.of(segment));
+        RangeEstimate loose = view.stored.estimate(alone.keys(view.rowPrefix));
+        if (SeriesCommit.isDue(segment, loose.count(), loose.bytes())) {
+          return alone;
+        }
+        if (!small || fenced) {
+          if (segment.last.isAfter(request.to)) {
+            break;
+          }
+          run.clear();
+          after = segment.last;
+          rows = 0;
+          weight = 0;
+        } else {
+          run.add(segment);
+          if (run.size() == RUN_SEGMENTS) {
+            return new Run(after, run);
+          }
+        }
+        previous = segment.last;
+      }
+      return null;
+    }
+  }
+
+  /// Moves to the first of the small segments before a row, and returns the row before that.
+  private static @Nullable SeriesKey seekStart(
+      SeriesView view, Cursor cursor, SegmentLimits limits, SeriesKey from) {
+    boolean valid =
+        cursor.seek(from.bytes(view.segmentPrefix)) ? cursor.previous() : cursor.seekToLast();
+    for (int steps = 0;
+        valid && steps < 2 * RUN_SEGMENTS && limits.isSmall(view.segment(cursor).header);
+        steps++) {
+      valid = cursor.previous();
+    }
+    SeriesKey after = valid ? SeriesKey.of(cursor.borrowKey()) : null;
+    var _ = valid ? cursor.next() : cursor.seekToFirst();
+    return after;
+  }
+
+  private void merge(Table table, SeriesView view, Run run) {
+    List<Encoded> merged = new ArrayList<>();
+    List<Long> uploads = new ArrayList<>();
+    try (SeriesEntries rows = new SeriesEntries(view, run.keys(view.rowPrefix), false)) {
+      SegmentChanges.rewrite(
+          table,
+          view,
+          rows,
+          segment -> {
+            uploads.add(segment.number());
+            merged.add(store.columns.uploads.upload(view.space, segment));
+          });
+      synchronized (store) {
+        WriteBatch batch =
+            store.schema().findTable(table.id()) == table ? replace(view, run, merged) : null;
+        if (batch != null) {
+          if (!store.storage.isLocal()) {
+            // A replicated commit that fails may still take effect.
+            uploads.clear();
+          }
+          store.commitAside(batch);
+        }
+      }
+    } finally {
+      uploads.forEach(number -> store.columns.uploads.abandon(view.space, number));
+    }
+  }
+
+  /// Returns the batch that replaces the segments, or null if they have changed.
+  private @Nullable WriteBatch replace(SeriesView view, Run run, List<Encoded> merged) {
+    Keyspace keyspace = store.keyspace(view.space.engine());
+    try (Cursor headers = keyspace.cursor(run.keys(view.segmentPrefix))) {
+      headers.seekToFirst();
+      for (Segment segment : run.segments) {
+        if (!headers.isValid()
+            || !SeriesKey.of(headers.borrowKey()).equals(segment.last)
+            || headers.borrowValue().compareTo(segment.header.bytes) != 0) {
+          return null;
+        }
+        headers.next();
+      }
+    }
+    WriteBatch batch = new WriteBatch();
+    SegmentChanges changes =
+        new SegmentChanges(new SeriesView(store, view.space, keyspace, true), batch);
+    // A loose entry that has changed since the snapshot stays, and overrides the merged row.
+    try (Cursor loose = view.stored.cursor(run.keys(view.rowPrefix))) {
+      for (loose.seekToFirst(); loose.isValid(); loose.next()) {
+        byte[] latest = keyspace.get(loose.key());
+        if (latest == null) {
+          return null;
+        }
+        if (loose.borrowValue().compareTo(latest) == 0) {
+          changes.delete(loose.key(), latest.length);
+        }
+      }
+    }
+    run.segments.forEach(changes::removeHeader);
+    merged.forEach(changes::add);
+    run.segments.forEach(changes::removeOutside);
+    changes.finish();
+    return batch;
+  }
+
+  /// Waits for a running merge, and starts no other.
+  synchronized void close() {
+    closed = true;
+    notifyAll();
+    try {
+      while (working) {
+        wait();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,107 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.EngineKind;
+import dev.varve.kv.Entry;
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceView;
+import dev.varve.kv.VarveException;
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.storage.SegmentEncoder.Encoded;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+
+/// Writes the chunks and large values of a segment to their final place ahead of its header. No
+/// reader finds them until a commit adds that header. A record in the catalog marks them until
+/// then, so that they are deleted after a rollback or a crash.
+///
+/// @threads safe
+final class SegmentUploads {
+  private static final System.Logger LOG = System.getLogger(SegmentUploads.class.getName());
+  private static final byte KIND = 'u';
+  private static final byte FORMAT = 1;
+
+  private final SqlStore store;
+
+  SegmentUploads(SqlStore store) {
+    this.store = store;
+  }
+
+  private static byte[] key(Space space, long number) {
+    return ByteBuffer.allocate(13).put(KIND).putInt(space.id()).putLong(number).array();
+  }
+
+  /// Stores all but a segment's header, and returns what remains to be committed. After a failure
+  /// the caller must [#abandon] it.
+  Encoded upload(Space space, Encoded segment) {
+    if (segment.outside().isEmpty()) {
+      return segment;
+    }
+    Keyspace keyspace = store.keyspace(space.engine());
+    byte[] record = {FORMAT, (byte) space.engine().code()};
+    WriteBatch batch = new WriteBatch();
+    batch.put(store.catalog().keyspace, key(space, segment.number()), record);
+    for (Map.Entry<byte[], byte[]> entry : segment.outside()) {
+      if (batch.byteSize() + entry.getValue().length > StagedCommits.batchBytes(store)) {
+        commit(batch);
+        batch = new WriteBatch();
+      }
+      batch.put(keyspace, entry.getKey(), entry.getValue());
+    }
+    commit(batch);
+    return segment.asUploaded();
+  }
+
+  private void commit(WriteBatch batch) {
+    CommitAdditions.without(() -> store.commitAside(batch));
+  }
+
+  /// Adds the removal of an upload's record to the batch that stores its header.
+  void adopt(WriteBatch batch, Space space, long number) {
+    batch.delete(store.catalog().keyspace, key(space, number));
+  }
+
+  /// Deletes an upload unless a commit has adopted it. No such commit may still be undecided.
+  void abandon(Space space, long number) {
+    try {
+      if (store.catalog().keyspace.contains(key(space, number))) {
+        Keyspace keyspace = store.keyspace(space.engine());
+        WriteBatch batch = new WriteBatch().markFreesSpace();
+        batch.deleteRange(keyspace, new SeriesView(store, space, keyspace, false).partKeys(number));
+        commit(batch.delete(store.catalog().keyspace, key(space, number)));
+      }
+    } catch (VarveException | SqlException e) {
+      LOG.log(System.Logger.Level.DEBUG, "The next open drops this unfinished segment", e);
+    }
+  }
+
+  /// Returns the numbers of a space's uploads.
+  static List<Long> pending(KeyspaceView catalog, Space space) {
+    KeyRange keys = KeyRange.closed(key(space, 0), key(space, Long.MAX_VALUE));
+    return catalog.entries(keys, Integer.MAX_VALUE).stream()
+        .map(entry -> ByteBuffer.wrap(entry.key()).getLong(5))
+        .toList();
+  }
+
+  /// Deletes the uploads of an earlier process or leader, and returns their greatest space id.
+  int recover(Keyspace catalog) {
+    int lastId = 0;
+    for (Entry entry : catalog.entries(KeyRange.prefix(new byte[] {KIND}), Integer.MAX_VALUE)) {
+      if (entry.value()[0] != FORMAT) {
+        throw new SqlException(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "an unfinished segment has format " + entry.value()[0] + "; upgrade Varve");
+      }
+      ByteBuffer key = ByteBuffer.wrap(entry.key());
+      lastId = key.getInt(1);
+      if (!store.isReadOnly()) {
+        abandon(new Space(lastId, EngineKind.ofCode(entry.value()[1]), true), key.getLong(5));
+      }
+    }
+    return lastId;
+  }
+}
