@@ -5,6 +5,7 @@ import dev.varve.cli.console.JsonLine;
 import dev.varve.cli.console.Table;
 import dev.varve.cli.text.Amounts;
 import dev.varve.cli.text.ByteText;
+import dev.varve.cluster.NodeDirectory;
 import dev.varve.kv.Advice;
 import dev.varve.kv.KeyspaceStats;
 import dev.varve.kv.LsmStats;
@@ -12,6 +13,8 @@ import dev.varve.kv.StoreStats;
 import dev.varve.kv.UsageException;
 import dev.varve.server.client.RemoteCluster;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -43,11 +46,13 @@ final class DoctorCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Console console = root.console();
-    try (StoreAccess.Lease lease = root.access().reading()) {
+    String server = server();
+    StoreAccess access = server == null ? root.access() : root.server().access(console, server);
+    try (StoreAccess.Lease lease = access.reading()) {
       StoreStats stats = lease.store().stats();
       List<Advice> advice = lease.store().advice();
       DiskWrites writes = DiskWrites.of(lease.store());
-      List<String> cluster = clusterFindings();
+      List<String> cluster = server == null ? List.of() : clusterFindings(server);
       if (console.isJson()) {
         JsonLine summary =
             new JsonLine()
@@ -85,11 +90,15 @@ final class DoctorCommand implements Callable<Integer> {
     return ExitCode.DONE;
   }
 
-  private List<String> clusterFindings() {
-    String address = root.server().address();
-    if (address == null) {
-      return List.of();
-    }
+  /// Returns the address of `--server`, or of the cluster's node in the directory, or null.
+  private @Nullable String server() {
+    Path directory = root.directory();
+    return directory != null && Files.exists(new NodeDirectory(directory).keyFile())
+        ? new NodeDirectory(directory).settings().address().toString()
+        : root.server().address();
+  }
+
+  private List<String> clusterFindings(String address) {
     try (RemoteCluster node = root.server().cluster(root.console(), address)) {
       return ClusterFindings.withAdvice(node.replicas(), node.layout());
     } catch (UsageException e) {

@@ -76,6 +76,11 @@ final class ServerChoice {
   }
 
   StoreAccess access(Console console) {
+    return access(console, address);
+  }
+
+  /// Reaches the store of the server at an address, with the given login and TLS options.
+  StoreAccess access(Console console, @Nullable String address) {
     return new StoreAccess() {
       @Override
       public Lease existing() {

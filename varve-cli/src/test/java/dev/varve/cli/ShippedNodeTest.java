@@ -106,7 +106,7 @@ final class ShippedNodeTest {
                       || (probes.stream().allMatch(path -> passes(ports.get(2), path))
                           && Ran.varve(status).text().contains(", key "))));
       assertFalse(exit.isDone(), () -> output.toString(UTF_8));
-      Ran doctor = Ran.varve("--server", "127.0.0.1:" + ports.get(0), "doctor");
+      Ran doctor = Ran.varve("-d", root.resolve("data").toString(), "doctor");
       assertTrue(doctor.text().contains("cannot lose a node"), doctor::toString);
       return Ran.varve(status).text();
     } finally {

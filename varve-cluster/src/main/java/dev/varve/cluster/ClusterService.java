@@ -233,6 +233,11 @@ final class ClusterService implements Cluster {
       return;
     }
     Member successor = find(node);
+    // Only a leader reports the voters, and the last handover may just have ended.
+    if (sharding.controller.layout().shard(shard).isPresent()
+        && !Waits.until(network.limits().stretch(PATIENCE), () -> status.lead(shard).isPresent())) {
+      throw new NotCommittedException("shard " + shard + " has no leader");
+    }
     // Each shard's leader hands over to the layout's choice, so any other change would be undone.
     var _ =
         sharding.controller.edit(

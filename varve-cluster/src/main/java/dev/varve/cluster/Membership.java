@@ -37,6 +37,8 @@ final class Membership {
   private CompletableFuture<?> promotion = step;
   private long nextHandOver = System.nanoTime();
   private int lastSuccessor;
+  private long ledTerm = -1;
+  private long ledSince;
 
   Membership(Replica replica, Peers peers) {
     this.replica = replica;
@@ -48,6 +50,10 @@ final class Membership {
     long term = replica.committer().term();
     if (!replica.leads(term)) {
       return;
+    }
+    if (term != ledTerm) {
+      ledTerm = term;
+      ledSince = System.nanoTime();
     }
     if (!promotion.isDone()) {
       // JRaft checks whether a new voter has caught up only on its response to an append, and can
@@ -151,9 +157,15 @@ final class Membership {
         .sorted(Comparator.comparing(seat -> seat.node() != shard.leader()))
         .flatMap(seat -> find(seat.id()).stream())
         .filter(member -> !member.isRemoved() && peers.isOnline(shard.id(), member))
-        .filter(member -> anyone || !peers.isDiskLow(member))
+        .filter(member -> anyone || (!peers.isDiskLow(member) && !mayBeStopping(member)))
         .findFirst()
         .ifPresent(this::handOver);
+  }
+
+  /// A node of cluster version 1 hands over its shards without saying that it is about to stop.
+  private boolean mayBeStopping(Member member) {
+    return !peers.announcesStops(member)
+        && System.nanoTime() - ledSince < HANDOVER_INTERVAL.toNanos();
   }
 
   private void save(long term, Member member) {

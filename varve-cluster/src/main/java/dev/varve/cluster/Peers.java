@@ -234,6 +234,11 @@ final class Peers {
     return reportsOf(member).anyMatch(report -> !report.stopping());
   }
 
+  /// Returns whether the software of a member's node reports that it is stopping.
+  boolean announcesStops(Member member) {
+    return reportsOf(member).anyMatch(report -> report.supported() > 1);
+  }
+
   private Stream<Report> reportsOf(Member member) {
     return heard.values().stream()
         .map(Heard::report)
