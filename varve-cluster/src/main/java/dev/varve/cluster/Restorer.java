@@ -60,6 +60,7 @@ final class Restorer {
     }
     var _ = Waits.until(ELECTION_TIME, () -> status.lead(shard).isEmpty());
     requireLost(shard);
+    sharding.restoringRows(shard);
     List<String> lines = new ArrayList<>();
     if (series == null) {
       force(shard, cancellation, lines);

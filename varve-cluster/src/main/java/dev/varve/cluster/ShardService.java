@@ -131,7 +131,16 @@ final class ShardService implements Sharding {
   /// On the leader of shard 0, returns whether a data shard may still be needed for SQL rows.
   boolean mayHoldRows(int shard) {
     VarveServer server = holder.server();
-    return server == null || server.partitions().mayHoldRows(shard);
+    return server == null || server.partitions().tables().uses(shard);
+  }
+
+  /// Has a shard's SQL rows repaired once it has returned to an older state. Blocks.
+  void restoringRows(int shard) {
+    VarveServer server = holder.server();
+    if (server == null) {
+      throw new NotCommittedException("the node is starting");
+    }
+    server.partitions().tables().restoring(shard);
   }
 
   @Override

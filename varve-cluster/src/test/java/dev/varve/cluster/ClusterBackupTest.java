@@ -52,7 +52,7 @@ final class ClusterBackupTest {
   }
 
   /// Copies one node's backups into another's directory.
-  private static void copy(Path from, Path to) throws IOException {
+  static void copy(Path from, Path to) throws IOException {
     Files.createDirectories(to.resolve("nightly"));
     for (Path file : Disk.list(from.resolve("nightly"))) {
       Files.copy(
@@ -62,7 +62,7 @@ final class ClusterBackupTest {
     }
   }
 
-  private static void restore(TestCluster cluster, int nodes, long number) {
+  static void restore(TestCluster cluster, int nodes, long number) {
     new Refounding(cluster.directory(0))
         .restore(
             new NodeFile(

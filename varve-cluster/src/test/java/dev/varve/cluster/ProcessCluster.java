@@ -77,6 +77,10 @@ final class ProcessCluster implements AutoCloseable {
     return settings.get(node).address().toString();
   }
 
+  ProcessHandle process(int node) {
+    return processes.get(node).toHandle();
+  }
+
   LinkProxy link(int from, int to) {
     return links.get(from * CAPACITY + to);
   }

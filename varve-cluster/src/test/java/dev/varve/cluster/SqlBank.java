@@ -64,7 +64,7 @@ final class SqlBank implements AutoCloseable {
     }
   }
 
-  private static Connection connect(List<Integer> ports) throws SQLException {
+  static Connection connect(List<Integer> ports) throws SQLException {
     return DriverManager.getConnection(
         ports.stream()
             .map(port -> Nodes.HOST + ":" + port)

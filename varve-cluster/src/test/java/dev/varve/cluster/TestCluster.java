@@ -11,6 +11,7 @@ import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.config.ServerConfig;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -24,6 +25,10 @@ final class TestCluster implements AutoCloseable {
 
   String memory = "16MiB";
   String disk = "0";
+
+  /// For each node that serves the PostgreSQL protocol.
+  List<Integer> pgPorts = List.of();
+
   UnaryOperator<Address> route = same -> same;
   volatile Consumer<String> onStep = _ -> {};
   KeyProvider keys;
@@ -83,7 +88,8 @@ final class TestCluster implements AutoCloseable {
   }
 
   ServerConfig config(int node) {
-    return ServerConfig.defaults()
+    ServerConfig base = ServerConfig.defaults();
+    return (node < pgPorts.size() ? base.with("pg-port", "" + pgPorts.get(node)) : base)
         .with("http-port", "0")
         .with("password-iterations", "1")
         .with("store.memory", memory)

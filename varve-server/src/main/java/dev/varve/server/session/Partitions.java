@@ -18,6 +18,7 @@ import dev.varve.server.reply.Packet;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.Shard;
+import dev.varve.server.sql.ShardedTables;
 import dev.varve.server.transaction.Coordinator;
 import dev.varve.server.transaction.WholeShards;
 import java.util.Collection;
@@ -113,9 +114,9 @@ public final class Partitions implements Host {
             keys.unfinished());
   }
 
-  /// On the leader of shard 0, returns whether a data shard may still be needed for SQL rows.
-  public boolean mayHoldRows(int id) {
-    return service.sql.sharded().uses(id);
+  /// Returns this node's part in the distributed tables.
+  public ShardedTables tables() {
+    return service.sql.sharded();
   }
 
   /// Returns a future that completes when a shard's commands so far have committed or failed.

@@ -6,6 +6,7 @@ import dev.varve.kv.Store;
 import dev.varve.server.cluster.Sharding;
 import dev.varve.server.partition.Request;
 import dev.varve.server.shard.Committer;
+import dev.varve.server.shard.NotCommittedException;
 import dev.varve.server.shard.Vitals;
 import dev.varve.sql.storage.ShardCoordinator;
 import dev.varve.sql.storage.SqlMemory;
@@ -28,6 +29,7 @@ import java.util.concurrent.locks.LockSupport;
 public final class ShardedTables implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ShardedTables.class.getName());
   private static final int TICK_MILLIS = 200;
+  private static final long REST_NANOS_MAX = TimeUnit.SECONDS.toNanos(12);
 
   final Sharding sharding;
   final Executor workers;
@@ -100,6 +102,17 @@ public final class ShardedTables implements AutoCloseable {
         : first.layers().contains(Storage.LAYER);
   }
 
+  /// On the leader of shard 0, notes that a data shard is about to return to an older state.
+  public void restoring(int shard) {
+    try {
+      if (first.layers().contains(Storage.LAYER)) {
+        requireNonNull(service.tables().database().coordinator()).mover().restoring(shard);
+      }
+    } catch (SqlException e) {
+      throw new NotCommittedException(e.reason());
+    }
+  }
+
   /// Answers a [Request#SQL] from any node.
   public CompletableFuture<byte[]> answer(int shard, byte[] request) {
     DataShard data = shards.get(shard);
@@ -129,9 +142,10 @@ public final class ShardedTables implements AutoCloseable {
   /// long as the step took, or longer to keep the limit on migrations.
   private void moveRows() {
     ShardCoordinator coordinator = service.openCoordinator();
+    long began = System.nanoTime();
     try {
       while (coordinator != null && !closed && coordinator.mover().isNeeded()) {
-        long began = System.nanoTime();
+        began = System.nanoTime();
         long bytes = coordinator.mover().step();
         if (bytes < 0) {
           return;
@@ -149,6 +163,11 @@ public final class ShardedTables implements AutoCloseable {
       if (!passing && !closed && service.isLeader() && !lastFailure.equals(e.toString())) {
         lastFailure = e.toString();
         LOG.log(System.Logger.Level.WARNING, "Cannot move rows to their shard yet", e);
+      }
+      // The step has kept writers from its slots in vain.
+      long rest = Math.min(REST_NANOS_MAX, 3 * (System.nanoTime() - began));
+      for (long from = System.nanoTime(); !closed && System.nanoTime() - from < rest; ) {
+        LockSupport.parkNanos(2_000_000);
       }
     }
   }

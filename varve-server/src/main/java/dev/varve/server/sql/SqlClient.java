@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,8 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
 
   /// Whether a statement has read since the leadership was last confirmed.
   private boolean unconfirmed;
+
+  private @Nullable BooleanSupplier shardQuery;
 
   /// Whether the last statement changed rows, so that a commit now has something to replicate.
   private boolean changed;
@@ -389,13 +392,17 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
 
   private SqlResult run(Command command, @Nullable Object[] values) {
     Session open = session(command.statement());
-    boolean earlier = unconfirmed;
+    boolean earlier = unconfirmed || shardQuery != null;
     unconfirmed = true;
+    var _ = open.takeShardQuery();
     SqlResult result = open.execute(command, values, cancellation, null);
     // A commit through Raft confirms the reads before it, and a change without rows can wait for
     // it.
     unconfirmed =
         result.updateCount() == 0 || (open.inTransaction() && (earlier || command.returnsRows()));
+    // A data shard confirms its own reads, and rejects a coordinator whose catalog is outdated.
+    shardQuery = earlier ? null : open.takeShardQuery();
+    unconfirmed &= shardQuery == null;
     changed = open.inTransaction() && result.updateCount() > 0;
     return result;
   }
@@ -533,6 +540,8 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   public void confirm() {
     if (session != null && tables != null) {
       session.awaitDurable();
+      unconfirmed |= shardQuery != null && shardQuery.getAsBoolean();
+      shardQuery = null;
       if (unconfirmed && tables.replication() != null) {
         tables.replication().confirmReads();
       }

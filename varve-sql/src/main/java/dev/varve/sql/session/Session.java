@@ -37,6 +37,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -159,6 +160,11 @@ public final class Session implements AutoCloseable {
   /// A commit is visible shortly before it is durable, so a server calls this before it replies.
   public synchronized void awaitDurable() {
     store.awaitDurable(interrupts);
+  }
+
+  /// See [Interrupts#takeShardQuery].
+  public synchronized @Nullable BooleanSupplier takeShardQuery() {
+    return interrupts.takeShardQuery();
   }
 
   /// Runs one statement with the application's objects as parameters.

@@ -218,6 +218,7 @@ final class Branch {
                 : 0)
             | (transaction.deferred.hasUnchecked() ? ShardMessage.DEFERRED : 0)
             | (transaction.writeSets().isEmpty() ? 0 : ShardMessage.LOCKS)
+            | (called == null || called.context.isSettled() ? 0 : ShardMessage.UNSETTLED)
             | (transaction.isLarge() ? ShardMessage.LARGE : 0);
     if (flags == 0 && !failed && counterparts.isEmpty() && !transaction.hasFixedSnapshot()) {
       transaction.close();

@@ -44,6 +44,9 @@ final class Branches {
   /// The slot map that the commit stores.
   @Nullable SlotMap changedSlots;
 
+  /// The restored data shard that the commit brings up to date, or 0.
+  int repaired;
+
   /// Whether a transaction with a fixed snapshot has taken its cut.
   boolean hasCut;
 
@@ -138,6 +141,10 @@ final class Branches {
   int statementOpened() {
     openStatements++;
     return ++statements;
+  }
+
+  boolean hasOtherStatements() {
+    return openStatements > 1;
   }
 
   void statementClosed() {
@@ -416,6 +423,9 @@ final class Branches {
           ShardCoordinator.decisionKey(branch.shard),
           ShardCoordinator.decision(generation, id));
     }
+    if (repaired != ShardAccess.LOCAL) {
+      batch.delete(coordinator.records(), RowMover.restoredKey(repaired));
+    }
     if (changedSlots != null) {
       batch.put(coordinator.records(), SlotMap.KEY, changedSlots.encoded);
     }
@@ -431,8 +441,7 @@ final class Branches {
     for (RemoteBranch branch : branches.values()) {
       if (branch.is(ShardMessage.LIVE) || !branch.idle().isDone()) {
         branch.step(ShardMessage.END);
-        // A branch that holds no lock can end with the message that closes its last result.
-        if (!branch.idle().isDone() || branch.is(ShardMessage.CHANGED | ShardMessage.LOCKS)) {
+        if (branch.holdsLocks()) {
           branch.flush();
         }
       }
@@ -442,9 +451,16 @@ final class Branches {
     }
   }
 
-  /// A shard that misses the last message finds out by asking.
+  /// A branch without locks is ended by the next message that any transaction sends to its shard. A
+  /// shard that gets none finds out by asking.
   private void leave() {
-    branches.values().forEach(RemoteBranch::flush);
+    for (RemoteBranch branch : branches.values()) {
+      if (branch.holdsLocks()) {
+        branch.flush();
+      } else if (branch.is(ShardMessage.LIVE)) {
+        coordinator.finished(branch.shard, id);
+      }
+    }
     coordinator.active.remove(id);
   }
 }

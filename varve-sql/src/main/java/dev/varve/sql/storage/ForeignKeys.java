@@ -85,6 +85,10 @@ final class ForeignKeys {
     this.rows = rows;
   }
 
+  boolean hasWork() {
+    return !removed.isEmpty() || !missing.isEmpty() || !unchecked.isEmpty();
+  }
+
   /// Locks the parent keys to which a new or changed row refers. A row that has moved escapes a
   /// concurrent search for children, so it locks even those that stay the same.
   void requireParents(Object @Nullable [] old, @Nullable Object[] row, boolean moved) {

@@ -12,6 +12,7 @@ import dev.varve.sql.txn.LockOwner;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// One session's user, settings and notices, and the execution to which its timeouts apply.
@@ -173,6 +174,17 @@ public final class Interrupts implements LockOwner {
   ShardSession shardSession() {
     shardSession = shardSession != null ? shardSession : new ShardSession();
     return shardSession;
+  }
+
+  /// Returns null unless a query has read data shards since the last call. The result then tells
+  /// whether its transaction has also read a table of this store so far.
+  public @Nullable BooleanSupplier takeShardQuery() {
+    SqlTransaction queried = shardSession == null ? null : shardSession.queried;
+    if (queried == null) {
+      return null;
+    }
+    shardSession().queried = null;
+    return () -> queried.hasRead;
   }
 
   boolean tracksReads() {

@@ -77,6 +77,11 @@ final class RemoteBranch {
     return tail;
   }
 
+  /// Returns whether the shard keeps anything that others may wait for.
+  boolean holdsLocks() {
+    return !tail.isDone() || is(ShardMessage.CHANGED | ShardMessage.LOCKS);
+  }
+
   /// Sends the waiting steps, which need no reply.
   void flush() {
     if (steps.size() > 0) {
@@ -125,13 +130,14 @@ final class RemoteBranch {
 
     CompletableFuture<byte[]> start() {
       begins = !is(ShardMessage.LIVE);
-      if (lost) {
+      if (lost || (begins && owner.repaired != shard && owner.coordinator.isRestored(shard))) {
         return CompletableFuture.failedFuture(unavailable());
       }
       if (begins && delivery == Delivery.CLEANUP) {
         return CompletableFuture.completedFuture(ShardMessage.EMPTY);
       }
       ShardMessage out = owner.request(ShardMessage.RUN).integer(++sequence);
+      out.bytes(owner.coordinator.takeFinished(shard));
       out.bytes(begins ? owner.modes : null);
       out.bytes(begins || !Arrays.equals(session, sentSession) ? session : null);
       sentSession = session;
@@ -215,8 +221,8 @@ final class RemoteBranch {
       for (int left = in.integer(); left > 0; left--) {
         owner.notices.add(in.notice());
       }
-      if (statement != null && is(ShardMessage.STALE)) {
-        statement.stale = true;
+      if (statement != null) {
+        statement.replied(RemoteBranch.this);
       }
       switch (status) {
         case ShardMessage.DONE -> result.complete(in.bytes());

@@ -45,6 +45,7 @@ public final class ShardCoordinator {
   volatile SlotMap slots;
   private final RowMover mover = new RowMover(this);
   private final Map<Long, ShardOrder.Turn> holds = new ConcurrentHashMap<>();
+  private final Map<Integer, ShardMessage> finished = new ConcurrentHashMap<>();
   private volatile long generation;
 
   ShardCoordinator(SqlStore store, ShardLink link) {
@@ -57,6 +58,11 @@ public final class ShardCoordinator {
   /// Returns what moves rows to the shards that the layout gives their slots.
   public RowMover mover() {
     return mover;
+  }
+
+  /// Returns whether a shard may have an older state, and must not be used until it is repaired.
+  boolean isRestored(int shard) {
+    return records().contains(RowMover.restoredKey(shard));
   }
 
   Keyspace records() {
@@ -92,6 +98,16 @@ public final class ShardCoordinator {
 
   static WriteBatch putGeneration(WriteBatch batch, Keyspace records, long value) {
     return batch.put(records, GENERATION, new ShardMessage().number(value).toBytes());
+  }
+
+  /// Notes a transaction whose branch a shard can drop.
+  void finished(int shard, long id) {
+    finished.compute(shard, (_, ids) -> (ids == null ? new ShardMessage() : ids).number(id));
+  }
+
+  byte[] takeFinished(int shard) {
+    ShardMessage ids = finished.remove(shard);
+    return ids == null ? ShardMessage.EMPTY : ids.toBytes();
   }
 
   /// Returns the slot map of a snapshot.

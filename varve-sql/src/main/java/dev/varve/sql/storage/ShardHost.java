@@ -74,7 +74,10 @@ public final class ShardHost {
     Branch branch;
     CompletableFuture<byte[]> reply;
     synchronized (this) {
-      branch = find(sender, id, kind == ShardMessage.RUN ? in.optionalBytes() : null);
+      if (!admits(sender)) {
+        return LOST;
+      }
+      branch = kind == ShardMessage.RUN ? begin(id, in) : branches.get(id);
       if (branch == null) {
         return LOST;
       }
@@ -90,19 +93,28 @@ public final class ShardHost {
         .thenApply(result -> result.length == 0 ? working(branch) : delivered(branch, result));
   }
 
-  /// Returns a branch, which is created if its modes are given. A new coordinator ends the branches
-  /// of its predecessors.
-  private synchronized @Nullable Branch find(long sender, long id, byte @Nullable [] modes) {
-    if (closed || sender < generation) {
-      return null;
-    }
+  /// Rejects former coordinators. A new one ends the branches of its predecessors.
+  private synchronized boolean admits(long sender) {
     if (sender > generation) {
       generation = sender;
       List.copyOf(branches.values()).forEach(this::abort);
     }
+    return !closed && sender == generation;
+  }
+
+  /// Drops the branches that a message lists as finished. Then returns its own, which is created if
+  /// the message has its modes.
+  private synchronized @Nullable Branch begin(long id, ShardMessage.Reader in) {
+    for (var finished = new ShardMessage.Reader(in.bytes()); finished.hasMore(); ) {
+      Branch other = branches.get(finished.number());
+      if (other != null) {
+        abort(other);
+      }
+    }
+    byte[] modes = in.optionalBytes();
     return modes == null
         ? branches.get(id)
-        : branches.computeIfAbsent(id, _ -> new Branch(this, sender, id, modes));
+        : branches.computeIfAbsent(id, _ -> new Branch(this, generation, id, modes));
   }
 
   private byte[] working(Branch waiter) {

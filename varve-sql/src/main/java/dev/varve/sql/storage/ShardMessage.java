@@ -56,6 +56,7 @@ final class ShardMessage {
   static final int LARGE = 16;
   static final int STALE = 32;
   static final int LOCKS = 64;
+  static final int UNSETTLED = 128;
 
   // The replies to `RESOLVE`.
   static final int COMMITTED = 1;

@@ -12,6 +12,9 @@ final class ShardSession {
   /// Whether a transaction has failed because it took its cut too late.
   boolean cutsEarly;
 
+  /// The transaction of the last query on data shards.
+  @Nullable SqlTransaction queried;
+
   private Settings.@Nullable Mark mark;
   private String user = "";
   private int database;

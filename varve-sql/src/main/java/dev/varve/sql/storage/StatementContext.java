@@ -515,6 +515,10 @@ public sealed class StatementContext extends CallingContext implements AutoClose
     statement = transaction.nextStatement();
   }
 
+  boolean isSettled() {
+    return !stale && writers.stream().noneMatch(TableWriter::hasDeferred);
+  }
+
   void settle(boolean staysOpen) {
     if (borrows) {
       return;

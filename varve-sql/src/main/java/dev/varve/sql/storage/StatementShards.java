@@ -9,7 +9,9 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// One statement's counterparts on the shards.
@@ -25,7 +27,7 @@ final class StatementShards implements ShardAccess {
   }
 
   /// Whether a counterpart only collects its locks.
-  volatile boolean stale;
+  private volatile boolean stale;
 
   volatile boolean closed;
 
@@ -44,7 +46,8 @@ final class StatementShards implements ShardAccess {
   /// The shards whose snapshots were taken outside a cut, and have not been compared yet.
   private final BitSet unchecked = new BitSet();
 
-  private final BitSet unsettled = new BitSet();
+  /// The shards on which checks or referential actions may be due when the statement ends.
+  private final Set<Integer> unsettled = ConcurrentHashMap.newKeySet(4);
 
   /// The last call to each shard. It fails if an earlier one has.
   private final Map<Integer, CompletableFuture<byte[]>> lastCalls = new HashMap<>(4);
@@ -237,7 +240,6 @@ final class StatementShards implements ShardAccess {
         .flag(last)
         .bytes(request);
     live.set(shard, !last);
-    unsettled.set(shard, !last && writes);
     return send(branch);
   }
 
@@ -257,6 +259,16 @@ final class StatementShards implements ShardAccess {
     }
   }
 
+  /// Takes note of a reply, on the transport's thread.
+  void replied(RemoteBranch branch) {
+    if (branch.is(ShardMessage.STALE)) {
+      stale = true;
+    }
+    if (branch.is(ShardMessage.UNSETTLED | ShardMessage.DEFERRED)) {
+      unsettled.add(branch.shard);
+    }
+  }
+
   /// This also precedes a shard's error, which a newer schema there may have caused.
   private void compareSnapshots() {
     for (int shard = unchecked.nextSetBit(0); shard >= 0; shard = unchecked.nextSetBit(shard + 1)) {
@@ -272,28 +284,32 @@ final class StatementShards implements ShardAccess {
 
   /// Makes a branch run the checks that are due when this statement ends.
   void check(RemoteBranch branch) {
-    unsettled.set(open(branch.shard).shard);
+    unsettled.add(open(branch.shard).shard);
   }
 
   /// Completes the changes. A result that stays open gets its remaining snapshots, since it can
   /// neither be restarted later nor be allowed to see later statements.
   void settle(boolean staysOpen) {
-    if (staysOpen) {
+    if (staysOpen && !declared.isEmpty()) {
+      transaction.interrupts.shardSession().queried = transaction;
       declared.stream().filter(shard -> !opened.get(shard)).forEach(this::openIdle);
     }
-    for (int shard = unsettled.nextSetBit(0); shard >= 0; shard = unsettled.nextSetBit(shard + 1)) {
-      RemoteBranch branch = branches.on(shard);
-      branch.step(ShardMessage.SETTLE).integer(number).number(++branches.position);
-      var _ = send(branch);
-    }
-    boolean checks = !unsettled.isEmpty();
-    unsettled.clear();
     lastCalls.forEach(
         (shard, call) -> {
-          if (writes || checks || unchecked.get(shard)) {
+          if (writes || unchecked.get(shard)) {
             var _ = await(call);
           }
         });
+    if (!unsettled.isEmpty()) {
+      unsettled.stream().filter(live::get).map(this::sendSettle).toList().forEach(this::await);
+      unsettled.clear();
+    }
+  }
+
+  private CompletableFuture<byte[]> sendSettle(int shard) {
+    RemoteBranch branch = branches.on(shard);
+    branch.step(ShardMessage.SETTLE).integer(number).number(++branches.position);
+    return send(branch);
   }
 
   private void openIdle(int shard) {
@@ -316,7 +332,8 @@ final class StatementShards implements ShardAccess {
     for (int shard = live.nextSetBit(0); shard >= 0; shard = live.nextSetBit(shard + 1)) {
       RemoteBranch branch = branches.on(shard);
       branch.step(ShardMessage.CLOSE).integer(number);
-      if (transaction.isEnded()) {
+      // The last statement of a transaction leaves this to its end.
+      if (transaction.isEnded() && branches.hasOtherStatements()) {
         branch.flush();
       }
     }

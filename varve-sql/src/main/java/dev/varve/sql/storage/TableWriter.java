@@ -436,6 +436,10 @@ public final class TableWriter {
     }
   }
 
+  boolean hasDeferred() {
+    return displaced != null || (foreignKeys != null && foreignKeys.hasWork());
+  }
+
   /// Returns whether the deferred work may have produced more.
   boolean runDeferred() {
     placeDisplaced();

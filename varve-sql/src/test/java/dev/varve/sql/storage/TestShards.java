@@ -3,6 +3,7 @@ package dev.varve.sql.storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.varve.Varve;
+import dev.varve.kv.KeyRange;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.session.Database;
@@ -33,6 +34,9 @@ import java.util.stream.IntStream;
 public final class TestShards implements AutoCloseable {
   /// Counts the requests to data shards.
   public final AtomicLong messages = new AtomicLong();
+
+  /// Counts the requests that found no leader.
+  public final AtomicLong refusals = new AtomicLong();
 
   /// Receives the shard and the name of each step of the protocol.
   public volatile BiConsumer<Integer, String> onStep = (_, _) -> {};
@@ -134,6 +138,33 @@ public final class TestShards implements AutoCloseable {
     leaders.put(shard, new Leader(shard).open());
   }
 
+  /// Returns an action that takes a data shard back to its present state, as a restore would.
+  public Runnable backUp(int shard) {
+    leaders.get(shard).host.store.awaitCommitLock();
+    Store copy = Varve.inMemory();
+    Storage target = () -> copy;
+    stores
+        .get(shard)
+        .layerKeyspaces(Storage.LAYER)
+        .forEach(
+            (name, keyspace) ->
+                keyspace
+                    .entries(KeyRange.all(), Integer.MAX_VALUE)
+                    .forEach(entry -> target.keyspace(name).put(entry.key(), entry.value())));
+    return () -> {
+      leaders.remove(shard).close();
+      coordinator().coordinator().mover().restoring(shard);
+      stores.set(shard, copy).close();
+      elect(shard);
+      follow();
+    };
+  }
+
+  /// Returns the number of branches that hold locks on a data shard.
+  public int writers(int shard) {
+    return leaders.get(shard).host.store.writers.get();
+  }
+
   /// Makes the data shards ask about their silent branches.
   public void sweep() {
     leaders.values().stream().filter(each -> each.host != null).forEach(each -> each.host.sweep());
@@ -203,6 +234,7 @@ public final class TestShards implements AutoCloseable {
     public CompletableFuture<byte[]> send(int to, byte[] request) {
       Leader other = leaders.get(to);
       if (ended || other == null || other.ended) {
+        refusals.incrementAndGet();
         return CompletableFuture.completedFuture(new byte[0]);
       }
       if (to == 0) {

@@ -1,0 +1,237 @@
+package dev.varve.sql.storage;
+
+import static dev.varve.sql.storage.ShardTransactionTest.add;
+import static dev.varve.sql.storage.ShardTransactionTest.balance;
+import static dev.varve.sql.storage.ShardTransactionTest.createAccounts;
+import static dev.varve.sql.storage.ShardTransactionTest.failure;
+import static dev.varve.sql.storage.ShardTransactionTest.idOn;
+import static dev.varve.sql.storage.ShardTransactionTest.number;
+import static dev.varve.sql.storage.ShardTransactionTest.run;
+import static dev.varve.sql.storage.ShardTransactionTest.total;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.Varve;
+import dev.varve.kv.ByteSize;
+import dev.varve.kv.StoreOptions;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.type.HashSlots;
+import dev.varve.sql.type.SqlException;
+import dev.varve.testing.Samples;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Transactions across shards, while leaders change, replies are lost and rows move.
+class ShardFailureTest {
+  private TestShards shards = new TestShards(3);
+
+  @AfterEach
+  void close() {
+    shards.close();
+  }
+
+  /// Runs an action, during which a shard loses its leader at a step, and then elects another.
+  private String withCrash(int victim, String step, Runnable action) {
+    CompletableFuture<Boolean> crashed = new CompletableFuture<>();
+    shards.onStep =
+        (shard, reached) -> {
+          if (reached.equals(step) && (shard == 0 || shard == victim) && !crashed.isDone()) {
+            shards.depose(victim);
+            crashed.complete(true);
+          }
+        };
+    String outcome = "ok";
+    try {
+      action.run();
+    } catch (SqlException e) {
+      outcome = e.code();
+    }
+    crashed.join();
+    shards.elect(victim);
+    return outcome;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, sql-prepared, 57P01",
+    "0, sql-decided, ok",
+    "1, sql-intent, 40001",
+    "1, sql-prepared, ok",
+    "2, sql-decided, ok",
+    "2, sql-resolving, ok"
+  })
+  void rows_and_schema_change_on_all_shards_or_on_none(int victim, String step, String expected) {
+    Session session = shards.session();
+    createAccounts(session);
+    total(session);
+    session.begin();
+    run(session, "UPDATE accounts SET balance = balance + 1");
+    run(session, "CREATE INDEX by_balance ON accounts (balance)");
+    assertEquals(expected, withCrash(victim, step, session::commit));
+    Session next = shards.session();
+    assertEquals(expected.equals("ok") ? 10_100 : 10_000, total(next));
+    run(next, "UPDATE accounts SET balance = 0");
+    assertEquals(100, shards.rows(0) + shards.rows(1) + shards.rows(2));
+    assertEquals(
+        1,
+        IntStream.range(0, 3).map(i -> shards.database(i).verify().indexes()).distinct().count());
+  }
+
+  @Test
+  void a_transaction_larger_than_memory_commits_through_a_change_of_leader() {
+    shards.close();
+    shards =
+        new TestShards(
+            2,
+            () -> Varve.inMemory(StoreOptions.defaults().withMemory(ByteSize.ofBytes(16 << 20))));
+    Session session = shards.session();
+    run(
+        session,
+        "CREATE TABLE notes (id int PRIMARY KEY, body text) WITH (engine = lsm) DISTRIBUTE BY"
+            + " (id)");
+    assertEquals(0, number(session, "SELECT count(*) FROM notes"));
+    session.begin();
+    run(session, "INSERT INTO notes SELECT g, repeat('x', 8000) FROM generate_series(1, 2000) g");
+    assertFalse(shards.database(1).store().layerKeyspaces(Storage.LAYER).get("staging").isEmpty());
+    assertEquals("ok", withCrash(1, "sql-resolving", session::commit));
+    assertEquals(2000, number(session, "SELECT count(*) FROM notes"));
+  }
+
+  @Test
+  void a_lost_branch_fails_its_transaction_but_a_statement_without_one_waits() {
+    Session session = shards.session();
+    createAccounts(session);
+    session.begin();
+    add(session, idOn(shards, 1), 1);
+    add(session, idOn(shards, 2), 1);
+    shards.elect(2);
+    assertEquals("40001", failure(session::commit));
+    shards.depose(2);
+    long before = shards.refusals.get();
+    var read = CompletableFuture.supplyAsync(() -> balance(session, idOn(shards, 2)));
+    while (shards.refusals.get() == before) {
+      LockSupport.parkNanos(1_000_000);
+    }
+    shards.elect(2);
+    assertEquals(100, read.join());
+    assertEquals(10_000, total(session));
+  }
+
+  @Test
+  void a_new_coordinator_frees_the_locks_of_the_old_one() {
+    Session session = shards.session();
+    createAccounts(session);
+    session.begin();
+    add(session, idOn(shards, 1), 1);
+    shards.elect(0);
+    Session next = shards.session();
+    add(next, idOn(shards, 1), 10);
+    assertEquals(10_010, total(next));
+  }
+
+  @Test
+  void a_repeated_message_runs_once_and_a_lost_commit_is_reported_as_unknown() {
+    Session session = shards.session();
+    createAccounts(session);
+    int id = idOn(shards, 1);
+    total(session);
+    session.begin();
+    AtomicInteger losses = new AtomicInteger(2);
+    shards.losesReply = _ -> losses.getAndDecrement() > 0;
+    add(session, id, 1);
+    losses.set(1);
+    assertEquals("40003", failure(session::commit));
+    add(session, id, 10);
+    assertEquals(111, balance(session, id));
+  }
+
+  @Test
+  void a_branch_ends_when_its_coordinator_has_forgotten_it() {
+    Session session = shards.session();
+    createAccounts(session);
+    session.begin();
+    add(session, idOn(shards, 1), 1);
+    shards.elect(0);
+    while (shards.writers(1) > 0) {
+      shards.sweep();
+      LockSupport.parkNanos(50_000_000);
+    }
+    assertEquals(10_000, total(shards.session()));
+  }
+
+  @Test
+  void a_restored_shard_catches_up_with_the_schema_and_drops_the_rows_that_have_moved() {
+    Session session = shards.session();
+    createAccounts(session);
+    run(session, "CREATE TABLE kinds (id int PRIMARY KEY) DISTRIBUTE BY REPLICATION");
+    run(session, "INSERT INTO kinds VALUES (1)");
+    Runnable restore = shards.backUp(1);
+    run(session, "ALTER TABLE accounts ADD COLUMN kind int");
+    run(session, "CREATE INDEX ON accounts (balance)");
+    run(session, "CREATE TABLE later (id int) DISTRIBUTE BY (id)");
+    run(session, "INSERT INTO kinds VALUES (2)");
+    shards.move(0, 8000, 0);
+    restore.run();
+    assertEquals(100, number(session, "SELECT count(*) FROM accounts WHERE balance = 100"));
+    assertEquals(0, number(session, "SELECT count(*) FROM later"));
+    assertEquals(106, shards.rows(0) + shards.rows(1) + shards.rows(2));
+  }
+
+  @Test
+  void every_read_sees_the_same_total_while_rows_move() throws Exception {
+    createAccounts(shards.session());
+    AtomicBoolean stopped = new AtomicBoolean();
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      List<Future<?>> clients =
+          IntStream.range(0, 4)
+              .<Future<?>>mapToObj(i -> threads.submit(() -> transfer(new Random(i), stopped)))
+              .toList();
+      try {
+        Random random = new Random(1);
+        for (int move = 0; move < Samples.size(12, 500); move++) {
+          int first = random.nextInt(HashSlots.COUNT - 2000);
+          shards.move(first, first + 1999, random.nextInt(3));
+        }
+      } finally {
+        stopped.set(true);
+      }
+      for (Future<?> client : clients) {
+        client.get();
+      }
+    }
+    assertEquals(10_000, total(shards.session()));
+    assertEquals(100, shards.rows(0) + shards.rows(1) + shards.rows(2));
+  }
+
+  private void transfer(Random random, AtomicBoolean stopped) {
+    List<String> levels = List.of("READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE");
+    Session session = shards.session();
+    do {
+      try {
+        run(session, "BEGIN ISOLATION LEVEL " + levels.get(random.nextInt(levels.size())));
+        int from = random.nextInt(99);
+        add(session, from, -5);
+        add(session, random.nextInt(from + 1, 100), 5);
+        assertEquals(10_000, total(session));
+        session.commit();
+      } catch (SqlException e) {
+        assertTrue(e.code().matches("40001|40P01"), e::toString);
+        session.rollback();
+      }
+      assertEquals(10_100, number(session, "SELECT sum(balance) + count(*) FROM accounts"));
+    } while (!stopped.get());
+  }
+}
