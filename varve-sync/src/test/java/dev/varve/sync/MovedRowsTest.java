@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.varve.fs.MemoryFileSystem;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,40 @@ class MovedRowsTest {
     device.run("UPDATE t SET v = 2", "DELETE FROM t WHERE n = 5");
     sync(device);
     assertEquals(device.rows(ROWS), base.rows(ROWS));
+  }
+
+  /// The base keeps what the device has lost, so it has more rows, but none twice.
+  @Test
+  void random_changes_and_restores_repeat_no_row() {
+    Random random = new Random(Long.getLong("varve.seed", 1));
+    device.run(TABLE);
+    insert(device, 1, 5);
+    sync(device);
+    MemoryFileSystem backup = device.backUp();
+    int rows = 5;
+    for (int step = 0; step < Integer.getInteger("varve.steps", 60); step++) {
+      String some = " WHERE n % 3 = " + random.nextInt(3);
+      switch (random.nextInt(10)) {
+        case 0 -> backup = device.backUp();
+        case 1 -> device.restore(backup);
+        case 2 -> {
+          rows += 2;
+          insert(device, rows - 1, rows);
+        }
+        case 3 -> device.run("DELETE FROM t WHERE n = " + random.nextInt(rows));
+        case 4 -> device.run("UPDATE t SET v = v + 1" + some);
+        case 5, 6, 7 ->
+            device.run("UPDATE t SET ts = to_timestamp(" + random.nextInt(6) + ")" + some);
+        default -> {
+          sync(device);
+          assertEquals(List.of(), base.rows("SELECT n FROM t GROUP BY n HAVING count(*) > 1"));
+        }
+      }
+    }
+    device.run("UPDATE t SET v = -1");
+    sync(device);
+    assertEquals(device.rows(ROWS), base.rows("SELECT n, ts, v FROM t WHERE v < 0 ORDER BY n"));
+    assertEquals(0, base.number("SELECT count(*) - count(DISTINCT n) FROM t"));
   }
 
   @Test
