@@ -28,8 +28,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Runs work of any duration on a chosen node.
 ///
-/// The caller repeats its request until the result is ready. A node cancels a job that nobody has
-/// asked about for a while, so a caller that dies leaves nothing running.
+/// The caller repeats its request until the result is ready. A node cancels a job that no caller
+/// has asked about for a while, so a caller that dies leaves nothing running.
 ///
 /// @threads safe
 final class Jobs implements AutoCloseable {

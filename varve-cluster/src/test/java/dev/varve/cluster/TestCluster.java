@@ -29,6 +29,9 @@ final class TestCluster implements AutoCloseable {
   /// For each node that serves the PostgreSQL protocol.
   List<Integer> pgPorts = List.of();
 
+  /// Whether the other nodes serve it too, on any free port.
+  boolean sql;
+
   UnaryOperator<Address> route = same -> same;
   volatile Consumer<String> onStep = _ -> {};
   KeyProvider keys;
@@ -88,7 +91,8 @@ final class TestCluster implements AutoCloseable {
   }
 
   ServerConfig config(int node) {
-    ServerConfig base = ServerConfig.defaults();
+    ServerConfig base =
+        sql ? ServerConfig.defaults().with("pg-port", "0") : ServerConfig.defaults();
     return (node < pgPorts.size() ? base.with("pg-port", "" + pgPorts.get(node)) : base)
         .with("http-port", "0")
         .with("password-iterations", "1")

@@ -31,6 +31,9 @@ public final class TpchBenchmark {
         }
       }
       databases.add(new Tpch(url));
+      if (url.startsWith("jdbc:varve")) {
+        databases.getLast().rows("SET max_parallel_workers_per_gather = 0");
+      }
     }
     print(measure(databases));
     for (Tpch database : databases) {

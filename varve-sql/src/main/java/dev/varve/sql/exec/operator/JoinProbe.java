@@ -207,7 +207,7 @@ final class JoinProbe implements Source {
     int count = 0;
     for (; leftRow < size; leftRow++, burst = FIRST_BURST) {
       int match = candidates[leftRow];
-      // Whoever marks a key's first row goes on to mark the others.
+      // The thread that marks a key's first row goes on to mark the others.
       if (match < 0
           || (leftOnly && leftMatched.get(base + leftRow))
           || (rightOnly && right.matched[match])) {
