@@ -7,7 +7,8 @@ import dev.varve.server.reply.Packet;
 enum Message {
   /// The kind of tunnel, and its opening bytes.
   OPEN,
-  /// Bytes for the leader; none end the input. It is answered when the leader can take more.
+  /// Bytes for the leader; none end the input. It is answered when the leader can take more, or
+  /// with `FULL` after a while. The leader keeps the bytes in both cases.
   SEND,
   /// Asks for bytes from the leader. It is answered when there are some, or empty after a while.
   RECEIVE,
@@ -16,7 +17,9 @@ enum Message {
   /// Ends the session.
   CLOSE,
   /// A list of ids whose clients are still connected. The request's own id is 0.
-  KEEP;
+  KEEP,
+  /// Follows the answer `FULL`, and is answered like a `SEND`.
+  AWAIT_ROOM;
 
   /// The statuses.
   static final int OK = 0;
@@ -25,6 +28,7 @@ enum Message {
   static final int UNKNOWN = 2;
   static final int NOT_LEADER = 3;
   static final int NOT_SERVED = 4;
+  static final int FULL = 5;
 
   /// The most bytes in a `SEND` or in the answer to a `RECEIVE`.
   static final int CHUNK_BYTES = 128 << 10;

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 public final class ServedTunnel extends Socket {
-  private static final int RECEIVE_TICKS = 4;
+  /// A call is answered after this long, since the transport would time it out later.
+  private static final int CALL_TICKS = 4;
 
   private final byte[] opening;
   private final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
@@ -34,6 +35,7 @@ public final class ServedTunnel extends Socket {
   private boolean outputEnded;
   private @Nullable CompletableFuture<byte[]> sender;
   private @Nullable CompletableFuture<byte[]> receiver;
+  private int senderTicks;
   private int receiverTicks;
   private int silentTicks;
 
@@ -78,10 +80,14 @@ public final class ServedTunnel extends Socket {
     }
   }
 
-  /// Answers a `RECEIVE` that has waited long, and returns the ticks since the last `KEEP`.
+  /// Answers the calls that have waited long, and returns the ticks since the last `KEEP`.
   int tick() {
     synchronized (lock) {
-      if (receiver != null && ++receiverTicks >= RECEIVE_TICKS) {
+      if (sender != null && ++senderTicks >= CALL_TICKS) {
+        sender.complete(Message.answer(Message.FULL));
+        sender = null;
+      }
+      if (receiver != null && ++receiverTicks >= CALL_TICKS) {
         receiver.complete(Message.answer(Message.OK));
         receiver = null;
       }
@@ -90,14 +96,21 @@ public final class ServedTunnel extends Socket {
   }
 
   CompletableFuture<byte[]> send(byte[] chunk) {
-    CompletableFuture<byte[]> answer = new CompletableFuture<>();
     synchronized (lock) {
       if (chunk.length == 0) {
         inputEnded = true;
       } else if (!inputEnded) {
         inbound.add(chunk);
       }
+      return awaitRoom();
+    }
+  }
+
+  CompletableFuture<byte[]> awaitRoom() {
+    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    synchronized (lock) {
       sender = answer;
+      senderTicks = 0;
       advance();
     }
     return answer;

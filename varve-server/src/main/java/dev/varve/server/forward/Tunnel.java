@@ -51,7 +51,7 @@ public final class Tunnel implements AutoCloseable {
     return Frames.read(input);
   }
 
-  /// Returns an answer whose status is `OK` or `ENDED`.
+  /// Returns an answer whose status is `OK`, `ENDED` or `FULL`.
   @SuppressWarnings("CollectionUndefinedEquality") // Calls are compared by identity.
   private byte[] call(Packet request) throws IOException {
     CompletableFuture<byte[]> call =
@@ -62,7 +62,7 @@ public final class Tunnel implements AutoCloseable {
         throw new IOException("the tunnel is closed");
       }
       byte[] answer = call.join();
-      if (answer[0] > Message.ENDED) {
+      if (answer[0] > Message.ENDED && answer[0] != Message.FULL) {
         throw new IOException("the leader no longer has the session");
       }
       return answer;
@@ -130,7 +130,10 @@ public final class Tunnel implements AutoCloseable {
     }
 
     private void send(byte[] chunk) throws IOException {
-      var _ = call(Message.SEND.to(id).bytes(chunk));
+      byte[] answer = call(Message.SEND.to(id).bytes(chunk));
+      while (answer[0] == Message.FULL) {
+        answer = call(Message.AWAIT_ROOM.to(id));
+      }
     }
 
     @Override

@@ -122,6 +122,8 @@ public final class Tunnels implements AutoCloseable {
       tunnel.abandon();
     } else if (message == Message.CANCEL) {
       tunnel.cancel();
+    } else if (message == Message.AWAIT_ROOM) {
+      return keep(tunnel).awaitRoom();
     } else {
       return message == Message.SEND ? keep(tunnel).send(in.bytes()) : keep(tunnel).receive();
     }
