@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.storage.Routines;
+import dev.varve.sql.storage.ShardRole;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.syntax.Pl;
 import dev.varve.sql.syntax.RoutineCommand;
@@ -194,6 +195,11 @@ final class Interpreter {
       failure = e;
     } finally {
       on.guarded--;
+    }
+    // A follower must pass this error on, so that the statement runs on the leader.
+    if (failure.state() == SqlState.READ_ONLY_SQL_TRANSACTION
+        && on.context.role() == ShardRole.FOLLOWER) {
+      throw failure;
     }
     for (Pl.Handler handler : block.handlers()) {
       if (handler.conditions().stream()
