@@ -10,6 +10,8 @@ import dev.varve.sql.txn.Appended;
 import dev.varve.sql.txn.WriteScan;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +21,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads one at a time
 final class AppendedRows implements Appended {
+  /// A writer's size is checked after this much of a column. Many rows may share one long object.
+  private static final int STEP_BYTES = 256 << 10;
+
   final WriteSet writes;
   final SpaceState state;
   final List<AppendedPart> parts = new ArrayList<>();
   long count;
+
+  /// Whether the commit drops the space, so that it stores none of these rows.
+  boolean dropped;
 
   /// Reads the uploaded parts.
   SeriesView view;
@@ -100,6 +108,9 @@ final class AppendedRows implements Appended {
       }
       SegmentWriter writer = writer(table);
       taken = (int) Math.min(Math.min(rows - from, writer.free()), series ? rows : endId - nextId);
+      for (ColumnVector column : columns) {
+        taken = step(column, from, taken);
+      }
       long firstId = series ? state.lastRowId.getAndAdd(taken) + 1 : nextId;
       nextId += series ? 0 : taken;
       try {
@@ -108,6 +119,20 @@ final class AppendedRows implements Appended {
         added();
       }
     }
+  }
+
+  /// Returns how many of some rows reach [#STEP_BYTES], or all.
+  private static int step(ColumnVector column, int from, int rows) {
+    if (column.layout == SqlType.Layout.OBJECT && !column.isEncoded()) {
+      long bytes = 0;
+      for (int i = 0; i < rows; i++) {
+        bytes += Values.size(column.get(from + i));
+        if (bytes >= STEP_BYTES) {
+          return i + 1;
+        }
+      }
+    }
+    return rows;
   }
 
   private SegmentWriter writer(Table table) {

@@ -184,7 +184,8 @@ final class Appends {
       settle();
       for (AppendedRows table : tables) {
         table.returnIds();
-        if (StagedCommit.tableOf(schema, table.state.space) != null) {
+        table.dropped = StagedCommit.tableOf(schema, table.state.space) == null;
+        if (!table.dropped) {
           prepare(table);
         }
       }
@@ -218,7 +219,7 @@ final class Appends {
   void validate() {
     for (AppendedRows table : tables) {
       for (AppendedPart part : table.parts) {
-        if (!part.converted && part.encoded != null && table.overlaps(part)) {
+        if (!table.dropped && !part.converted && part.encoded != null && table.overlaps(part)) {
           throw new Overlap();
         }
       }

@@ -80,7 +80,8 @@ final class Segment implements SortedRows {
     if (key.isAfter(last)) {
       return rows;
     }
-    return key.time() == Long.MIN_VALUE || !key.isAfter(first()) ? 0 : rank(key, 0, rows);
+    boolean precedesAll = key.time() == Long.MIN_VALUE && key.id() <= 0;
+    return precedesAll || !key.isAfter(first()) ? 0 : rank(key, 0, rows);
   }
 
   @Override

@@ -30,6 +30,7 @@ final class SegmentChanges {
   static void rewrite(Table table, SeriesView view, SeriesEntries rows, Consumer<Encoded> sink) {
     SpaceState state = view.store.find(view.space);
     SegmentLimits limits = SegmentLimits.of(view.store, table);
+    Set<LargeValue> owned = new HashSet<>();
     for (boolean more = state != null && rows.next(); more && state != null; ) {
       SegmentWriter writer = new SegmentWriter(table, limits);
       SeriesKey fence = state.fences.higher(rows.place());
@@ -37,7 +38,7 @@ final class SegmentChanges {
         rows.copyTo(writer);
         more = rows.next();
       } while (more && writer.free() > 0 && (fence == null || fence.isAfter(rows.place())));
-      sink.accept(SegmentEncoder.encode(writer, view, state.newSegmentNumber()));
+      sink.accept(SegmentEncoder.encode(writer, view, state.newSegmentNumber(), owned));
     }
   }
 

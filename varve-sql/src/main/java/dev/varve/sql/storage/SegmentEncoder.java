@@ -7,8 +7,10 @@ import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.storage.ColumnChunk.LargeValue;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.zip.Deflater;
 
 /// Compresses the rows of a [SegmentWriter], which it leaves unchanged.
@@ -42,6 +44,7 @@ final class SegmentEncoder {
   private final SegmentWriter source;
   private final SeriesView view;
   private final long number;
+  private final Set<LargeValue> owned;
   private final int rows;
   private final ByteOutput parts = new ByteOutput();
   private final ByteOutput chunk = new ByteOutput();
@@ -53,10 +56,12 @@ final class SegmentEncoder {
   private long largeBytes;
   private int nextLargePart;
 
-  private SegmentEncoder(SegmentWriter source, SeriesView view, long number) {
+  private SegmentEncoder(
+      SegmentWriter source, SeriesView view, long number, Set<LargeValue> owned) {
     this.source = source;
     this.view = view;
     this.number = number;
+    this.owned = owned;
     rows = source.rows();
     scratch = new long[rows];
     nextLargePart = SegmentHeader.FIRST_SLOT + source.slots.length;
@@ -66,7 +71,15 @@ final class SegmentEncoder {
   ///
   /// @param number one that no other segment of the space has had
   static Encoded encode(SegmentWriter source, SeriesView view, long number) {
-    return new SegmentEncoder(source, view, number).encode();
+    return encode(source, view, number, new HashSet<>());
+  }
+
+  /// Encodes one of several segments that replace others. A large value is deleted with its
+  /// segment, so only the first that needs it keeps the stored one, and the others get copies.
+  ///
+  /// @param owned the stored large values of the earlier ones, to which this one's are added
+  static Encoded encode(SegmentWriter source, SeriesView view, long number, Set<LargeValue> owned) {
+    return new SegmentEncoder(source, view, number, owned).encode();
   }
 
   private Encoded encode() {
@@ -248,13 +261,20 @@ final class SegmentEncoder {
   private LargeValue store(Object value) {
     if (value instanceof byte[] bytes) {
       largeBytes += bytes.length;
-      add(nextLargePart, bytes);
-      return new LargeValue(number, nextLargePart++, bytes.length);
+      return addLarge(bytes);
     }
     LargeValue stored = (LargeValue) value;
+    if (!owned.add(stored)) {
+      return addLarge(view.largeValue(stored));
+    }
     carried.add(stored);
     outsideBytes += view.partKey(stored.segment(), stored.part()).length + stored.length();
     return stored;
+  }
+
+  private LargeValue addLarge(byte[] bytes) {
+    add(nextLargePart, bytes);
+    return new LargeValue(number, nextLargePart++, bytes.length);
   }
 
   private void place(int part) {

@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.Dictionary;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
@@ -163,8 +164,8 @@ public final class VectorInsert {
     }
     var _ = Casts.assign(type.fromLong(min), type, context);
     var _ = Casts.assign(type.fromLong(max), type, context);
-    // A NaN would hide the least number.
-    return min != Long.MIN_VALUE;
+    // A NaN would hide the greatest number.
+    return max != Decimals.UNBOXED_NAN;
   }
 
   private static boolean isShort(ColumnVector given, int count, int length) {

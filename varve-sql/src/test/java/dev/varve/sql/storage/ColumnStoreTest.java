@@ -322,6 +322,51 @@ class ColumnStoreTest {
   }
 
   @Test
+  void a_nan_does_not_hide_a_number_that_is_too_large() {
+    run(session, "CREATE TABLE wide (m NUMERIC(12, 2))");
+    run(session, "INSERT INTO wide SELECT mod(g, 9) FROM generate_series(1, 4000) g");
+    run(session, "INSERT INTO wide VALUES ('NaN'), (1000000)");
+    run(session, "CREATE TABLE t (m NUMERIC(5, 2)) WITH (engine = columnar)");
+    assertTrue(outcome(session, "INSERT INTO t SELECT m FROM wide").startsWith("!22003"));
+  }
+
+  @Test
+  void rows_at_minus_infinity_are_found_in_their_segment() {
+    run(session, "CREATE TABLE t (ts TIMESTAMP NOT NULL, id INT UNIQUE) TIMESERIES(ts)");
+    run(session, "INSERT INTO t SELECT '-infinity', g FROM generate_series(1, 600) g");
+    run(session, "DELETE FROM t WHERE id = 500");
+    assertEquals("-infinity", run(session, "SELECT ts::text FROM t WHERE id = 400"));
+    assertEquals("599", run(session, "SELECT count(*) FROM t WHERE ts = '-infinity'"));
+  }
+
+  @Test
+  void a_batch_that_repeats_a_long_value_keeps_to_the_size_of_a_segment() {
+    run(session, "CREATE TABLE t (s TEXT) WITH (engine = columnar)");
+    run(session, "BEGIN");
+    run(
+        session,
+        "INSERT INTO t SELECT CASE WHEN g > 3850 THEN repeat('x', 40000) END"
+            + " FROM generate_series(1, 4000) g");
+    assertTrue(watched.uploads() >= 3);
+    run(session, "COMMIT");
+    assertEquals("6000000", run(session, "SELECT sum(length(s)) FROM t"));
+  }
+
+  @Test
+  void a_load_that_lost_its_place_commits_after_its_table_is_truncated() {
+    run(session, "CREATE TABLE t " + COLUMNS + " TIMESERIES(ts)");
+    run(session, "BEGIN");
+    load(session, 14_000);
+    try (Session second = database.session()) {
+      run(second, insert(600, "1000").replace("#", "t"));
+    }
+    run(session, "TRUNCATE t");
+    run(session, "COMMIT");
+    assertEquals("0", run(session, "SELECT count(*) FROM t"));
+    assertEquals(0, watched.uploads());
+  }
+
+  @Test
   void a_query_reads_only_its_columns_and_segments() {
     create();
     load(session, 14_000);

@@ -12,7 +12,9 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.storage.SegmentEncoder.Encoded;
 import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.Dictionary;
 import dev.varve.sql.type.SqlException;
 import dev.varve.testing.Samples;
 import java.io.IOException;
@@ -20,9 +22,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /// Segments return every bit that they were given, and reject corrupt bytes.
@@ -79,6 +83,33 @@ class SegmentFormatTest {
       run(session, "CREATE TABLE t WITH (engine = columnar) AS SELECT * FROM plain");
       assertEquals(run(session, "SELECT * FROM plain"), run(session, "SELECT * FROM t"));
       assertEquals(List.of(), database.verify().problems());
+    }
+  }
+
+  @Test
+  void segments_that_come_from_one_do_not_share_a_large_value() {
+    try (Database database = Database.inMemory();
+        Session session = database.session()) {
+      run(session, "CREATE TABLE t (s TEXT) WITH (engine = columnar)");
+      Table table = session.schema().table("t");
+      SeriesView view = new SeriesView(null, table.space(), rows(database), true);
+      SegmentLimits limits = new SegmentLimits(100, 1 << 20);
+      ColumnVector repeated = new ColumnVector(table.columns().getFirst().type(), 2);
+      repeated.encode(Dictionary.of(new Object[] {"x".repeat(WordBuffer.LARGE_BYTES)}));
+      SegmentWriter writer = new SegmentWriter(table, limits);
+      writer.add(new ColumnVector[] {repeated}, 0, 2, 1);
+      Encoded whole = SegmentEncoder.encode(writer, view, 1);
+      whole.outside().forEach(entry -> rows(database).put(entry.getKey(), entry.getValue()));
+      Segment source = new Segment(whole.last(), whole.header(), view);
+      Set<ColumnChunk.LargeValue> owned = new HashSet<>();
+      for (int row = 0; row < 2; row++) {
+        writer = new SegmentWriter(table, limits);
+        writer.add(source, row, 1);
+        Encoded half = SegmentEncoder.encode(writer, view, 2 + row, owned);
+        assertEquals(1 - row, half.carried().size());
+        half.outside().forEach(entry -> rows(database).put(entry.getKey(), entry.getValue()));
+        assertArrayEquals(source.row(row), new Segment(half.last(), half.header(), view).row(0));
+      }
     }
   }
 
