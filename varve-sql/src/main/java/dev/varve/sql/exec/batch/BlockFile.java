@@ -1,6 +1,5 @@
 package dev.varve.sql.exec.batch;
 
-
 import dev.varve.kv.SpillFile;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlException;

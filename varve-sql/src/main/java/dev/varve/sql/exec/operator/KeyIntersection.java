@@ -1,6 +1,5 @@
 package dev.varve.sql.exec.operator;
 
-
 import dev.varve.sql.exec.batch.Batch;
 import java.util.ArrayList;
 import java.util.BitSet;
