@@ -96,6 +96,22 @@ final class ParallelTest {
     assertAsOnOneThread(sql);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT id, %s FROM t a ORDER BY id DESC LIMIT 3",
+        "SELECT id, %s FROM t a ORDER BY id + 1 DESC LIMIT 3",
+        "SELECT id, %s FROM (SELECT * FROM t ORDER BY id DESC LIMIT 3) a",
+        "WITH a AS MATERIALIZED (SELECT * FROM t ORDER BY id DESC LIMIT 3) SELECT id, %s FROM a"
+      })
+  void a_correlated_subquery_keeps_the_order_of_sorted_rows(String query) {
+    assertEquals(
+        List.of("12000", "11999", "11998"),
+        db.rows(query.formatted("(SELECT count(*) FROM t b WHERE b.k = a.k)")).stream()
+            .map(row -> row.substring(0, row.indexOf(',')))
+            .toList());
+  }
+
   @Test
   void first_and_last_keep_the_earlier_row_of_a_tie() {
     String sql =

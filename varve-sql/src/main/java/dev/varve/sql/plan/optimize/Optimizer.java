@@ -116,7 +116,8 @@ public final class Optimizer {
     if (repeated
         || decorrelations >= MAX_UNNESTED
         || (goal.isLimited() && goal.order().isEmpty())
-        || expressions.stream().noneMatch(Scalars::isCorrelated)) {
+        || expressions.stream().noneMatch(Scalars::isCorrelated)
+        || isSorted(input)) {
       return input;
     }
     List<Scalar> rewritten = new ArrayList<>(expressions);
@@ -141,6 +142,17 @@ public final class Optimizer {
     }
     Collections.copy(expressions, rewritten);
     return joined;
+  }
+
+  /// Returns whether the rows come from a sort, whose order a join would not keep.
+  private static boolean isSorted(Rel rel) {
+    return switch (rel) {
+      case Rel.Sort _ -> true;
+      case Rel.Aggregate _ -> false;
+      case Rel.Unary r -> isSorted(r.input());
+      case Rel.CommonScan r -> isSorted(r.table().query().logical());
+      default -> false;
+    };
   }
 
   private boolean indexesLargeTable(Rel plan) {
