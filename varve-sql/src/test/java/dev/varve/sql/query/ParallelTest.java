@@ -112,6 +112,13 @@ final class ParallelTest {
             .toList());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"CASE WHEN id > 0 THEN 1 ELSE %s END", "coalesce(sign(id)::int, %s)"})
+  void a_subquery_in_a_branch_that_is_not_taken_does_not_run(String value) {
+    String failing = "(SELECT count(*) FROM t b WHERE b.k = a.k AND 1 / (b.id - 9) > 0)";
+    assertEquals("12000", db.text("SELECT sum(" + value.formatted(failing) + ") FROM t a"));
+  }
+
   @Test
   void first_and_last_keep_the_earlier_row_of_a_tie() {
     String sql =

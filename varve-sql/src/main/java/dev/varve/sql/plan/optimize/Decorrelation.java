@@ -47,6 +47,7 @@ final class Decorrelation {
           && !subquery.isVolatile()
           && !subquery.correlation().isEmpty()
           && rewrite.outer.containsAll(subquery.correlation())
+          && !isGuarded(subquery, expressions)
           && worthwhile.test(subquery)) {
         Scalar value =
             switch (subquery.kind()) {
@@ -63,6 +64,16 @@ final class Decorrelation {
       expressions.replaceAll(expression -> Scalars.replace(expression, rewrite.values));
     }
     return rewrite.input;
+  }
+
+  /// A branch that is never taken must not raise the errors of its subquery.
+  private static boolean isGuarded(Subquery subquery, List<Scalar> expressions) {
+    Predicate<Scalar> guards =
+        part ->
+            (part.is(Op.CASE) || part.is(Op.COALESCE))
+                && Scalars.subqueries(part.args().subList(1, part.args().size()))
+                    .contains(subquery);
+    return expressions.stream().anyMatch(each -> Scalars.any(each, guards));
   }
 
   private @Nullable Scalar value(Rel plan, Scalar result) {
