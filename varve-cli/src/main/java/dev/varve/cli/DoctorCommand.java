@@ -92,7 +92,7 @@ final class DoctorCommand implements Callable<Integer> {
 
   /// Returns the address of `--server`, or of the cluster's node in the directory, or null.
   private @Nullable String server() {
-    Path directory = root.directory();
+    Path directory = root.server().isGiven() ? null : root.directory();
     return directory != null && Files.exists(new NodeDirectory(directory).keyFile())
         ? new NodeDirectory(directory).settings().address().toString()
         : root.server().address();
