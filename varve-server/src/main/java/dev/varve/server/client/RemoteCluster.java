@@ -27,12 +27,12 @@ public final class RemoteCluster implements AutoCloseable {
     return List.of(requests.json(ReplicaStatus[].class, "CLUSTER", "STATUS"));
   }
 
-  /// See [Sharding#layout].
+  /// See [dev.varve.server.cluster.Sharding#layout].
   public LayoutStatus layout() {
     return requests.json(LayoutStatus.class, "CLUSTER", "LAYOUT");
   }
 
-  /// See [Sharding#rebalance].
+  /// See [dev.varve.server.cluster.Sharding#rebalance].
   public List<String> rebalance(int shards, int replicas, boolean dryRun) {
     List<Object> words = new ArrayList<>(List.of("CLUSTER", "REBALANCE"));
     words.addAll(shards == 0 ? List.of() : List.of("SHARDS", shards));
@@ -41,17 +41,17 @@ public final class RemoteCluster implements AutoCloseable {
     return Requests.items(requests.call(words.toArray())).stream().map(Requests::text).toList();
   }
 
-  /// See [Sharding#migrate].
+  /// See [dev.varve.server.cluster.Sharding#migrate].
   public void migrate(int first, int last, int shard) {
     requests.call("CLUSTER", "MIGRATE", first, last, shard);
   }
 
-  /// See [Sharding#cancelMigrations].
+  /// See [dev.varve.server.cluster.Sharding#cancelMigrations].
   public void cancelMigrations() {
     requests.call("CLUSTER", "CANCEL");
   }
 
-  /// See [Sharding#limitMigrations].
+  /// See [dev.varve.server.cluster.Sharding#limitMigrations].
   public void limitMigrations(long bytesPerSecond) {
     requests.call("CLUSTER", "MIGRATIONRATE", bytesPerSecond);
   }
