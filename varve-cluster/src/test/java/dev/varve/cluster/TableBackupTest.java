@@ -3,12 +3,14 @@ package dev.varve.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -98,11 +100,11 @@ final class TableBackupTest {
             .orElseThrow();
     int node = lost.port() == cluster.port(1) ? 1 : 2;
     ClusterBackupTest.backUp(cluster, 0);
-    // Both directions, wherever the shard's slots are.
-    cluster.call(
-        0, "CLUSTER MIGRATE 7000 8191 " + cluster.node(0).layout().slots().getLast().shard());
-    cluster.call(
-        0, "CLUSTER MIGRATE 8192 9000 " + cluster.node(0).layout().slots().getFirst().shard());
+    // The backup has rows that the shard no longer owns.
+    List<LayoutStatus.Range> ranges = cluster.node(0).layout().slots();
+    boolean first = ranges.getFirst().shard() == lost.shard();
+    int other = (first ? ranges.getLast() : ranges.getFirst()).shard();
+    cluster.call(0, "CLUSTER MIGRATE " + (first ? "1000 2999 " : "12000 13999 ") + other);
     Nodes.await(() -> "no migration", () -> cluster.node(0).layout().slots().size() == 4);
     cluster.awaitBalanced();
     sql(cluster, "UPDATE kinds SET name = 'new'");
@@ -116,7 +118,8 @@ final class TableBackupTest {
 
   @Test
   @Tag("soak")
-  void a_restored_shard_gets_new_tables_reference_rows_and_moved_rows() throws IOException {
+  void a_restored_shard_gets_new_tables_and_reference_rows_and_loses_moved_rows()
+      throws IOException {
     try (TestCluster cluster = create("only")) {
       restoreOneShard(cluster, "CREATE TABLE later (id int) DISTRIBUTE BY (id)");
       assertWhole(cluster, "new");
