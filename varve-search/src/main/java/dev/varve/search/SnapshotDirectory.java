@@ -40,6 +40,14 @@ final class SnapshotDirectory extends BlockDirectory {
   /// Opens a manifest's commit, sharing unchanged segments with an older reader.
   synchronized IndexReader open(Manifest manifest, @Nullable IndexReader older) throws IOException {
     files = manifest.files();
+    IndexReader reader = reader(older);
+    // Lucene creates the context lazily and without a lock. Threads that raced to create it would
+    // each get their own, and a query must not mix them.
+    reader.getContext();
+    return reader;
+  }
+
+  private IndexReader reader(@Nullable IndexReader older) throws IOException {
     if (files.isEmpty()) {
       return new MultiReader();
     }
