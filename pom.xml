@@ -297,6 +297,7 @@
               <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:CheckOptionalEmptiness=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:ReferenceEquality:OFF -Xep:ArrayRecordComponent:OFF ${varve.checks}</arg>
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
+              <arg>-J-Xms320m</arg>
               <arg>-J-Xmn256m</arg>
               <arg>-J-XX:ReservedCodeCacheSize=128m</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
@@ -338,6 +339,7 @@
                   <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-.* -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:ReferenceEquality:OFF -Xep:ArrayRecordComponent:OFF</arg>
                   <arg>-J-XX:TieredStopAtLevel=1</arg>
                   <arg>-J-XX:+UseSerialGC</arg>
+                  <arg>-J-Xms320m</arg>
                   <arg>-J-Xmn256m</arg>
                   <arg>-J-XX:ReservedCodeCacheSize=128m</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
