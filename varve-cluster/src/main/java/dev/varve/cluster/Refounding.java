@@ -64,7 +64,7 @@ public final class Refounding {
           disk,
           new Loader(series::open, disk.keys(), () -> {}),
           manifest,
-          new ShardBuilder.Order(0, source.name, manifest.number(), manifest.slots(), null),
+          new ShardBuilder.Order(0, source.name, manifest.number(), manifest.slots(), null, 0),
           next.shard(0));
       Layout layout = unplaced(layoutIn(disk, next.shard(0)), manifest, source.replicas);
       if ((long) layout.shards().size() * Math.min(nodes, layout.replicas())

@@ -60,7 +60,6 @@ final class Restorer {
     }
     var _ = Waits.until(ELECTION_TIME, () -> status.lead(shard).isEmpty());
     requireLost(shard);
-    sharding.restoringRows(shard);
     List<String> lines = new ArrayList<>();
     if (series == null) {
       force(shard, cancellation, lines);
@@ -68,10 +67,12 @@ final class Restorer {
       Manifest manifest = volumes.series(series, cancellation).find(number);
       requireOwn(series, manifest);
       Member node = leastUsed(shard);
-      var _ = replace(order(shard, series, manifest.number()), List.of(node), cancellation);
+      List<String> losses =
+          replace(order(shard, series, manifest.number(), true), List.of(node), cancellation);
       lines.add(
           "restored shard %s on %s from backup %s; its writes since %s are lost"
               .formatted(shard, node.address(), manifest.number(), manifest.info().made()));
+      lines.addAll(losses);
     }
     LOG.log(System.Logger.Level.WARNING, "Recovery: " + String.join("; ", lines));
     if (!Waits.until(START_TIME, () -> isServing(shard))) {
@@ -132,13 +133,11 @@ final class Restorer {
                     new UsageException(
                         "no reachable node has a replica of shard %s; restore it with --from NAME"
                             .formatted(shard)));
-    int empty = replace(order(shard, null, 0), List.of(best.node), cancellation);
+    List<String> losses = replace(order(shard, null, 0, true), List.of(best.node), cancellation);
     lines.add(
         "recovered shard %s from %s, whose log ends at index %s; later writes are lost"
             .formatted(shard, best.node.address(), best.end.index()));
-    if (empty > 0) {
-      lines.add(empty + " slots moved to the shard after that, and are now empty");
-    }
+    lines.addAll(losses);
   }
 
   private Member leastUsed(int lost) {
@@ -157,7 +156,7 @@ final class Restorer {
         .orElseThrow();
   }
 
-  private ShardBuilder.Order order(int shard, @Nullable String series, long number) {
+  private ShardBuilder.Order order(int shard, @Nullable String series, long number, boolean alone) {
     Layout layout = controller.layout();
     return new ShardBuilder.Order(
         shard,
@@ -168,13 +167,15 @@ final class Restorer {
             .filter(move -> move.stage() == Layout.Stage.SWITCHING)
             .filter(move -> move.from() == shard || move.to() == shard)
             .findFirst()
-            .orElse(null));
+            .orElse(null),
+        alone ? status.replicas().first().data().applied() : 0);
   }
 
-  /// Builds a shard on the first of `nodes` and seats it on all. Returns its slots without data.
-  private int replace(ShardBuilder.Order order, List<Member> nodes, Runnable cancellation) {
+  /// Builds a shard on the first of `nodes` and seats it on all. Returns the losses.
+  private List<String> replace(
+      ShardBuilder.Order order, List<Member> nodes, Runnable cancellation) {
     int shard = order.shard();
-    int empty = jobs.call(nodes.getFirst(), ShardBuilder.BUILD, order, cancellation);
+    String[] losses = jobs.call(nodes.getFirst(), ShardBuilder.BUILD, order, cancellation);
     sharding.reached("shard-built");
     controller.edit(
         draft -> {
@@ -185,7 +186,7 @@ final class Restorer {
           }
           draft.restoreShard(shard, nodes.stream().map(Member::id).toList());
         });
-    return empty;
+    return List.of(losses);
   }
 
   /// Advances the restore of a whole cluster, once it has its nodes. Only one thread calls this.
@@ -261,7 +262,7 @@ final class Restorer {
             cancellation,
             (id, stop) ->
                 replace(
-                    order(id, origin.name(), origin.number()),
+                    order(id, origin.name(), origin.number(), false),
                     planned.shard(id).orElseThrow().nodes().stream()
                         .map(node -> requireNonNull(members.get(node)))
                         .toList(),

@@ -4,6 +4,7 @@ import dev.varve.cluster.backup.Loader;
 import dev.varve.cluster.backup.Manifest;
 import dev.varve.cluster.backup.Series;
 import dev.varve.cluster.group.Replica;
+import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.storage.Disk;
 import dev.varve.cluster.storage.Layout;
 import dev.varve.cluster.storage.RaftLog;
@@ -16,6 +17,8 @@ import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.datatype.SlotFilter;
 import dev.varve.server.partition.Image;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -31,22 +34,27 @@ final class ShardBuilder {
   /// @param series the backups to read, or null to copy this node's replica
   /// @param slots the present slot map, which the shard must match
   /// @param switching the migration whose slots have just changed owner, if the shard is part of it
+  /// @param metadata the log index of shard 0 that the shard's tables must fit; 0 if shard 0 comes
+  ///   from the same backup
   record Order(
       int shard,
       @Nullable String series,
       long number,
       List<LayoutStatus.Range> slots,
-      Layout.@Nullable Migration switching) {}
+      Layout.@Nullable Migration switching,
+      long metadata) {}
 
   /// The end of a replica's log. The index is 0 if the node has none of the shard's data.
   record LogEnd(long term, long index) {}
 
-  /// The result is the number of slots for which the source had no data.
-  static final Jobs.Kind<Order, Integer> BUILD =
-      new Jobs.Kind<>("build", Order.class, Integer.class);
+  /// The result says what is lost besides recent writes.
+  static final Jobs.Kind<Order, String[]> BUILD =
+      new Jobs.Kind<>("build", Order.class, String[].class);
 
   static final Jobs.Kind<Integer, LogEnd> LOG_END =
       new Jobs.Kind<>("log-end", Integer.class, LogEnd.class);
+
+  private static final Duration CATCH_UP_TIME = Duration.ofSeconds(30);
 
   private final Status status;
   private final Volumes volumes;
@@ -93,7 +101,7 @@ final class ShardBuilder {
         : new LogEnd(log.getTerm(last), Math.max(last, applied));
   }
 
-  private int build(Order order, Runnable cancellation) {
+  private String[] build(Order order, Runnable cancellation) {
     Path work = directory.state().resolve("restoring");
     building.lock();
     try {
@@ -101,27 +109,43 @@ final class ShardBuilder {
       Disk.delete(ready(directory, order.shard));
       Disk.access(work, () -> disk.fileSystem().createDirectories(work));
       String series = order.series;
-      int empty = 0;
+      List<String> losses = new ArrayList<>();
+      TableRecovery.Origin origin = null;
       if (series == null) {
-        empty = copyReplica(order, work);
+        int empty = copyReplica(order, work);
+        if (empty > 0) {
+          losses.add(empty + " slots moved to the shard after that, and are now empty");
+        }
       } else {
         Series backups = volumes.series(series, cancellation);
-        load(
-            disk,
-            new Loader(backups::open, disk.keys(), cancellation),
-            backups.find(order.number),
-            order,
-            work);
+        origin =
+            new TableRecovery.Origin(
+                new Loader(backups::open, disk.keys(), cancellation), backups.find(order.number));
+        load(disk, origin.loader(), origin.manifest(), order, work);
+      }
+      if (order.metadata > 0) {
+        losses.addAll(fitTables(order, origin, work));
       }
       cancellation.run();
       Disk.rename(work, ready(directory, order.shard));
-      return empty;
+      return losses.toArray(String[]::new);
     } finally {
       try {
         Disk.delete(work);
       } finally {
         building.unlock();
       }
+    }
+  }
+
+  private List<String> fitTables(Order order, TableRecovery.@Nullable Origin origin, Path work) {
+    Replica first = status.replicas().first();
+    if (!Waits.until(CATCH_UP_TIME, () -> first.data().applied() >= order.metadata)) {
+      throw new UsageException("the replica of shard 0 is behind; try again");
+    }
+    try (Store store = disk.store(ShardStore.directory(work)).options(disk.options()).open()) {
+      return new TableRecovery(disk, work.resolve("tables"))
+          .run(store, order.shard, first.data().store(), origin);
     }
   }
 

@@ -134,15 +134,6 @@ final class ShardService implements Sharding {
     return server == null || server.partitions().tables().uses(shard);
   }
 
-  /// Has a shard's SQL rows repaired once it has returned to an older state. Blocks.
-  void restoringRows(int shard) {
-    VarveServer server = holder.server();
-    if (server == null) {
-      throw new NotCommittedException("the node is starting");
-    }
-    server.partitions().tables().restoring(shard);
-  }
-
   @Override
   public long migrationLimit() {
     return controller.layout().bytesPerSecond();

@@ -24,7 +24,7 @@ final class ArchitectureTest {
           ROOT + ".site",
           ROOT);
   private static final String OUTSIDE =
-      "(?!dev.varve).*|dev.varve(|.kv|.fs|.sql.storage|.server.*)";
+      "(?!dev.varve).*|dev.varve(|.kv|.fs|.sql.storage|.sql.session|.server.*)";
   private static final Logger LOG = Logger.getLogger("com.tngtech");
 
   @Test

@@ -100,12 +100,11 @@ final class TableBackupTest {
             .orElseThrow();
     int node = lost.port() == cluster.port(1) ? 1 : 2;
     ClusterBackupTest.backUp(cluster, 0);
-    // The backup has rows that the shard no longer owns.
+    // The shard both gains and loses slots, wherever it has them.
     List<LayoutStatus.Range> ranges = cluster.node(0).layout().slots();
-    boolean first = ranges.getFirst().shard() == lost.shard();
-    int other = (first ? ranges.getLast() : ranges.getFirst()).shard();
-    cluster.call(0, "CLUSTER MIGRATE " + (first ? "1000 2999 " : "12000 13999 ") + other);
-    Nodes.await(() -> "no migration", () -> cluster.node(0).layout().slots().size() == 4);
+    cluster.call(0, "CLUSTER MIGRATE 1000 2999 " + ranges.getLast().shard());
+    cluster.call(0, "CLUSTER MIGRATE 12000 13999 " + ranges.getFirst().shard());
+    Nodes.await(() -> "no migration", () -> cluster.node(0).layout().slots().size() == 6);
     cluster.awaitBalanced();
     sql(cluster, "UPDATE kinds SET name = 'new'");
     Stream.of(changes).forEach(change -> sql(cluster, change));
@@ -118,7 +117,7 @@ final class TableBackupTest {
 
   @Test
   @Tag("soak")
-  void a_restored_shard_gets_new_tables_and_reference_rows_and_loses_moved_rows()
+  void a_restored_shard_gets_new_tables_and_reference_rows_and_the_rows_of_its_present_slots()
       throws IOException {
     try (TestCluster cluster = create("only")) {
       restoreOneShard(cluster, "CREATE TABLE later (id int) DISTRIBUTE BY (id)");
@@ -143,8 +142,6 @@ final class TableBackupTest {
       assertEquals(
           "200",
           sql(cluster, "SELECT count(*) FROM accounts WHERE MATCH (note) AGAINST ('word1')"));
-      sql(cluster, "DELETE FROM events");
-      sql(cluster, "INSERT INTO events SELECT i, 'x' FROM generate_series(1, 400) i");
       assertWhole(cluster, "new");
     }
   }

@@ -6,7 +6,6 @@ import dev.varve.kv.Store;
 import dev.varve.server.cluster.Sharding;
 import dev.varve.server.partition.Request;
 import dev.varve.server.shard.Committer;
-import dev.varve.server.shard.NotCommittedException;
 import dev.varve.server.shard.Vitals;
 import dev.varve.sql.storage.ShardCoordinator;
 import dev.varve.sql.storage.SqlMemory;
@@ -100,17 +99,6 @@ public final class ShardedTables implements AutoCloseable {
     return coordinator != null
         ? coordinator.mover().uses(shard)
         : first.layers().contains(Storage.LAYER);
-  }
-
-  /// On the leader of shard 0, notes that a data shard is about to return to an older state.
-  public void restoring(int shard) {
-    try {
-      if (first.layers().contains(Storage.LAYER)) {
-        requireNonNull(service.tables().database().coordinator()).mover().restoring(shard);
-      }
-    } catch (SqlException e) {
-      throw new NotCommittedException(e.reason());
-    }
   }
 
   /// Answers a [Request#SQL] from any node.

@@ -23,6 +23,7 @@ import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.Outbox;
 import dev.varve.sql.storage.ShardCoordinator;
 import dev.varve.sql.storage.ShardHost;
+import dev.varve.sql.storage.ShardRepair;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.Storage;
@@ -173,6 +174,10 @@ public final class Database implements AutoCloseable {
   /// Starts to serve a coordinator as a data shard. The caller closes the result first.
   public ShardHost hostShard() {
     return new ShardHost(shared.tables, Failures::translate);
+  }
+
+  ShardRepair repair() {
+    return new ShardRepair(shared.tables);
   }
 
   /// Returns the channels of `LISTEN` and `NOTIFY`.

@@ -44,9 +44,6 @@ final class Branches {
   /// The slot map that the commit stores.
   @Nullable SlotMap changedSlots;
 
-  /// The restored data shard that the commit brings up to date, or 0.
-  int repaired;
-
   /// Whether a transaction with a fixed snapshot has taken its cut.
   boolean hasCut;
 
@@ -422,9 +419,6 @@ final class Branches {
           coordinator.records(),
           ShardCoordinator.decisionKey(branch.shard),
           ShardCoordinator.decision(generation, id));
-    }
-    if (repaired != ShardAccess.LOCAL) {
-      batch.delete(coordinator.records(), RowMover.restoredKey(repaired));
     }
     if (changedSlots != null) {
       batch.put(coordinator.records(), SlotMap.KEY, changedSlots.encoded);

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The participant's side of the two-phase commit.
@@ -82,6 +83,21 @@ final class Intents {
       Waiting left = new Waiting(in.number(), in.number(), new LinkedBlockingQueue<>());
       left.outcomes.add(ShardMessage.UNDECIDED);
       var _ = resolve(left, records, decode(storage, in).delete(records, KEY));
+    }
+  }
+
+  /// Resolves the intent in a store that belongs to no cluster.
+  ///
+  /// @param committed tests a [ShardCoordinator#decision]
+  static void settle(Storage storage, Predicate<byte[]> committed) {
+    Keyspace records = storage.keyspace(SlotMap.KEYSPACE);
+    byte[] stored = records.get(KEY);
+    if (stored != null) {
+      ShardMessage.Reader in = open(stored);
+      boolean applies = committed.test(ShardCoordinator.decision(in.number(), in.number()));
+      storage
+          .store()
+          .write((applies ? decode(storage, in) : new WriteBatch()).delete(records, KEY));
     }
   }
 

@@ -130,7 +130,7 @@ final class RemoteBranch {
 
     CompletableFuture<byte[]> start() {
       begins = !is(ShardMessage.LIVE);
-      if (lost || (begins && owner.repaired != shard && owner.coordinator.isRestored(shard))) {
+      if (lost) {
         return CompletableFuture.failedFuture(unavailable());
       }
       if (begins && delivery == Delivery.CLEANUP) {

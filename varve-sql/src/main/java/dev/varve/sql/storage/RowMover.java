@@ -2,7 +2,6 @@ package dev.varve.sql.storage;
 
 import dev.varve.kv.Isolation;
 import dev.varve.kv.VarveException;
-import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
@@ -14,7 +13,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 
 /// Moves the rows of distributed tables to the shards that the cluster's layout gives their slots.
 ///
@@ -80,46 +78,6 @@ public final class RowMover {
     }
   }
 
-  static byte[] restoredKey(int shard) {
-    return new ShardMessage().code('r').integer(shard).toBytes();
-  }
-
-  /// Notes that a data shard is about to return to an older state. A later step repairs it.
-  public void restoring(int shard) {
-    if (uses(shard)) {
-      coordinator.store.commitAside(
-          new WriteBatch().put(coordinator.records(), restoredKey(shard), ShardMessage.EMPTY));
-    }
-  }
-
-  /// Gives a restored shard the current catalog and reference tables, and deletes its rows of the
-  /// slots that have left it.
-  private void repair(SlotMap map, int shard) {
-    BitSet foreign = new BitSet();
-    IntStream.range(0, HashSlots.COUNT)
-        .filter(slot -> map.shardOf(slot) != shard)
-        .forEach(foreign::set);
-    change(
-        anySlot(),
-        map,
-        context -> {
-          context.transaction.branches().repaired = shard;
-          StatementShards shards = context.statementShards();
-          shards.write(anySlot());
-          ShardSchema.install(context, shard);
-          context.advance();
-          for (Table table : tables(context.schema())) {
-            for (boolean more = !Distribution.isReference(table); more; ) {
-              byte[] request = RowTransfer.repair(table, foreign);
-              more =
-                  RowTransfer.Page.decode(
-                          shards.await(shards.call(ShardMessage.MOVE, shard, request, false)))
-                      .more();
-            }
-          }
-        });
-  }
-
   /// Any one slot excludes the transactions that write to all shards.
   private static BitSet anySlot() {
     return BitSet.valueOf(new long[] {1});
@@ -139,12 +97,6 @@ public final class RowMover {
     if (map == SlotMap.INITIAL) {
       change(new BitSet(), SlotMap.decode(map.encoded), _ -> {});
       return 0;
-    }
-    for (int shard : map.shards()) {
-      if (coordinator.isRestored(shard)) {
-        repair(map, shard);
-        return 0;
-      }
     }
     int first = map.firstMisplaced(link::plannedShard);
     if (first == HashSlots.COUNT) {

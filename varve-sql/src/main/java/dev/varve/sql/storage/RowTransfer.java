@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 final class RowTransfer {
   private static final int TAKE = 1;
   private static final int PUT = 2;
-  private static final int REPAIR = 3;
   private static final int PAGE_BYTES = 256 << 10;
 
   private final StatementContext context;
@@ -46,11 +45,6 @@ final class RowTransfer {
     return new ShardMessage().code(TAKE).integer(table.id()).bytes(slots.toByteArray()).toBytes();
   }
 
-  /// Like [#take], after filling the indexes that the transaction has added to the table.
-  static byte[] repair(Table table, BitSet slots) {
-    return new ShardMessage().code(REPAIR).integer(table.id()).bytes(slots.toByteArray()).toBytes();
-  }
-
   static byte[] put(Table table, Page page) {
     return new ShardMessage().code(PUT).integer(table.id()).raw(page.rows).toBytes();
   }
@@ -60,14 +54,7 @@ final class RowTransfer {
     int kind = in.code();
     Table table = context.schema().table(in.integer());
     TableRows rows = context.transaction.rows(table, context.schema(), LockMode.ROW_EXCLUSIVE);
-    if (kind == REPAIR && cursor == null) {
-      table.indexes().stream()
-          .filter(
-              index -> !index.holdsRows() && context.transaction.obsolete.contains(index.space()))
-          .forEach(index -> new SchemaEditor(context).fill(table, index));
-      context.advance();
-    }
-    if (kind != PUT) {
+    if (kind == TAKE) {
       return takePage(table, rows, BitSet.valueOf(in.bytes()));
     }
     while (in.hasMore()) {

@@ -60,11 +60,6 @@ public final class ShardCoordinator {
     return mover;
   }
 
-  /// Returns whether a shard may have an older state, and must not be used until it is repaired.
-  boolean isRestored(int shard) {
-    return records().contains(RowMover.restoredKey(shard));
-  }
-
   Keyspace records() {
     return store.keyspace(SlotMap.KEYSPACE);
   }

@@ -124,6 +124,19 @@ public final class ShardSchema {
     Map<Integer, byte[]> records = new TreeMap<>();
     in.list(() -> Map.entry(in.integer(), in.bytes()))
         .forEach(e -> records.put(e.getKey(), e.getValue()));
+    apply(context, all, records, replaced);
+  }
+
+  /// Gives a shard the coordinator's catalog, and empties its reference tables.
+  static void replace(StatementContext context, Catalog coordinator) {
+    apply(context, true, mirrored(coordinator, coordinator.entries()), _ -> {});
+  }
+
+  private static void apply(
+      StatementContext context,
+      boolean all,
+      Map<Integer, byte[]> records,
+      Consumer<Table> replaced) {
     SchemaEditor editor = new SchemaEditor(context);
     Catalog before = editor.schema().catalog();
     Map<Integer, @Nullable Entry> changes = new TreeMap<>();

@@ -173,24 +173,6 @@ class ShardFailureTest {
   }
 
   @Test
-  void a_restored_shard_catches_up_with_the_schema_and_drops_the_rows_that_have_moved() {
-    Session session = shards.session();
-    createAccounts(session);
-    run(session, "CREATE TABLE kinds (id int PRIMARY KEY) DISTRIBUTE BY REPLICATION");
-    run(session, "INSERT INTO kinds VALUES (1)");
-    Runnable restore = shards.backUp(1);
-    run(session, "ALTER TABLE accounts ADD COLUMN kind int");
-    run(session, "CREATE INDEX ON accounts (balance)");
-    run(session, "CREATE TABLE later (id int) DISTRIBUTE BY (id)");
-    run(session, "INSERT INTO kinds VALUES (2)");
-    shards.move(0, 8000, 0);
-    restore.run();
-    assertEquals(100, number(session, "SELECT count(*) FROM accounts WHERE balance = 100"));
-    assertEquals(0, number(session, "SELECT count(*) FROM later"));
-    assertEquals(106, shards.rows(0) + shards.rows(1) + shards.rows(2));
-  }
-
-  @Test
   void every_read_sees_the_same_total_while_rows_move() throws Exception {
     createAccounts(shards.session());
     AtomicBoolean stopped = new AtomicBoolean();

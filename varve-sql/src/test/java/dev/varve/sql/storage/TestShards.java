@@ -8,6 +8,7 @@ import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.session.ShardRecovery;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -24,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -138,26 +140,50 @@ public final class TestShards implements AutoCloseable {
     leaders.put(shard, new Leader(shard).open());
   }
 
-  /// Returns an action that takes a data shard back to its present state, as a restore would.
-  public Runnable backUp(int shard) {
-    leaders.get(shard).host.store.awaitCommitLock();
+  /// Returns copies of all shards, which the caller closes. No commit may be under way.
+  public List<Store> backUp() {
+    leaders.values().stream()
+        .filter(each -> each.host != null)
+        .forEach(each -> each.host.store.awaitCommitLock());
+    return stores.stream().map(TestShards::copy).toList();
+  }
+
+  private static Store copy(Store source) {
     Store copy = Varve.inMemory();
     Storage target = () -> copy;
-    stores
-        .get(shard)
+    source
         .layerKeyspaces(Storage.LAYER)
         .forEach(
             (name, keyspace) ->
                 keyspace
                     .entries(KeyRange.all(), Integer.MAX_VALUE)
                     .forEach(entry -> target.keyspace(name).put(entry.key(), entry.value())));
-    return () -> {
-      leaders.remove(shard).close();
-      coordinator().coordinator().mover().restoring(shard);
-      stores.set(shard, copy).close();
-      elect(shard);
-      follow();
-    };
+    return copy;
+  }
+
+  private static void lend(Store source, Consumer<Store> action) {
+    try (Store copy = copy(source)) {
+      action.accept(copy);
+    }
+  }
+
+  /// Restores one data shard from the result of [#backUp], and returns the losses.
+  public List<String> restore(int shard, List<Store> backup) {
+    return recover(shard, backup.get(shard), (other, action) -> lend(backup.get(other), action));
+  }
+
+  /// Replaces a data shard by an outdated replica, and returns the losses.
+  public List<String> force(int shard, Store survivor) {
+    return recover(shard, survivor, null);
+  }
+
+  private List<String> recover(int shard, Store old, ShardRecovery.Backup backup) {
+    leaders.remove(shard).close();
+    stores.set(shard, copy(old)).close();
+    List<String> losses =
+        new ShardRecovery(stores.get(shard), shard, TestShards::lend).run(stores.get(0), backup);
+    elect(shard);
+    return losses;
   }
 
   /// Returns the number of branches that hold locks on a data shard.
