@@ -106,7 +106,7 @@ final class LongScanTest {
 
   @ParameterizedTest
   @CsvSource({"true, false", "false, false", "true, true"})
-  void a_scan_caches_a_small_tree_while_memory_is_plentiful(boolean forward, boolean encrypted) {
+  void a_scan_caches_every_leaf_while_memory_is_plentiful(boolean forward, boolean encrypted) {
     StoreBuilder builder = encrypted ? builder(64).key(EncryptionKey.generate()) : builder(64);
     fill(builder, 40);
     try (Store store = builder.open()) {
@@ -116,22 +116,6 @@ final class LongScanTest {
       scan(keyspace, !forward);
       assertEquals(misses, cache(keyspace).misses());
       assertArrayEquals(model.get(key(KEYS / 2)), keyspace.get(key(KEYS / 2)));
-    }
-  }
-
-  @Test
-  void repeated_scans_cache_a_large_tree_in_parts() {
-    fill(builder(64), 1000);
-    try (Store store = builder(64).open()) {
-      Keyspace keyspace = store.keyspace("k");
-      long[] misses = new long[4];
-      for (int pass = 0; pass < misses.length; pass++) {
-        long before = cache(keyspace).misses();
-        scan(keyspace, true);
-        misses[pass] = cache(keyspace).misses() - before;
-      }
-      assertTrue(misses[0] > misses[1] && misses[1] > 0, () -> Arrays.toString(misses));
-      assertEquals(0, misses[3]);
     }
   }
 

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the uncached leaves of a long scan in batches, and in place.
 ///
-/// A scan caches only a [ScanShare] of the leaves. Unless half of the memory budget is free, these
-/// must have been streamed before, so a single pass evicts nothing.
+/// The leaves are also cached while half of the memory budget is free. Beyond that, a scan caches
+/// only a [ScanShare] of the leaves that were streamed before, so a single pass evicts nothing.
 ///
 /// A leaf that it declines is loaded in the usual way, which also reports corruption.
 ///
@@ -88,9 +88,11 @@ final class LeafStream implements AutoCloseable {
   }
 
   private boolean admit(Leaf leaf, StoredObject object) {
+    if (loader.hasSpareMemory()) {
+      return true;
+    }
     int bytes = object.payloadBytes();
-    if (admittedBytes >= ScanShare.bytes(tree.leafCount() * bytes)
-        || !(leaf.wasStreamed() || loader.hasSpareMemory())) {
+    if (!leaf.wasStreamed() || admittedBytes >= ScanShare.bytes(tree.leafCount() * bytes)) {
       return false;
     }
     admittedBytes += bytes;
