@@ -35,8 +35,8 @@ public abstract class Transaction {
   final LockWaits lockWaits;
   private Map<Space, WriteSet> sets = Map.of();
   private final List<WriteSet> counted = new ArrayList<>();
-  private final ArrayList<WriteSet.Node> written = new ArrayList<>();
-  private final ArrayList<WriteSet.Node> locked = new ArrayList<>();
+  private final RepeatingList<WriteSet.Node> written = new RepeatingList<>();
+  private final RepeatingList<WriteSet.Node> locked = new RepeatingList<>();
   private long credit = RESERVATION_STEP;
   private long reserved;
   private boolean left;
@@ -147,8 +147,8 @@ public abstract class Transaction {
     long cost = PackedWrites.cost(key.length + value.length);
     makeSpace(cost);
     charge(cost);
-    written.ensureCapacity(written.size() + 1);
-    locked.ensureCapacity(locked.size() + 1);
+    written.prepareAdd();
+    locked.prepareAdd();
     PackedWrites packed = set.packed != null ? set.packed : new PackedWrites(set, unique, rowDelta);
     if (!set.space.pack(set, packed, key, value, statement, locked.size())) {
       credit += cost;
@@ -480,9 +480,7 @@ public abstract class Transaction {
 
   private void forgetNodes() {
     written.clear();
-    written.trimToSize();
     locked.clear();
-    locked.trimToSize();
   }
 
   /// Releases all key locks and the memory.
