@@ -25,6 +25,7 @@ class ArchitectureTest {
           "txn",
           "function",
           "term",
+          "shard",
           "storage",
           "table",
           "plan",

@@ -9,7 +9,7 @@ import dev.varve.server.cluster.Cluster;
 import dev.varve.server.partition.Request;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.NotCommittedException;
-import dev.varve.sql.storage.ShardLink;
+import dev.varve.sql.shard.ShardLink;
 import dev.varve.sql.storage.SqlMemory;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.type.SqlException;

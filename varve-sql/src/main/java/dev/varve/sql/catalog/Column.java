@@ -26,6 +26,9 @@ public record Column(
     Generation generation,
     @Nullable String generatedSql,
     int sequenceId) {
+  /// Stands for a column's default in a row.
+  public static final Object DEFAULT = new Object();
+
   /// The `GENERATED` clause.
   public enum Generation {
     NONE,

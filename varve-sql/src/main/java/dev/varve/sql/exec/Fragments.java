@@ -12,11 +12,11 @@ import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.distribute.FragmentReader;
 import dev.varve.sql.plan.optimize.Optimizer;
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardAccess;
+import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.RemoteRows;
-import dev.varve.sql.storage.RequestReader;
-import dev.varve.sql.storage.RequestWriter;
-import dev.varve.sql.storage.ShardAccess;
-import dev.varve.sql.storage.ShardRole;
 import dev.varve.sql.storage.ShardRows;
 import dev.varve.sql.storage.StatementContext;
 import java.util.ArrayDeque;
@@ -113,15 +113,15 @@ public final class Fragments {
 
     @Override
     public byte[] handle(byte[] request) {
-      RequestReader in = new RequestReader(request, context.schema().catalog());
-      String user = in.caller();
+      MessageReader in = new MessageReader(request, context.schema().catalog());
+      String user = RemoteRows.caller(in);
       Supplier<byte[]> work = () -> in.flag() ? changes.run(in) : read(in);
       return user == null || context.role() == ShardRole.COORDINATOR
           ? work.get()
           : context.runAs(context.identity().as(user), work);
     }
 
-    private byte[] read(RequestReader in) {
+    private byte[] read(MessageReader in) {
       int id = in.integer();
       long wanted = Math.max(1, in.number());
       long changed = 0;
@@ -132,7 +132,7 @@ public final class Fragments {
         changed = Math.max(0, opened.rows.updateCount());
       }
       Result rows = requireNonNull(results.get(id)).rows;
-      RequestWriter out = new RequestWriter();
+      MessageWriter out = new MessageWriter();
       int count = 0;
       boolean more = true;
       // One row beyond the wanted ones shows that a short result has ended.
@@ -147,7 +147,7 @@ public final class Fragments {
       if (!more) {
         close(id);
       }
-      return new RequestWriter()
+      return new MessageWriter()
           .number(changed)
           .flag(more)
           .number(count)
@@ -155,7 +155,7 @@ public final class Fragments {
           .toBytes();
     }
 
-    private Open open(RequestReader in) {
+    private Open open(MessageReader in) {
       byte[] fragment = in.bytes();
       String key = new String(fragment, ISO_8859_1);
       Plan plan = plan(key, fragment, context);
@@ -172,7 +172,7 @@ public final class Fragments {
     }
 
     private static Spool spool(
-        FragmentReader.Input input, RequestReader in, Environment environment) {
+        FragmentReader.Input input, MessageReader in, Environment environment) {
       Spool spool = new Spool(environment.workspace, input.types());
       Batch batch = new Batch(input.types());
       @Nullable Object[] row = new Object[input.types().size()];

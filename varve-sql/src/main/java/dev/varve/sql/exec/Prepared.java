@@ -19,7 +19,7 @@ import dev.varve.sql.plan.Write;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.plan.distribute.Distributor;
 import dev.varve.sql.plan.optimize.Optimizer;
-import dev.varve.sql.storage.ShardRole;
+import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableStatistics;
 import dev.varve.sql.syntax.Parser;

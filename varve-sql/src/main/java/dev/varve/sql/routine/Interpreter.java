@@ -3,8 +3,8 @@ package dev.varve.sql.routine;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Routine;
+import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.Routines;
-import dev.varve.sql.storage.ShardRole;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.syntax.Pl;
 import dev.varve.sql.syntax.RoutineCommand;

@@ -1,8 +1,8 @@
 package dev.varve.sql.session;
 
 import dev.varve.kv.Store;
+import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.ShardRepair;
-import dev.varve.sql.storage.ShardRole;
 import dev.varve.sql.storage.Storage;
 import java.util.ArrayList;
 import java.util.BitSet;

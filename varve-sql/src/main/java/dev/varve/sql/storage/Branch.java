@@ -4,6 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.Isolation;
 import dev.varve.sql.setting.Notice;
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardAccess;
+import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
@@ -30,7 +34,7 @@ final class Branch {
     final StatementContext context;
     final long firstWrite;
     ShardAccess.@Nullable Handler handler;
-    @Nullable RowTransfer transfer;
+
     @Nullable RuntimeException failure;
     boolean confirmed;
 
@@ -73,13 +77,13 @@ final class Branch {
     this.host = host;
     this.generation = generation;
     this.id = id;
-    ShardMessage.Reader in = new ShardMessage.Reader(modes);
-    transaction = host.store.begin(Isolation.valueOf(in.text()), in.flag(), session);
+    MessageReader in = new MessageReader(modes);
+    transaction = host.store.begin(in.choice(Isolation.class), in.flag(), session);
     transaction.now = in.time();
   }
 
   /// Starts a message unless it is a repetition, and returns its reply.
-  @Nullable CompletableFuture<byte[]> run(int number, ShardMessage.Reader in) {
+  @Nullable CompletableFuture<byte[]> run(int number, MessageReader in) {
     if (number > sequence) {
       sequence = number;
       CompletableFuture<byte[]> next = new CompletableFuture<>();
@@ -114,7 +118,7 @@ final class Branch {
     }
   }
 
-  private void serve(ShardMessage.Reader in, Cancellation own, CompletableFuture<byte[]> out) {
+  private void serve(MessageReader in, Cancellation own, CompletableFuture<byte[]> out) {
     called = null;
     session.enter(own);
     try {
@@ -177,11 +181,11 @@ final class Branch {
         failure == null
             ? ShardMessage.DONE
             : failure instanceof SqlException ? ShardMessage.FAILED : ShardMessage.RESTART;
-    ShardMessage out = new ShardMessage().code(status).code(state(failure != null));
+    MessageWriter out = new MessageWriter().code(status).code(state(failure != null));
     // The coordinator reports the notices of a schema change itself.
     List<Notice> notices = session.notices().take();
     notices = transaction.changedSchema == null ? notices : List.of();
-    out.integer(notices.size());
+    out.number(notices.size());
     notices.forEach(out::notice);
     return (failure instanceof SqlException e ? out.error(e) : out.bytes(result)).toBytes();
   }
@@ -227,7 +231,7 @@ final class Branch {
     return flags | stale | ShardMessage.LIVE;
   }
 
-  private byte[] step(ShardMessage.Reader in, CompletableFuture<byte[]> out) {
+  private byte[] step(MessageReader in, CompletableFuture<byte[]> out) {
     int step = in.code();
     switch (step) {
       case ShardMessage.SNAPSHOT -> {
@@ -235,8 +239,8 @@ final class Branch {
         transaction.replaceView(host.store.view());
       }
       case ShardMessage.OPEN -> open(in);
-      case ShardMessage.CALL, ShardMessage.MOVE -> {
-        return call(step, in);
+      case ShardMessage.CALL -> {
+        return call(in);
       }
       case ShardMessage.SETTLE -> enter(in.integer(), in.number()).context.settle(false);
       case ShardMessage.ADVANCE -> advance(counterparts.get(in.integer()));
@@ -268,7 +272,7 @@ final class Branch {
     }
   }
 
-  private void open(ShardMessage.Reader in) {
+  private void open(MessageReader in) {
     int number = in.integer();
     long position = in.number();
     forgetPoints(in.number(), in.number());
@@ -316,7 +320,7 @@ final class Branch {
     return counterpart;
   }
 
-  private byte[] call(int step, ShardMessage.Reader in) {
+  private byte[] call(MessageReader in) {
     int number = in.integer();
     long position = in.number();
     boolean severalChanges = in.flag();
@@ -326,16 +330,10 @@ final class Branch {
       Counterpart counterpart = enter(number, position);
       StatementContext context = counterpart.context;
       context.hasSeveralChanges |= severalChanges;
-      if (counterpart.handler == null && step == ShardMessage.CALL) {
+      if (counterpart.handler == null) {
         counterpart.handler = requireNonNull(host.store.handlers).apply(context);
       }
-      if (counterpart.transfer == null && step == ShardMessage.MOVE) {
-        counterpart.transfer = new RowTransfer(context);
-      }
-      byte[] result =
-          step == ShardMessage.CALL
-              ? requireNonNull(counterpart.handler).handle(request)
-              : requireNonNull(counterpart.transfer).handle(request);
+      byte[] result = counterpart.handler.handle(request);
       if (last && !transaction.isEnded()) {
         context.settle(false);
       }
@@ -389,7 +387,12 @@ final class Branch {
   private void prepare(CompletableFuture<byte[]> out) {
     int flags = counterparts.isEmpty() ? 0 : ShardMessage.LIVE;
     byte[] vote =
-        new ShardMessage().code(ShardMessage.DONE).code(flags).integer(0).integer(0).toBytes();
+        new MessageWriter()
+            .code(ShardMessage.DONE)
+            .code(flags)
+            .number(0)
+            .bytes(ShardMessage.EMPTY)
+            .toBytes();
     transaction.vote =
         batch -> host.intents.commit(generation, id, batch, () -> out.complete(vote));
     keepResults();

@@ -3,6 +3,9 @@ package dev.varve.sql.storage;
 import dev.varve.kv.Isolation;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.setting.Notice;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardMessage;
+import dev.varve.sql.shard.ShardOrder;
 import dev.varve.sql.txn.LockOwner;
 import dev.varve.sql.txn.LockWaits;
 import dev.varve.sql.type.SqlException;
@@ -74,7 +77,7 @@ final class Branches {
     id = coordinator.lastId.incrementAndGet();
     fixed = transaction.hasFixedSnapshot() && !transaction.isEnded();
     modes =
-        new ShardMessage()
+        new MessageWriter()
             .text((fixed ? transaction.isolation() : Isolation.READ_COMMITTED).name())
             .flag(transaction.isEnded() || transaction.readOnly)
             .time(transaction.now())
@@ -89,8 +92,8 @@ final class Branches {
     return branches.computeIfAbsent(shard, _ -> new RemoteBranch(this, shard));
   }
 
-  ShardMessage request(int kind) {
-    return new ShardMessage().code(kind).number(generation).number(id);
+  MessageWriter request(int kind) {
+    return new MessageWriter().code(kind).number(generation).number(id);
   }
 
   CompletableFuture<byte[]> transmit(int shard, byte[] request) {
@@ -154,9 +157,9 @@ final class Branches {
     transaction.requireOpen();
     locksSlots = true;
     if (exclusive) {
-      coordinator.slotLocks.exclude(transaction, slots);
+      coordinator.slotLocks.exclude(transaction.interrupts, slots);
     } else {
-      coordinator.slotLocks.share(transaction, slots);
+      coordinator.slotLocks.share(transaction.interrupts, slots);
     }
   }
 
@@ -183,7 +186,7 @@ final class Branches {
           ? cause
           : new SqlException(SqlState.INTERNAL_ERROR, "internal error: " + e.getCause(), e);
     } catch (InterruptedException e) {
-      throw interrupted(e);
+      throw ShardOrder.interrupted(e);
     } finally {
       if (waited) {
         waits.waitsElsewhere(session, List.of());
@@ -193,12 +196,6 @@ final class Branches {
         session.notices().add(notice);
       }
     }
-  }
-
-  static SqlException interrupted(InterruptedException cause) {
-    Thread.currentThread().interrupt();
-    return new SqlException(
-        SqlState.QUERY_CANCELED, "interrupted while waiting for a shard", cause);
   }
 
   private List<LockOwner> blockers() {
@@ -430,7 +427,8 @@ final class Branches {
     ended = true;
     abandoned = true;
     if (locksSlots) {
-      coordinator.slotLocks.release(transaction);
+      locksSlots = false;
+      coordinator.slotLocks.release(transaction.interrupts);
     }
     for (RemoteBranch branch : branches.values()) {
       if (branch.is(ShardMessage.LIVE) || !branch.idle().isDone()) {

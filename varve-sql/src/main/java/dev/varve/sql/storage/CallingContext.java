@@ -12,6 +12,8 @@ import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.function.Variables;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
+import dev.varve.sql.shard.ShardAccess;
+import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.DomainType;
 import dev.varve.sql.type.Names;

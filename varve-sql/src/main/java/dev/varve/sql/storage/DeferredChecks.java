@@ -6,6 +6,9 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -86,14 +89,14 @@ final class DeferredChecks {
     if (modes.isEmpty() && !suspended) {
       return ShardMessage.EMPTY;
     }
-    ShardMessage out = new ShardMessage().flag(suspended);
-    modes.forEach(mode -> out.integer(mode.tableId).text(mode.name).flag(mode.deferred));
+    MessageWriter out = new MessageWriter().flag(suspended);
+    modes.forEach(mode -> out.number(mode.tableId).text(mode.name).flag(mode.deferred));
     return out.toBytes();
   }
 
   /// Takes over the coordinator's modes. No rollback in the branch undoes them.
   void adoptModes(byte[] encoded) {
-    ShardMessage.Reader in = new ShardMessage.Reader(encoded);
+    MessageReader in = new MessageReader(encoded);
     suspended = in.hasMore() && in.flag();
     modes = Lazy.list();
     while (in.hasMore()) {

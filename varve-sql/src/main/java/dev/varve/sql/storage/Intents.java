@@ -7,6 +7,12 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.UsageException;
 import dev.varve.kv.WriteBatch;
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardAccess;
+import dev.varve.sql.shard.ShardLink;
+import dev.varve.sql.shard.ShardMessage;
+import dev.varve.sql.shard.ShardOrder;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.concurrent.BlockingQueue;
@@ -79,7 +85,7 @@ final class Intents {
         storage.store().findLayerKeyspace(Storage.LAYER, SlotMap.KEYSPACE).orElse(null);
     byte[] stored = records == null ? null : records.get(KEY);
     if (records != null && stored != null) {
-      ShardMessage.Reader in = open(stored);
+      MessageReader in = open(stored);
       Waiting left = new Waiting(in.number(), in.number(), new LinkedBlockingQueue<>());
       left.outcomes.add(ShardMessage.UNDECIDED);
       var _ = resolve(left, records, decode(storage, in).delete(records, KEY));
@@ -93,7 +99,7 @@ final class Intents {
     Keyspace records = storage.keyspace(SlotMap.KEYSPACE);
     byte[] stored = records.get(KEY);
     if (stored != null) {
-      ShardMessage.Reader in = open(stored);
+      MessageReader in = open(stored);
       boolean applies = committed.test(ShardCoordinator.decision(in.number(), in.number()));
       storage
           .store()
@@ -118,9 +124,9 @@ final class Intents {
 
   private boolean awaitDecision(Waiting intent) {
     byte[] question =
-        new ShardMessage()
+        new MessageWriter()
             .code(ShardMessage.RESOLVE)
-            .integer(link.shard())
+            .number(link.shard())
             .number(intent.generation)
             .number(intent.id)
             .toBytes();
@@ -140,13 +146,13 @@ final class Intents {
                     });
       }
     } catch (InterruptedException e) {
-      throw Branches.interrupted(e);
+      throw ShardOrder.interrupted(e);
     }
     throw new SqlException(SqlState.ADMIN_SHUTDOWN, "this node no longer leads the shard");
   }
 
   static byte[] encode(long generation, long id, WriteBatch batch) {
-    ShardMessage out = new ShardMessage().code(FORMAT).number(generation).number(id);
+    MessageWriter out = new MessageWriter().code(FORMAT).number(generation).number(id);
     String keyspace = "";
     for (Change change : batch.changes()) {
       if (!change.keyspace().equals(keyspace)) {
@@ -164,8 +170,8 @@ final class Intents {
     return out.toBytes();
   }
 
-  private static ShardMessage.Reader open(byte[] stored) {
-    ShardMessage.Reader in = new ShardMessage.Reader(stored);
+  private static MessageReader open(byte[] stored) {
+    MessageReader in = new MessageReader(stored);
     if (in.code() != FORMAT) {
       throw new UsageException(
           "a newer version of Varve prepared a transaction; upgrade this node");
@@ -173,7 +179,7 @@ final class Intents {
     return in;
   }
 
-  private static WriteBatch decode(Storage storage, ShardMessage.Reader in) {
+  private static WriteBatch decode(Storage storage, MessageReader in) {
     WriteBatch batch = new WriteBatch();
     for (Keyspace keyspace = null; in.hasMore(); ) {
       switch (in.code()) {

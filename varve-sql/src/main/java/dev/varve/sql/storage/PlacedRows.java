@@ -4,6 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.type.HashSlots;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 /// Reads a table, without a plan, on the shard that has the rows of one distribution value. The
 /// keys that it returns suit the statement's [TableWriter].
 public final class PlacedRows {
-  private static final int PAGE_BYTES = 32 << 10;
 
   /// The rows of a scan.
   public interface Scan extends AutoCloseable {
@@ -38,11 +40,11 @@ public final class PlacedRows {
     shard = remote == null ? ShardAccess.LOCAL : remote.place(HashSlots.of(value));
   }
 
-  private RequestWriter ask(ShardRows.Operation operation) {
+  private MessageWriter ask(ShardRows.Operation operation) {
     return context.remoteRows().add(shard, operation, table.id());
   }
 
-  private RequestReader reply() {
+  private MessageReader reply() {
     return context.remoteRows().ask(shard);
   }
 
@@ -69,10 +71,10 @@ public final class PlacedRows {
   /// of other distribution values are among the results. Only one scan may be open.
   public Scan scan(@Nullable Object first, @Nullable Object last, boolean reverse, int[] columns) {
     if (shard != ShardAccess.LOCAL) {
-      RequestWriter out =
+      MessageWriter out =
           ask(ShardRows.Operation.OPEN_TIMES).value(first).value(last).flag(reverse);
       out.list(IntStream.of(columns).boxed().toList(), (Integer column) -> out.number(column));
-      return new Pages();
+      return new RemoteScan();
     }
     RowCursor rows = open(context, table, first, last, reverse, columns);
     return new Scan() {
@@ -108,28 +110,18 @@ public final class PlacedRows {
         columns);
   }
 
-  /// Writes the next rows of a scan, or none at its end.
-  static void writePage(RowCursor rows, RequestWriter out) {
-    while (out.size() < PAGE_BYTES && rows.next()) {
-      out.bytes(rows.key()).values(rows.row());
-    }
-  }
-
-  private final class Pages implements Scan {
-    private @Nullable RequestReader page;
+  private final class RemoteScan implements Scan {
+    private final RemoteRows.Pages pages = context.remoteRows().new Pages(shard, table);
     private byte[] key = {};
 
     @Override
     public @Nullable Object @Nullable [] next() {
-      if (page == null || !page.hasMore()) {
-        ask(ShardRows.Operation.NEXT_PAGE);
-        page = reply();
-      }
-      if (!page.hasMore()) {
+      MessageReader in = pages.next();
+      if (in == null) {
         return null;
       }
-      key = page.bytes();
-      return page.values();
+      key = in.bytes();
+      return in.values();
     }
 
     @Override

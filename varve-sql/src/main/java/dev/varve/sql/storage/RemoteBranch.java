@@ -1,5 +1,8 @@
 package dev.varve.sql.storage;
 
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
@@ -39,7 +42,7 @@ final class RemoteBranch {
   volatile List<Long> blockers = List.of();
 
   private final Branches owner;
-  private ShardMessage steps = new ShardMessage();
+  private MessageWriter steps = new MessageWriter();
   private CompletableFuture<?> tail = CompletableFuture.completedFuture(true);
   private volatile int state;
   private volatile boolean lost;
@@ -68,7 +71,7 @@ final class RemoteBranch {
   }
 
   /// Adds a step to the next message, and returns the place for its fields.
-  ShardMessage step(int code) {
+  MessageWriter step(int code) {
     return steps.code(code);
   }
 
@@ -92,7 +95,7 @@ final class RemoteBranch {
   /// Sends the waiting steps, and returns the result of the last.
   CompletableFuture<byte[]> send(Delivery delivery, @Nullable StatementShards statement) {
     Exchange exchange = new Exchange(steps.toBytes(), delivery, statement);
-    steps = new ShardMessage();
+    steps = new MessageWriter();
     CompletableFuture<byte[]> result = tail.thenCompose(_ -> exchange.start());
     tail = result.handle((_, _) -> true);
     return result;
@@ -136,7 +139,7 @@ final class RemoteBranch {
       if (begins && delivery == Delivery.CLEANUP) {
         return CompletableFuture.completedFuture(ShardMessage.EMPTY);
       }
-      ShardMessage out = owner.request(ShardMessage.RUN).integer(++sequence);
+      MessageWriter out = owner.request(ShardMessage.RUN).number(++sequence);
       out.bytes(owner.coordinator.takeFinished(shard));
       out.bytes(begins ? owner.modes : null);
       out.bytes(begins || !Arrays.equals(session, sentSession) ? session : null);
@@ -169,7 +172,7 @@ final class RemoteBranch {
         retry();
         return;
       }
-      ShardMessage.Reader in = new ShardMessage.Reader(reply);
+      MessageReader in = new MessageReader(reply);
       int status = in.code();
       if (status == ShardMessage.WORKING) {
         poll(in);
@@ -182,7 +185,7 @@ final class RemoteBranch {
       }
     }
 
-    private void poll(ShardMessage.Reader in) {
+    private void poll(MessageReader in) {
       mayHaveRun = true;
       lastHeard = System.nanoTime();
       List<Long> ids = new ArrayList<>();
@@ -190,7 +193,7 @@ final class RemoteBranch {
         ids.add(in.number());
       }
       blockers = ids;
-      transmit(owner.request(ShardMessage.POLL).integer(sequence).flag(isCancelled()).toBytes());
+      transmit(owner.request(ShardMessage.POLL).number(sequence).flag(isCancelled()).toBytes());
     }
 
     private boolean isCancelled() {
@@ -216,7 +219,7 @@ final class RemoteBranch {
           delivery == Delivery.COMMIT && mayHaveRun ? unknownOutcome(shard) : unavailable());
     }
 
-    private void finish(int status, ShardMessage.Reader in) {
+    private void finish(int status, MessageReader in) {
       state = in.code();
       for (int left = in.integer(); left > 0; left--) {
         owner.notices.add(in.notice());

@@ -2,11 +2,19 @@ package dev.varve.sql.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardAccess;
+import dev.varve.sql.shard.ShardMessage;
+import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.syntax.Locking;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -29,13 +37,16 @@ public final class RemoteRows {
   /// The size at which a message is sent.
   public static final int MESSAGE_BYTES = 256 << 10;
 
+  /// The version of the requests to a [ShardAccess.Handler].
+  private static final int VERSION = 1;
+
   /// Starts the key of a row on another shard. No stored key starts with it.
   private static final byte REMOTE = -1;
 
   private static final int PREFIX_BYTES = 1 + Integer.BYTES;
 
   private static final class Outgoing {
-    @Nullable RequestWriter filling;
+    @Nullable MessageWriter filling;
     @Nullable CompletableFuture<byte[]> sent;
   }
 
@@ -47,6 +58,26 @@ public final class RemoteRows {
   RemoteRows(StatementContext context) {
     this.context = context;
     shards = context.shards();
+  }
+
+  /// Starts a request that runs as a statement's caller.
+  ///
+  /// @param rows whether it is for [ShardRows], as opposed to a part of a plan
+  public static MessageWriter request(StatementContext context, boolean rows) {
+    Caller caller = context.caller();
+    return new MessageWriter()
+        .code(VERSION)
+        .text(caller.isAdministrator() ? null : caller.user())
+        .flag(rows);
+  }
+
+  /// Reads a [#request] up to its kind, and returns its user, or null for an administrator.
+  public static @Nullable String caller(MessageReader in) {
+    if (in.code() != VERSION) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED, "a shard's node does not know this request; upgrade it");
+    }
+    return in.optionalText();
   }
 
   /// Returns the way to a table's other shards, or null if all its rows are here.
@@ -99,30 +130,30 @@ public final class RemoteRows {
   }
 
   /// Starts an operation, whose operands the caller adds.
-  RequestWriter add(int shard, ShardRows.Operation operation, int table) {
+  MessageWriter add(int shard, ShardRows.Operation operation, int table) {
     Outgoing out = outgoing.computeIfAbsent(shard, _ -> new Outgoing());
     if (out.filling != null && out.filling.size() >= MESSAGE_BYTES) {
       send(shard, out);
     }
     if (out.filling == null) {
-      out.filling = RequestWriter.request(context, true);
+      out.filling = request(context, true);
     }
     return out.filling.number(operation.code).number(table);
   }
 
   /// Starts an operation on a row of another shard.
-  RequestWriter add(byte[] key, ShardRows.Operation operation, Table table) {
+  MessageWriter add(byte[] key, ShardRows.Operation operation, Table table) {
     return add(shardOf(key), operation, table.id())
         .bytes(Arrays.copyOfRange(key, PREFIX_BYTES, key.length));
   }
 
   /// Adds an operation for each of [#others].
-  void broadcast(ShardRows.Operation operation, int table, Consumer<RequestWriter> operands) {
+  void broadcast(ShardRows.Operation operation, int table, Consumer<MessageWriter> operands) {
     others().forEach(shard -> operands.accept(add(shard, operation, table)));
   }
 
   private void send(int shard, Outgoing out) {
-    RequestWriter request = out.filling;
+    MessageWriter request = out.filling;
     if (request != null) {
       out.filling = null;
       var _ = await(out);
@@ -137,10 +168,10 @@ public final class RemoteRows {
   }
 
   /// Returns the result of the last operation for a shard.
-  RequestReader ask(int shard) {
+  MessageReader ask(int shard) {
     Outgoing out = requireNonNull(outgoing.get(shard));
     send(shard, out);
-    return new RequestReader(await(out), context.schema().catalog());
+    return new MessageReader(await(out), context.schema().catalog());
   }
 
   /// Sends all changes so far.
@@ -167,7 +198,7 @@ public final class RemoteRows {
   /// Inserts a row unless it collides, as [TableWriter#insertOrConflict] does.
   TableWriter.@Nullable Conflict insertOrConflict(
       int shard, Table table, @Nullable Object[] row, List<Index> arbiters) {
-    RequestReader reply =
+    MessageReader reply =
         insertIfFree(shard, ShardRows.Operation.INSERT_OR_CONFLICT, table, row, arbiters);
     return reply.flag()
         ? null
@@ -181,13 +212,13 @@ public final class RemoteRows {
         .flag();
   }
 
-  private RequestReader insertIfFree(
+  private MessageReader insertIfFree(
       int shard,
       ShardRows.Operation operation,
       Table table,
       @Nullable Object[] row,
       List<Index> arbiters) {
-    RequestWriter out = add(shard, operation, table.id()).values(row);
+    MessageWriter out = add(shard, operation, table.id()).values(row);
     out.list(arbiters, (Index index) -> out.number(index.id()));
     return ask(shard);
   }
@@ -195,7 +226,7 @@ public final class RemoteRows {
   /// Locks a row that the statement has read, and returns it unless the statement must skip it.
   Object @Nullable [] claim(Table table, byte[] key, int locks) {
     add(key, ShardRows.Operation.CLAIM, table).number(locks);
-    RequestReader reply = ask(shardOf(key));
+    MessageReader reply = ask(shardOf(key));
     context.stale |= reply.flag();
     return reply.hasMore() ? RowCodec.decode(table, reply.bytes()) : null;
   }
@@ -231,14 +262,34 @@ public final class RemoteRows {
   /// one that this statement has replaced.
   void forEach(Table table, BiConsumer<byte[], Object[]> action) {
     for (int shard : others()) {
-      for (boolean more = true; more; ) {
-        add(shard, ShardRows.Operation.SCAN, table.id()).number(table.space().id());
-        RequestReader reply = ask(shard);
-        more = reply.hasMore();
-        while (reply.hasMore()) {
-          action.accept(reply.bytes(), RowCodec.decode(table, reply.bytes()));
-        }
+      add(shard, ShardRows.Operation.SCAN, table.id()).number(table.space().id());
+      Pages pages = new Pages(shard, table);
+      for (MessageReader in = pages.next(); in != null; in = pages.next()) {
+        action.accept(in.bytes(), RowCodec.decode(table, in.bytes()));
       }
+    }
+  }
+
+  /// Reads the scan that was opened last on a shard. Pages grow, since many scans end early.
+  final class Pages {
+    private final int shard;
+    private final Table table;
+    private MessageReader page = new MessageReader(ShardMessage.EMPTY);
+    private int pageBytes = MESSAGE_BYTES >> 4;
+
+    Pages(int shard, Table table) {
+      this.shard = shard;
+      this.table = table;
+    }
+
+    /// Returns a reader that is positioned at the next row's key, or null at the end.
+    @Nullable MessageReader next() {
+      if (!page.hasMore()) {
+        add(shard, ShardRows.Operation.NEXT_PAGE, table.id()).number(pageBytes);
+        pageBytes = Math.min(MESSAGE_BYTES, 2 * pageBytes);
+        page = ask(shard);
+      }
+      return page.hasMore() ? page : null;
     }
   }
 }

@@ -6,12 +6,16 @@ import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardAccess;
+import dev.varve.sql.shard.ShardLink;
+import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.SqlException;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /// Moves the rows of distributed tables to the shards that the cluster's layout gives their slots.
@@ -178,20 +182,13 @@ public final class RowMover {
       ShardSchema.install(context, to);
       context.advance();
     }
-    RowTransfer local = new RowTransfer(context);
-    BiFunction<Integer, byte[], CompletableFuture<byte[]>> call =
-        (shard, request) ->
-            shard == ShardAccess.LOCAL
-                ? CompletableFuture.completedFuture(local.handle(request))
-                : shards.call(ShardMessage.MOVE, shard, request, false);
     CompletableFuture<byte[]> stored = CompletableFuture.completedFuture(ShardMessage.EMPTY);
     for (Table table : tables(context.schema())) {
       for (boolean more = !Distribution.isReference(table); more; ) {
-        RowTransfer.Page page =
-            RowTransfer.Page.decode(shards.await(call.apply(from, RowTransfer.take(table, slots))));
+        RowTransfer.Page page = take(context, from, table, slots);
         if (page.count() > 0) {
           var _ = shards.await(stored);
-          stored = call.apply(to, RowTransfer.put(table, page));
+          stored = call(context, to, ShardRows.Operation.PUT, table, page.rows());
         }
         rows += page.count();
         bytes += page.rows().length;
@@ -199,5 +196,20 @@ public final class RowMover {
         more = page.more();
       }
     }
+  }
+
+  private static RowTransfer.Page take(
+      StatementContext context, int shard, Table table, BitSet slots) {
+    byte[] reply =
+        context
+            .shards()
+            .await(call(context, shard, ShardRows.Operation.TAKE, table, slots.toByteArray()));
+    return RowTransfer.Page.read(new MessageReader(reply));
+  }
+
+  private static CompletableFuture<byte[]> call(
+      StatementContext context, int shard, ShardRows.Operation step, Table table, byte[] operand) {
+    MessageWriter request = RemoteRows.request(context, true).number(step.code).number(table.id());
+    return context.shards().call(shard, request.bytes(operand).toBytes(), false);
   }
 }

@@ -11,6 +11,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.function.FunctionContext;
+import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;

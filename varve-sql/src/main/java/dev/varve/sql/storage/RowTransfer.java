@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.WriteSet;
@@ -15,10 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// Takes the rows of some slots out of a shard's table, and puts them into another's. The rows do
 /// not change, so no constraint, trigger or sync sees this.
 final class RowTransfer {
-  private static final int TAKE = 1;
-  private static final int PUT = 2;
-  private static final int PAGE_BYTES = 256 << 10;
-
   private final StatementContext context;
 
   /// The scan of the table that is being taken.
@@ -34,35 +32,32 @@ final class RowTransfer {
 
   /// Some rows, and how many were read to find them.
   record Page(byte[] rows, int count, long examined, boolean more) {
-    static Page decode(byte[] reply) {
-      ShardMessage.Reader in = new ShardMessage.Reader(reply);
+    static Page read(MessageReader in) {
       return new Page(in.bytes(), in.integer(), in.number(), in.flag());
     }
-  }
 
-  /// Returns the request that deletes and returns the next [Page] of a table.
-  static byte[] take(Table table, BitSet slots) {
-    return new ShardMessage().code(TAKE).integer(table.id()).bytes(slots.toByteArray()).toBytes();
-  }
-
-  static byte[] put(Table table, Page page) {
-    return new ShardMessage().code(PUT).integer(table.id()).raw(page.rows).toBytes();
-  }
-
-  byte[] handle(byte[] request) {
-    ShardMessage.Reader in = new ShardMessage.Reader(request);
-    int kind = in.code();
-    Table table = context.schema().table(in.integer());
-    TableRows rows = context.transaction.rows(table, context.schema(), LockMode.ROW_EXCLUSIVE);
-    if (kind == TAKE) {
-      return takePage(table, rows, BitSet.valueOf(in.bytes()));
+    void write(MessageWriter out) {
+      out.bytes(rows).number(count).number(examined).flag(more);
     }
-    while (in.hasMore()) {
+  }
+
+  private TableRows rows(Table table) {
+    return context.transaction.rows(table, context.schema(), LockMode.ROW_EXCLUSIVE);
+  }
+
+  /// Deletes and returns the next rows of some slots.
+  Page take(Table table, BitSet slots) {
+    return takePage(table, rows(table), slots);
+  }
+
+  /// Adds the rows of a [Page].
+  void put(Table table, byte[] page) {
+    TableRows rows = rows(table);
+    for (MessageReader in = new MessageReader(page); in.hasMore(); ) {
       context.checkCancelled();
       Object[] row = decode(rows, in.bytes());
       rows.add(context, rows.key(row, null), row, true);
     }
-    return ShardMessage.EMPTY;
   }
 
   private Object[] decode(TableRows rows, byte[] stored) {
@@ -71,13 +66,13 @@ final class RowTransfer {
     return row;
   }
 
-  private byte[] takePage(Table table, TableRows rows, BitSet slots) {
+  private Page takePage(Table table, TableRows rows, BitSet slots) {
     int column = requireNonNull(Distribution.of(table)).column();
-    ShardMessage page = new ShardMessage();
+    MessageWriter page = new MessageWriter();
     int count = 0;
     long examined = 0;
     Object[] value = new Object[1];
-    while (page.size() < PAGE_BYTES && advance(table, column, slots)) {
+    while (page.size() < RemoteRows.MESSAGE_BYTES && advance(table, column, slots)) {
       examined++;
       requireNonNull(cursor).read(value, 0);
       if (slots.get(HashSlots.of(value[0]))) {
@@ -92,12 +87,7 @@ final class RowTransfer {
         }
       }
     }
-    return new ShardMessage()
-        .bytes(page.toBytes())
-        .integer(count)
-        .number(examined)
-        .flag(cursor != null)
-        .toBytes();
+    return new Page(page.toBytes(), count, examined, cursor != null);
   }
 
   /// Moves to the next row that may be in the slots. At the table's end there is no cursor.

@@ -13,6 +13,9 @@ import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableCodec;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardAccess;
+import dev.varve.sql.shard.ShardRole;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -201,7 +204,7 @@ public final class SchemaEditor {
             store(to, series ? key : null, row);
           }
           if (remote != null && shard != ShardAccess.LOCAL) {
-            RequestWriter out = remote.add(shard, ShardRows.Operation.COPY, to.id()).flag(series);
+            MessageWriter out = remote.add(shard, ShardRows.Operation.COPY, to.id()).flag(series);
             (series ? out.bytes(key) : out).values(row);
           } else if (remote != null && Distribution.isReference(to)) {
             remote.broadcast(ShardRows.Operation.COPY, to.id(), out -> out.flag(false).values(row));
@@ -233,7 +236,7 @@ public final class SchemaEditor {
 
   /// Has the other shards of a table do the same work on their rows.
   private void repeat(
-      ShardRows.Operation operation, Table table, Consumer<RequestWriter> operands) {
+      ShardRows.Operation operation, Table table, Consumer<MessageWriter> operands) {
     RemoteRows remote = RemoteRows.of(context, table);
     if (remote != null) {
       remote.broadcast(operation, table.id(), operands);

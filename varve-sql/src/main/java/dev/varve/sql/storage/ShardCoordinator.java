@@ -3,7 +3,12 @@ package dev.varve.sql.storage;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
-import java.nio.ByteBuffer;
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardLink;
+import dev.varve.sql.shard.ShardMessage;
+import dev.varve.sql.shard.ShardOrder;
+import dev.varve.sql.shard.SlotLocks;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -45,7 +50,7 @@ public final class ShardCoordinator {
   volatile SlotMap slots;
   private final RowMover mover = new RowMover(this);
   private final Map<Long, ShardOrder.Turn> holds = new ConcurrentHashMap<>();
-  private final Map<Integer, ShardMessage> finished = new ConcurrentHashMap<>();
+  private final Map<Integer, MessageWriter> finished = new ConcurrentHashMap<>();
   private volatile long generation;
 
   ShardCoordinator(SqlStore store, ShardLink link) {
@@ -87,21 +92,21 @@ public final class ShardCoordinator {
     return store
         .findLayerKeyspace(Storage.LAYER, SlotMap.KEYSPACE)
         .map(records -> records.get(GENERATION))
-        .map(value -> ByteBuffer.wrap(value).getLong())
+        .map(value -> new MessageReader(value).number())
         .orElse(0L);
   }
 
   static WriteBatch putGeneration(WriteBatch batch, Keyspace records, long value) {
-    return batch.put(records, GENERATION, new ShardMessage().number(value).toBytes());
+    return batch.put(records, GENERATION, new MessageWriter().number(value).toBytes());
   }
 
   /// Notes a transaction whose branch a shard can drop.
   void finished(int shard, long id) {
-    finished.compute(shard, (_, ids) -> (ids == null ? new ShardMessage() : ids).number(id));
+    finished.compute(shard, (_, ids) -> (ids == null ? new MessageWriter() : ids).number(id));
   }
 
   byte[] takeFinished(int shard) {
-    ShardMessage ids = finished.remove(shard);
+    MessageWriter ids = finished.remove(shard);
     return ids == null ? ShardMessage.EMPTY : ids.toBytes();
   }
 
@@ -115,11 +120,11 @@ public final class ShardCoordinator {
   /// Returns the key of a shard's last committed intent. One record is enough, because a shard
   /// resolves each intent before it stores the next.
   static byte[] decisionKey(int shard) {
-    return new ShardMessage().code('d').integer(shard).toBytes();
+    return new MessageWriter().code('d').number(shard).toBytes();
   }
 
   static byte[] decision(long generation, long id) {
-    return new ShardMessage().number(generation).number(id).toBytes();
+    return new MessageWriter().number(generation).number(id).toBytes();
   }
 
   /// Takes the snapshot of a transaction that keeps one. Most take their cut when they first need
@@ -136,8 +141,8 @@ public final class ShardCoordinator {
 
   /// Answers a request from a data shard, or for a cut. It may block.
   public byte[] answer(byte[] request) {
-    ShardMessage.Reader in = new ShardMessage.Reader(request);
-    ShardMessage out = new ShardMessage();
+    MessageReader in = new MessageReader(request);
+    MessageWriter out = new MessageWriter();
     switch (in.code()) {
       case ShardMessage.RESOLVE -> out.code(resolve(in.integer(), in.number(), in.number()));
       case ShardMessage.ALIVE -> {
@@ -164,10 +169,10 @@ public final class ShardCoordinator {
     if (storedGeneration(store) != 0) {
       return null;
     }
-    return switch (request[0]) {
-      case ShardMessage.HOLD -> new byte[Long.BYTES];
-      case ShardMessage.RELEASE ->
-          new byte[] {(byte) (ByteBuffer.wrap(request).getLong(1) == 0 ? 1 : 0)};
+    MessageReader in = new MessageReader(request);
+    return switch (in.code()) {
+      case ShardMessage.HOLD -> new MessageWriter().number(0).toBytes();
+      case ShardMessage.RELEASE -> new MessageWriter().flag(in.number() == 0).toBytes();
       default -> null;
     };
   }
@@ -218,7 +223,7 @@ public final class ShardCoordinator {
     try {
       result = action.get();
     } finally {
-      held = coordinator.apply(new ShardMessage().code(ShardMessage.RELEASE).raw(token).toBytes());
+      held = coordinator.apply(new MessageWriter().code(ShardMessage.RELEASE).raw(token).toBytes());
     }
     return held.length > 0 && held[0] != 0 ? result : null;
   }

@@ -2,6 +2,11 @@ package dev.varve.sql.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardAccess;
+import dev.varve.sql.shard.ShardLink;
+import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.txn.LockOwner;
 import dev.varve.sql.type.SqlException;
 import java.nio.charset.StandardCharsets;
@@ -62,7 +67,7 @@ public final class ShardHost {
 
   /// Answers a request of the coordinator without blocking.
   public CompletableFuture<byte[]> answer(byte[] request) {
-    ShardMessage.Reader in = new ShardMessage.Reader(request);
+    MessageReader in = new MessageReader(request);
     int kind = in.code();
     long sender = in.number();
     long id = in.number();
@@ -104,8 +109,8 @@ public final class ShardHost {
 
   /// Drops the branches that a message lists as finished. Then returns its own, which is created if
   /// the message has its modes.
-  private synchronized @Nullable Branch begin(long id, ShardMessage.Reader in) {
-    for (var finished = new ShardMessage.Reader(in.bytes()); finished.hasMore(); ) {
+  private synchronized @Nullable Branch begin(long id, MessageReader in) {
+    for (var finished = new MessageReader(in.bytes()); finished.hasMore(); ) {
       Branch other = branches.get(finished.number());
       if (other != null) {
         abort(other);
@@ -118,7 +123,7 @@ public final class ShardHost {
   }
 
   private byte[] working(Branch waiter) {
-    ShardMessage out = new ShardMessage().code(ShardMessage.WORKING);
+    MessageWriter out = new MessageWriter().code(ShardMessage.WORKING);
     Set<LockOwner> blockers = store.lockWaits.allBlockers(waiter.session);
     if (!blockers.isEmpty()) {
       branches.values().stream()
@@ -163,7 +168,7 @@ public final class ShardHost {
     if (silent.isEmpty()) {
       return;
     }
-    ShardMessage question = new ShardMessage().code(ShardMessage.ALIVE);
+    MessageWriter question = new MessageWriter().code(ShardMessage.ALIVE);
     silent.forEach(branch -> question.number(branch.generation).number(branch.id));
     var _ =
         link.send(ShardAccess.LOCAL, question.toBytes())

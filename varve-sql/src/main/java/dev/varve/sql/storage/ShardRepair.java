@@ -140,14 +140,14 @@ public final class ShardRepair {
                     context ->
                         rows.forEach(row -> new SchemaEditor(context).store(table, null, row))));
       } else if (!others.isEmpty()) {
-        run(context -> remove(new RowTransfer(context), RowTransfer.take(table, others)));
+        run(context -> remove(new RowTransfer(context), table, others));
       }
     }
   }
 
-  private static void remove(RowTransfer transfer, byte[] take) {
+  private static void remove(RowTransfer transfer, Table table, BitSet slots) {
     for (boolean more = true; more; ) {
-      more = RowTransfer.Page.decode(transfer.handle(take)).more();
+      more = transfer.take(table, slots).more();
     }
   }
 

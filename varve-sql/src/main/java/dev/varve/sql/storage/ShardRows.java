@@ -6,8 +6,11 @@ import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableCodec;
 import dev.varve.sql.catalog.Validity;
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.syntax.Locking;
 import dev.varve.sql.txn.WriteSet;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +43,10 @@ public final class ShardRows {
     FIND(18),
     GET(19),
     OPEN_TIMES(20),
-    NEXT_PAGE(21);
+    NEXT_PAGE(21),
+    /// The steps of a [RowTransfer].
+    TAKE(22),
+    PUT(23);
 
     private static final List<Operation> ALL = List.of(values());
 
@@ -52,7 +58,7 @@ public final class ShardRows {
 
     static Operation of(int code) {
       if (code < 1 || code > ALL.size()) {
-        throw RequestReader.malformed();
+        throw MessageReader.malformed();
       }
       return ALL.get(code - 1);
     }
@@ -65,14 +71,19 @@ public final class ShardRows {
 
   private @Nullable RowCursor scanning;
 
+  /// Set if the scan returns rows as stored. Their types may no longer be in the catalog.
+  private @Nullable Table scanned;
+
+  private @Nullable RowTransfer transfer;
+
   /// Creates the counterpart of one statement.
   public ShardRows(StatementContext context) {
     this.context = context;
   }
 
   /// Runs the rest of a request, and returns the result of its last operation.
-  public byte[] run(RequestReader in) {
-    RequestWriter out = new RequestWriter();
+  public byte[] run(MessageReader in) {
+    MessageWriter out = new MessageWriter();
     while (in.hasMore()) {
       context.checkCancelled();
       Operation operation = Operation.of(in.integer());
@@ -87,7 +98,7 @@ public final class ShardRows {
     return out.toBytes();
   }
 
-  private void run(Operation operation, Table table, RequestReader in, RequestWriter out) {
+  private void run(Operation operation, Table table, MessageReader in, MessageWriter out) {
     switch (operation) {
       case INSERT -> context.writer(table).insert(in.values());
       case INSERT_OR_CONFLICT -> {
@@ -128,24 +139,23 @@ public final class ShardRows {
                     in.choice(Locking.Policy.class))
                 .lock(key));
       }
-      case SCAN -> scan(replaced.getOrDefault(in.integer(), table), table, out);
+      case SCAN -> scan(replaced.getOrDefault(in.integer(), table), table);
       case SIZE -> out.number(context.estimateBytes(table.spaces().get(in.integer())));
       case FIND -> out.value(new PlacedRows(context, table, 0L).find(in.values()));
       case GET -> out.values(new PlacedRows(context, table, 0L).get(in.bytes()));
-      case OPEN_TIMES -> {
-        if (scanning != null) {
-          scanning.close();
-        }
-        scanning =
-            PlacedRows.open(
-                context,
-                table,
-                in.value(),
-                in.value(),
-                in.flag(),
-                in.list(in::integer).stream().mapToInt(i -> i).toArray());
-      }
-      case NEXT_PAGE -> PlacedRows.writePage(requireNonNull(scanning), out);
+      case OPEN_TIMES ->
+          start(
+              PlacedRows.open(
+                  context,
+                  table,
+                  in.value(),
+                  in.value(),
+                  in.flag(),
+                  in.list(in::integer).stream().mapToInt(i -> i).toArray()),
+              null);
+      case NEXT_PAGE -> writePage(in.integer(), out);
+      case TAKE -> transfer().take(table, BitSet.valueOf(in.bytes())).write(out);
+      case PUT -> transfer().put(table, in.bytes());
       default -> define(operation, table, in);
     }
   }
@@ -159,24 +169,42 @@ public final class ShardRows {
     }
   }
 
-  /// Returns the next rows, or none at the end.
-  private void scan(Table table, Table current, RequestWriter out) {
-    if (scanning == null) {
-      var _ = new SchemaEditor(context).lock(current);
-      context.advance();
-      scanning = context.scan(table, table.allColumns());
+  private RowTransfer transfer() {
+    if (transfer == null) {
+      transfer = new RowTransfer(context);
     }
-    RowCodec codec = new RowCodec();
-    while (out.size() < RemoteRows.MESSAGE_BYTES && scanning.next()) {
-      out.bytes(scanning.key()).bytes(codec.encode(table, scanning.row(), true));
-    }
-    if (out.size() == 0) {
+    return transfer;
+  }
+
+  private void scan(Table table, Table current) {
+    var _ = new SchemaEditor(context).lock(current);
+    context.advance();
+    start(context.scan(table, table.allColumns()), table);
+  }
+
+  private void start(@Nullable RowCursor rows, @Nullable Table stored) {
+    if (scanning != null) {
       scanning.close();
-      scanning = null;
+    }
+    scanning = rows;
+    scanned = stored;
+  }
+
+  /// Writes the next rows of the scan, or none at its end.
+  private void writePage(int bytes, MessageWriter out) {
+    RowCodec codec = new RowCodec();
+    while (scanning != null && out.size() < bytes) {
+      if (!scanning.next()) {
+        start(null, null);
+      } else if (scanned == null) {
+        out.bytes(scanning.key()).values(scanning.row());
+      } else {
+        out.bytes(scanning.key()).bytes(codec.encode(scanned, scanning.row(), true));
+      }
     }
   }
 
-  private void define(Operation operation, Table table, RequestReader in) {
+  private void define(Operation operation, Table table, MessageReader in) {
     SchemaEditor editor = new SchemaEditor(context);
     switch (operation) {
       case COPY -> editor.store(table, in.flag() ? in.bytes() : null, in.values());
@@ -186,7 +214,7 @@ public final class ShardRows {
       case VALIDATE_CHECK ->
           editor.validate(table, new Check(in.text(), in.text(), Validity.VALID));
       case VALIDATE_FOREIGN_KEY -> editor.validate(table, TableCodec.decodeForeignKey(in.bytes()));
-      default -> throw RequestReader.malformed();
+      default -> throw MessageReader.malformed();
     }
   }
 }

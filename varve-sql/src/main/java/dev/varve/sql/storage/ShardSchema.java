@@ -13,6 +13,8 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserTypes;
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.MessageWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -83,7 +85,7 @@ public final class ShardSchema {
     return records;
   }
 
-  private static void write(RequestWriter out, boolean all, Map<Integer, byte[]> records) {
+  private static void write(MessageWriter out, boolean all, Map<Integer, byte[]> records) {
     out.flag(all)
         .list(
             records.keySet(),
@@ -119,7 +121,7 @@ public final class ShardSchema {
   }
 
   /// Applies what [#write] wrote, and reports the tables that get other spaces.
-  static void apply(StatementContext context, RequestReader in, Consumer<Table> replaced) {
+  static void apply(StatementContext context, MessageReader in, Consumer<Table> replaced) {
     boolean all = in.flag();
     Map<Integer, byte[]> records = new TreeMap<>();
     in.list(() -> Map.entry(in.integer(), in.bytes()))

@@ -3,6 +3,9 @@ package dev.varve.sql.storage;
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardMessage;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +32,7 @@ final class ShardSession {
       mark = settings.mark();
       database = session.activity().database();
       user = session.caller().user();
-      ShardMessage out = new ShardMessage().text(user).integer(database);
+      MessageWriter out = new MessageWriter().text(user).number(database);
       Map<String, String> changed = settings.changed();
       changed.put(SettingTable.SESSION_AUTHORIZATION.name(), session.identity(store).sessionUser());
       changed.forEach((name, value) -> out.text(name).text(value));
@@ -41,7 +44,7 @@ final class ShardSession {
   /// A session on a data shard. It needs no privileges, because the coordinator has checked them.
   record Copy(String user, int database, Settings.Mark settings) implements Caller {
     static Copy decode(byte[] encoded) {
-      ShardMessage.Reader in = new ShardMessage.Reader(encoded);
+      MessageReader in = new MessageReader(encoded);
       String user = in.text();
       int database = in.integer();
       Map<String, String> changed = new HashMap<>();

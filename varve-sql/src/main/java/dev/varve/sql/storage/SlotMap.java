@@ -2,6 +2,9 @@ package dev.varve.sql.storage;
 
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.type.HashSlots;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -39,11 +42,11 @@ public final class SlotMap {
     this.shards = shards;
     this.ends = ends;
     this.owners = owners;
-    ShardMessage out = new ShardMessage().code(FORMAT).integer(shards.size());
-    shards.forEach(out::integer);
-    out.integer(ends.length);
+    MessageWriter out = new MessageWriter().code(FORMAT).number(shards.size());
+    shards.forEach(out::number);
+    out.number(ends.length);
     for (int i = 0; i < ends.length; i++) {
-      out.integer(ends[i]).integer(owners[i]);
+      out.number(ends[i]).number(owners[i]);
     }
     encoded = out.toBytes();
   }
@@ -73,7 +76,7 @@ public final class SlotMap {
     if (stored == null) {
       return INITIAL;
     }
-    ShardMessage.Reader in = new ShardMessage.Reader(stored);
+    MessageReader in = new MessageReader(stored);
     if (in.code() != FORMAT) {
       throw new UsageException("a newer version of Varve wrote the slot map; upgrade this node");
     }

@@ -16,6 +16,8 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.shard.ShardAccess;
+import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.txn.Activities;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.Channels;

@@ -2,6 +2,8 @@ package dev.varve.sql.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.shard.ShardAccess;
+import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -195,7 +197,7 @@ final class StatementShards implements ShardAccess {
     live.set(branch.shard);
     branch
         .step(ShardMessage.OPEN)
-        .integer(number)
+        .number(number)
         .number(++branches.position)
         .number(branches.pinned)
         .number(branches.floor)
@@ -217,7 +219,7 @@ final class StatementShards implements ShardAccess {
   @Override
   public CompletableFuture<byte[]> call(int shard, byte[] request, boolean last) {
     if (shard != LOCAL) {
-      return call(ShardMessage.CALL, shard, request, last);
+      return callRemote(shard, request, last);
     }
     if (local == null) {
       local = requireNonNull(transaction.store.handlers).apply(context);
@@ -225,16 +227,15 @@ final class StatementShards implements ShardAccess {
     return CompletableFuture.completedFuture(local.handle(request));
   }
 
-  /// Calls the counterpart on a data shard with a step that takes a request.
-  CompletableFuture<byte[]> call(int step, int shard, byte[] request, boolean last) {
+  private CompletableFuture<byte[]> callRemote(int shard, byte[] request, boolean last) {
     if (request.length > REQUEST_BYTES_MAX) {
       throw new SqlException(
           SqlState.PROGRAM_LIMIT_EXCEEDED, "a message to a shard may have at most 48 MiB");
     }
     RemoteBranch branch = open(shard);
     branch
-        .step(step)
-        .integer(number)
+        .step(ShardMessage.CALL)
+        .number(number)
         .number(++branches.position)
         .flag(context.hasSeveralChanges)
         .flag(last)
@@ -308,7 +309,7 @@ final class StatementShards implements ShardAccess {
 
   private CompletableFuture<byte[]> sendSettle(int shard) {
     RemoteBranch branch = branches.on(shard);
-    branch.step(ShardMessage.SETTLE).integer(number).number(++branches.position);
+    branch.step(ShardMessage.SETTLE).number(number).number(++branches.position);
     return send(branch);
   }
 
@@ -321,7 +322,7 @@ final class StatementShards implements ShardAccess {
 
   /// Makes the counterparts' writes so far visible to their reads.
   void advance() {
-    live.stream().forEach(shard -> branches.on(shard).step(ShardMessage.ADVANCE).integer(number));
+    live.stream().forEach(shard -> branches.on(shard).step(ShardMessage.ADVANCE).number(number));
   }
 
   private void close() {
@@ -331,7 +332,7 @@ final class StatementShards implements ShardAccess {
     }
     for (int shard = live.nextSetBit(0); shard >= 0; shard = live.nextSetBit(shard + 1)) {
       RemoteBranch branch = branches.on(shard);
-      branch.step(ShardMessage.CLOSE).integer(number);
+      branch.step(ShardMessage.CLOSE).number(number);
       // The last statement of a transaction leaves this to its end.
       if (transaction.isEnded() && branches.hasOtherStatements()) {
         branch.flush();

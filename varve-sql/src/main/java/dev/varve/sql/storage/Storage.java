@@ -5,6 +5,9 @@ import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
+import dev.varve.sql.shard.ShardAccess;
+import dev.varve.sql.shard.ShardLink;
+import dev.varve.sql.shard.ShardRole;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

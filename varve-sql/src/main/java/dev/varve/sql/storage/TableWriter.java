@@ -2,10 +2,12 @@ package dev.varve.sql.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.syntax.RoutineCommand.Event;
 import dev.varve.sql.syntax.RoutineCommand.Timing;
 import dev.varve.sql.txn.WriteSet;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// what was stored. After an exception the statement must fail.
 public final class TableWriter {
   /// Stands for a column's default in a row.
-  public static final Object DEFAULT = new Object();
+  public static final Object DEFAULT = Column.DEFAULT;
 
   /// The locked row with which an insert collided.
   public record Conflict(byte[] key, @Nullable Object[] row, boolean writtenByThisStatement) {}

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.varve.Varve;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
-import dev.varve.sql.storage.ShardRole;
+import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;

@@ -14,10 +14,10 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.distribute.FragmentWriter;
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.storage.RemoteRows;
-import dev.varve.sql.storage.RequestReader;
-import dev.varve.sql.storage.RequestWriter;
-import dev.varve.sql.storage.ShardAccess;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.HashSlots;
@@ -69,7 +69,7 @@ public final class Gather extends Operator {
 
   private final Batch out;
   private final Deque<Incoming> streams = new ArrayDeque<>();
-  private @Nullable RequestReader rows;
+  private @Nullable MessageReader rows;
   private int shard;
   private int left;
   private long expected;
@@ -180,7 +180,7 @@ public final class Gather extends Operator {
     expected = expectedRows;
 
     StatementContext context = environment.statement();
-    RequestWriter request = request(true).bytes(fragment).values(Evaluator.values(operands));
+    MessageWriter request = request(true).bytes(fragment).values(Evaluator.values(operands));
     inputs.forEach(input -> append(input, request));
     byte[] bytes = request.toBytes();
     BitSet slots = slots();
@@ -214,7 +214,7 @@ public final class Gather extends Operator {
         .descendingMap()
         .forEach(
             (target, own) -> {
-              RequestWriter request = request(true).bytes(fragment).values(values);
+              MessageWriter request = request(true).bytes(fragment).values(values);
               for (@Nullable Object[] row : own) {
                 request.flag(true);
                 Arrays.asList(row).forEach(request::value);
@@ -230,14 +230,14 @@ public final class Gather extends Operator {
             });
   }
 
-  private RequestWriter request(boolean opens) {
-    return RequestWriter.request(environment.statement(), false)
+  private MessageWriter request(boolean opens) {
+    return RemoteRows.request(environment.statement(), false)
         .number(id)
         .number(expected)
         .flag(opens);
   }
 
-  private static void append(Operator input, RequestWriter request) {
+  private static void append(Operator input, MessageWriter request) {
     input.open(ALL_ROWS);
     try {
       for (Batch batch = input.next(); batch != null; batch = input.next()) {
@@ -267,7 +267,7 @@ public final class Gather extends Operator {
         return null;
       }
     }
-    RequestReader in = requireNonNull(rows);
+    MessageReader in = requireNonNull(rows);
     out.clear();
     for (; left > 0 && out.size < Batch.MAX_ROWS; left--) {
       @Nullable Object[] row = in.values();
@@ -289,7 +289,7 @@ public final class Gather extends Operator {
     ShardAccess shards = context.shards();
     byte[] bytes = shards.await(stream.reply != null ? stream.reply : more(stream));
     context.chargeScratch(2L * bytes.length);
-    RequestReader reply = new RequestReader(bytes, context.schema().catalog());
+    MessageReader reply = new MessageReader(bytes, context.schema().catalog());
     changed += reply.number();
     if (reply.flag()) {
       stream.reply =
@@ -298,7 +298,7 @@ public final class Gather extends Operator {
     }
     shard = stream.shard;
     left = reply.integer();
-    rows = new RequestReader(reply.bytes(), context.schema().catalog());
+    rows = new MessageReader(reply.bytes(), context.schema().catalog());
     return true;
   }
 

@@ -23,7 +23,7 @@ import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.TableCall;
 import dev.varve.sql.plan.Var;
-import dev.varve.sql.storage.RequestReader;
+import dev.varve.sql.shard.MessageReader;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Locking;
@@ -46,7 +46,7 @@ public final class FragmentReader {
   /// @param sent whether each column has values; the others are null
   public record Input(Var rows, List<SqlType> types, List<Boolean> sent) {}
 
-  private final RequestReader in;
+  private final MessageReader in;
   private final StatementContext context;
   private final FunctionRegistry functions;
   private final List<Var> columns = new ArrayList<>();
@@ -57,7 +57,7 @@ public final class FragmentReader {
 
   /// Decodes a fragment for the statement's schema.
   public FragmentReader(byte[] bytes, StatementContext context, FunctionRegistry functions) {
-    in = new RequestReader(bytes, context.schema().catalog());
+    in = new MessageReader(bytes, context.schema().catalog());
     this.context = context;
     this.functions = functions;
     Rel source = rel();
@@ -147,7 +147,7 @@ public final class FragmentReader {
         Rel right = rel();
         yield new Rel.LoopJoin(in.choice(JoinType.class), left, right);
       }
-      default -> throw RequestReader.malformed();
+      default -> throw MessageReader.malformed();
     };
   }
 
@@ -273,7 +273,7 @@ public final class FragmentReader {
       case "q" ->
           new Subquery(
               in.choice(Subquery.Kind.class), rel(), columns(), in.choice(Op.class), scalars());
-      default -> throw RequestReader.malformed();
+      default -> throw MessageReader.malformed();
     };
   }
 

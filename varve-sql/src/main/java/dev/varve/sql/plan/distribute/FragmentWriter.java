@@ -22,7 +22,7 @@ import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.TableCall;
 import dev.varve.sql.plan.Var;
-import dev.varve.sql.storage.RequestWriter;
+import dev.varve.sql.shard.MessageWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 /// Encodes a fragment as bound, so that each shard can optimize it for its own rows. Tables are
 /// named by id and functions by signature. [FragmentReader] reverses it.
 public final class FragmentWriter {
-  private final RequestWriter out = new RequestWriter();
+  private final MessageWriter out = new MessageWriter();
   private final Rel.Gather gather;
   private final FunctionRegistry functions;
   private final Map<Var, Integer> columns = new HashMap<>();

@@ -1,4 +1,4 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.shard;
 
 import dev.varve.kv.WriteBatch;
 import java.util.concurrent.CompletableFuture;
@@ -11,8 +11,8 @@ public interface ShardLink {
   /// Returns the shard that this database leads.
   int shard();
 
-  /// Passes a request to the leader of a shard: to the [ShardCoordinator] for shard 0, and
-  /// otherwise to a [ShardHost]. The reply is empty if the request was certainly not delivered. If
+  /// Passes a request to the leader of a shard: to the `ShardCoordinator` for shard 0, and
+  /// otherwise to a `ShardHost`. The reply is empty if the request was certainly not delivered. If
   /// the future fails, it may have been.
   CompletableFuture<byte[]> send(int shard, byte[] request);
 

@@ -1,4 +1,4 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.shard;
 
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;

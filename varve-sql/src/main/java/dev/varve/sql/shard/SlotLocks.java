@@ -1,4 +1,4 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.shard;
 
 import dev.varve.sql.txn.LockOwner;
 import dev.varve.sql.txn.LockWaits;
@@ -12,49 +12,50 @@ import org.jspecify.annotations.Nullable;
 /// Keeps slots from moving while transactions change their rows. One move runs at a time.
 ///
 /// @threads safe
-final class SlotLocks {
+public final class SlotLocks {
   private final LockWaits waits;
-  private final Map<SqlTransaction, BitSet> writers = new HashMap<>();
-  private @Nullable SqlTransaction mover;
+  private final Map<LockOwner, BitSet> writers = new HashMap<>();
+  private @Nullable LockOwner mover;
   private BitSet moving = new BitSet();
 
-  SlotLocks(LockWaits waits) {
+  public SlotLocks(LockWaits waits) {
     this.waits = waits;
   }
 
   /// Waits for a move of the slots, unless that move is waiting for this transaction.
-  synchronized void share(SqlTransaction writer, BitSet slots) {
+  public synchronized void share(LockOwner writer, BitSet slots) {
     BitSet held = writers.computeIfAbsent(writer, _ -> new BitSet());
     Supplier<List<LockOwner>> blockers =
         () ->
             mover == null || mover == writer || !moving.intersects(slots) || moving.intersects(held)
                 ? List.of()
-                : List.of(mover.interrupts);
+                : List.of(mover);
     if (!blockers.get().isEmpty()) {
-      waits.await(writer.interrupts, this, System.nanoTime(), blockers);
+      waits.await(writer, this, System.nanoTime(), blockers);
     }
     held.or(slots);
   }
 
   /// Waits until no other transaction writes the slots, and keeps further ones out.
-  synchronized void exclude(SqlTransaction transaction, BitSet slots) {
-    mover = transaction;
+  public synchronized void exclude(LockOwner session, BitSet slots) {
+    mover = session;
     moving = slots;
     waits.await(
-        transaction.interrupts,
+        session,
         this,
         System.nanoTime(),
         () ->
             writers.entrySet().stream()
-                .filter(each -> each.getKey() != transaction && each.getValue().intersects(slots))
-                .<LockOwner>map(each -> each.getKey().interrupts)
+                .filter(each -> each.getKey() != session && each.getValue().intersects(slots))
+                .map(Map.Entry::getKey)
                 .toList());
   }
 
-  synchronized void release(SqlTransaction transaction) {
-    writers.remove(transaction);
+  /// Releases the slots of a transaction that has ended.
+  public synchronized void release(LockOwner session) {
+    writers.remove(session);
     if (mover != null) {
-      mover = mover == transaction ? null : mover;
+      mover = mover == session ? null : mover;
       notifyAll();
     }
   }

@@ -1,5 +1,8 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.shard;
 
+import dev.varve.sql.txn.LockOwner;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -8,11 +11,11 @@ import java.util.Set;
 /// holder must not wait for a row or table lock.
 ///
 /// @threads safe
-final class ShardOrder {
+public final class ShardOrder {
   private static final long POLL_MILLIS = 20;
 
   /// What a turn is for.
-  enum Kind {
+  public enum Kind {
     /// Takes snapshots, between which nothing may commit.
     CUT,
     /// Commits on one shard.
@@ -31,7 +34,7 @@ final class ShardOrder {
   }
 
   /// A granted or waiting turn.
-  final class Turn implements AutoCloseable {
+  public final class Turn implements AutoCloseable {
     private final Kind kind;
     private final BitSet shards;
 
@@ -52,7 +55,7 @@ final class ShardOrder {
   private final Set<Turn> turns = new LinkedHashSet<>();
 
   /// Waits for a turn on some shards.
-  synchronized Turn take(Kind kind, BitSet shards, Interrupts session) {
+  public synchronized Turn take(Kind kind, BitSet shards, LockOwner session) {
     Turn turn = new Turn(kind, shards);
     turns.add(turn);
     try {
@@ -63,11 +66,18 @@ final class ShardOrder {
       return turn;
     } catch (InterruptedException e) {
       turn.close();
-      throw Branches.interrupted(e);
+      throw interrupted(e);
     } catch (RuntimeException e) {
       turn.close();
       throw e;
     }
+  }
+
+  /// Restores the interrupt, and returns the error of a wait that it has ended.
+  public static SqlException interrupted(InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new SqlException(
+        SqlState.QUERY_CANCELED, "interrupted while waiting for a shard", cause);
   }
 
   private boolean isBlocked(Turn turn) {

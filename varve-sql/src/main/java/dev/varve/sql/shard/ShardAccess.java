@@ -1,4 +1,4 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.shard;
 
 import java.util.BitSet;
 import java.util.List;
@@ -6,9 +6,9 @@ import java.util.concurrent.CompletableFuture;
 
 /// The shards of a cluster, as one statement on the coordinator sees them.
 ///
-/// The statement has a counterpart on each shard that it calls: a [StatementContext] with one
-/// snapshot, in a branch of the transaction. Counterparts complete, restart, roll back and close
-/// with the statement, so a query can still be read after its transaction has committed.
+/// The statement has a counterpart on each shard that it calls: a statement with one snapshot, in a
+/// branch of the transaction. Counterparts complete, restart, roll back and close with the
+/// statement, so a query can still be read after its transaction has committed.
 ///
 /// @threads the statement's
 public interface ShardAccess {

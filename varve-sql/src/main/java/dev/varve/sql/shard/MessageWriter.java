@@ -1,24 +1,26 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.shard;
 
-import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.TaggedRecord;
+import dev.varve.sql.setting.Notice;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.RowValue;
+import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.ValueCodec;
 import dev.varve.sql.type.Values;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes a request to a shard, or its reply. [RequestReader] reverses it.
-public final class RequestWriter {
-  /// The version of the messages, with which each request starts.
-  static final int VERSION = 1;
-
+/// Encodes a message between shards, or a record of their protocol. [MessageReader] reverses it.
+///
+/// A number is a zigzag varint. A byte string follows its length, which is -1 for null.
+public final class MessageWriter {
   static final int NULL = 0;
   static final int LONG = 1;
   static final int DOUBLE = 2;
@@ -33,17 +35,6 @@ public final class RequestWriter {
 
   private byte[] buffer = new byte[128];
   private int size;
-
-  /// Starts a request that runs as a statement's caller.
-  ///
-  /// @param rows whether it is for [ShardRows], as opposed to a part of a plan
-  public static RequestWriter request(StatementContext context, boolean rows) {
-    Caller caller = context.caller();
-    return new RequestWriter()
-        .number(VERSION)
-        .value(caller.isAdministrator() ? null : caller.user())
-        .flag(rows);
-  }
 
   /// Returns the number of bytes so far.
   public int size() {
@@ -62,7 +53,7 @@ public final class RequestWriter {
   }
 
   /// Writes an integer.
-  public RequestWriter number(long value) {
+  public MessageWriter number(long value) {
     reserve(10);
     long rest = (value << 1) ^ (value >> 63);
     for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
@@ -72,39 +63,50 @@ public final class RequestWriter {
     return this;
   }
 
-  /// Writes a boolean.
-  public RequestWriter flag(boolean value) {
-    return number(value ? 1 : 0);
+  /// Writes a single byte.
+  public MessageWriter code(int value) {
+    reserve(1);
+    buffer[size++] = (byte) value;
+    return this;
   }
 
-  /// Writes a byte string.
-  public RequestWriter bytes(byte[] value) {
-    number(value.length);
+  /// Writes a boolean.
+  public MessageWriter flag(boolean value) {
+    return code(value ? 1 : 0);
+  }
+
+  /// Appends what another writer has encoded.
+  public MessageWriter raw(byte[] value) {
     reserve(value.length);
     System.arraycopy(value, 0, buffer, size, value.length);
     size += value.length;
     return this;
   }
 
+  /// Writes a byte string.
+  public MessageWriter bytes(byte @Nullable [] value) {
+    return value == null ? number(-1) : number(value.length).raw(value);
+  }
+
   /// Writes text.
-  public RequestWriter text(String value) {
-    return bytes(ValueCodec.utf8(value));
+  public MessageWriter text(@Nullable String value) {
+    return bytes(value == null ? null : ValueCodec.utf8(value));
   }
 
   /// Writes a constant by its name.
-  public RequestWriter choice(Enum<?> value) {
+  public MessageWriter choice(Enum<?> value) {
     return text(value.name());
   }
 
   /// Writes a list.
-  public <T> RequestWriter list(Collection<? extends T> values, Consumer<T> each) {
+  public <T> MessageWriter list(Collection<? extends T> values, Consumer<T> each) {
     number(values.size());
     values.forEach(each);
     return this;
   }
 
   /// Writes a type, or its number if the message has it already.
-  public RequestWriter type(SqlType type) {
+  public MessageWriter type(SqlType type) {
     Integer known = types.get(type);
     if (known != null) {
       return number(known);
@@ -122,8 +124,8 @@ public final class RequestWriter {
     return this;
   }
 
-  /// Writes a SQL value, a null or [TableWriter#DEFAULT].
-  public RequestWriter value(@Nullable Object value) {
+  /// Writes a SQL value, a null or [Column#DEFAULT].
+  public MessageWriter value(@Nullable Object value) {
     return switch (value) {
       case null -> number(NULL);
       case Long number -> number(LONG).number(number);
@@ -137,11 +139,11 @@ public final class RequestWriter {
         Arrays.stream(array.lowerBounds()).forEach(this::number);
         yield values(array.elements().toArray());
       }
-      default -> value == TableWriter.DEFAULT ? number(DEFAULT) : other(value);
+      default -> value == Column.DEFAULT ? number(DEFAULT) : other(value);
     };
   }
 
-  private RequestWriter other(Object value) {
+  private MessageWriter other(Object value) {
     SqlType type = Values.typeOf(value);
     number(OTHER).type(type);
     return type.layout() == SqlType.Layout.LONG
@@ -150,11 +152,29 @@ public final class RequestWriter {
   }
 
   /// Writes a row of values.
-  public RequestWriter values(@Nullable Object[] row) {
+  public MessageWriter values(@Nullable Object[] row) {
     number(row.length);
     for (Object value : row) {
       value(value);
     }
     return this;
+  }
+
+  /// Writes an instant.
+  public MessageWriter time(Instant value) {
+    return number(value.getEpochSecond()).number(value.getNano());
+  }
+
+  /// Writes an error without its position.
+  public MessageWriter error(SqlException e) {
+    text(e.state().name()).text(e.reason()).text(e.code()).text(e.context());
+    text(e.detail()).text(e.hint()).text(e.column()).text(e.constraint());
+    return text(e.schema()).text(e.table()).text(e.dataType());
+  }
+
+  /// Writes a notice.
+  public MessageWriter notice(Notice notice) {
+    text(notice.level().name()).text(notice.state().name()).text(notice.message());
+    return text(notice.detail()).text(notice.hint()).text(notice.code());
   }
 }

@@ -1,0 +1,55 @@
+package dev.varve.sql.shard;
+
+/// The codes in the messages between the coordinator and a shard.
+public final class ShardMessage {
+  // Requests to a data shard. Each continues with the coordinator's generation and a transaction.
+  public static final int RUN = 1;
+  public static final int POLL = 2;
+  public static final int DECIDE = 3;
+
+  // Requests to the coordinator.
+  public static final int RESOLVE = 4;
+  public static final int ALIVE = 5;
+  public static final int HOLD = 6;
+  public static final int RELEASE = 7;
+
+  // The steps of `RUN`. A step with a result is the last one.
+  public static final int SNAPSHOT = 1;
+  public static final int OPEN = 2;
+  public static final int CALL = 3;
+  public static final int SETTLE = 4;
+  public static final int CLOSE = 5;
+  public static final int UNDO = 6;
+  public static final int CHECK = 7;
+  public static final int VALIDATE = 8;
+  public static final int PREPARE = 9;
+  public static final int COMMIT = 10;
+  public static final int END = 11;
+  public static final int ADVANCE = 12;
+
+  // The first byte of a reply to `RUN` or `POLL`.
+  public static final int DONE = 1;
+  public static final int FAILED = 2;
+  public static final int RESTART = 3;
+  public static final int WORKING = 4;
+  public static final int LOST = 5;
+
+  // The state of a branch, which follows `DONE`, `FAILED` and `RESTART`.
+  public static final int LIVE = 1;
+  public static final int CHANGED = 2;
+  public static final int DEPENDS = 4;
+  public static final int DEFERRED = 8;
+  public static final int LARGE = 16;
+  public static final int STALE = 32;
+  public static final int LOCKS = 64;
+  public static final int UNSETTLED = 128;
+
+  // The replies to `RESOLVE`.
+  public static final int COMMITTED = 1;
+  public static final int ABORTED = 2;
+  public static final int UNDECIDED = 3;
+
+  public static final byte[] EMPTY = {};
+
+  private ShardMessage() {}
+}
