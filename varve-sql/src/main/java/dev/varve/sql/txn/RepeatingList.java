@@ -66,7 +66,7 @@ final class RepeatingList<E> extends AbstractList<E> implements RandomAccess {
     if (tailSize == CHUNK) {
       storeTail();
     } else if (tailSize == tail.length) {
-      tail = Arrays.copyOf(tail, Math.clamp(2 * tailSize, 8, CHUNK));
+      tail = Arrays.copyOf(tail, Math.clamp(2L * tailSize, 8, CHUNK));
     }
   }
 
