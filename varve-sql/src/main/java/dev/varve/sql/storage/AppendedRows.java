@@ -142,7 +142,7 @@ final class AppendedRows implements Appended {
     }
     owner.makeSpace();
     if (open == null) {
-      open = new AppendedPart(new SegmentWriter(table, SegmentLimits.of(view.store, table)));
+      open = new AppendedPart(owner.newWriter(table));
     }
     return requireNonNull(open.writer);
   }

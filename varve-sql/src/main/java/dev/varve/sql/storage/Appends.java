@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.kv.Snapshot;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.SegmentEncoder.Encoded;
 import dev.varve.sql.txn.WriteSet;
 import java.util.ArrayList;
@@ -53,6 +54,10 @@ final class Appends {
 
   private @Nullable AppendedRows pendingTable;
   private @Nullable CompletableFuture<Encoded> flight;
+
+  /// The writer of the last upload, whose arrays the next part can use.
+  private @Nullable SegmentWriter spare;
+
   private long bufferBytes;
   private long charged;
   private @Nullable Snapshot forReaders;
@@ -117,6 +122,16 @@ final class Appends {
     charged += bytes;
   }
 
+  SegmentWriter newWriter(Table table) {
+    SegmentWriter used = spare;
+    spare = null;
+    if (used == null || used.table != table) {
+      return new SegmentWriter(table, SegmentLimits.of(store, table));
+    }
+    used.truncate(0);
+    return used;
+  }
+
   /// Starts to upload a part, once the one before is stored.
   void upload(AppendedRows table, AppendedPart part) {
     settle();
@@ -147,6 +162,7 @@ final class Appends {
       Encoded result =
           running == null ? uploading(requireNonNull(pendingTable), part).get() : join(running);
       pending = null;
+      spare = part.writer;
       charge(part.uploaded(result));
     }
   }

@@ -90,7 +90,8 @@ final class ColumnBuffer {
   private int[] numbers(Object source, int size) {
     if (origin != source) {
       origin = source;
-      known = new int[size];
+      known = known.length < size ? new int[size] : known;
+      Arrays.fill(known, 0, size, 0);
     }
     return known;
   }
@@ -153,13 +154,15 @@ final class ColumnBuffer {
     if (nulls != null) {
       Arrays.fill(nulls, rows, nulls.length, false);
     }
-    if (words != null) {
+    origin = null;
+    if (words != null && rows == 0) {
+      words.clear();
+    } else if (words != null) {
       long last = -1;
       for (int row = 0; row < rows; row++) {
         last = isNull(row) ? last : Math.max(last, values[row]);
       }
       words.truncate((int) last + 1);
-      origin = null;
     }
   }
 

@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.storage.ColumnChunk.LargeValue;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -225,11 +226,22 @@ final class SegmentEncoder {
     chunk.number(words.count);
     lists.write(scratch, words.count);
     int head = chunk.size;
+    boolean deflates = words.bytes.size > 256 && deflates(type);
+    if (!deflates && words.large.isEmpty() && words.bytes.size > INLINE_BYTES_OF_FEW) {
+      // Long dictionaries are most of a segment, so they are copied only once.
+      chunk.number(words.bytes.size);
+      byte[] value = Arrays.copyOf(chunk.bytes, chunk.size + words.bytes.size + Long.BYTES);
+      System.arraycopy(words.bytes.bytes, 0, value, chunk.size, words.bytes.size);
+      Arrays.fill(value, value.length - Long.BYTES, value.length, (byte) 0);
+      parts.put(ColumnChunk.WORDS).number(0);
+      add(part, value);
+      return;
+    }
     int start = chunk.number(words.bytes.size).size;
     chunk.put(words.bytes.bytes, 0, words.bytes.size);
     words.large.forEach(
         (code, value) -> store(value).write(chunk.bytes, start + words.offsets[code]));
-    if (words.bytes.size > 256 && deflates(type)) {
+    if (deflates) {
       deflate(head, start);
     }
     parts.put(words.large.isEmpty() ? ColumnChunk.WORDS : ColumnChunk.LARGE_WORDS);

@@ -44,11 +44,12 @@ final class SegmentUploads {
     Keyspace keyspace = store.keyspace(space.engine());
     byte[] record = {FORMAT, (byte) space.engine().code()};
     WriteBatch batch = new WriteBatch();
+    batch.reserve(Math.min(segment.outsideBytes() + 1024, StagedCommits.batchBytes(store)));
     batch.put(store.catalog().keyspace, key(space, segment.number()), record);
     for (Map.Entry<byte[], byte[]> entry : segment.outside()) {
       if (batch.byteSize() + entry.getValue().length > StagedCommits.batchBytes(store)) {
         commit(batch);
-        batch = new WriteBatch();
+        batch = new WriteBatch().reserve(Math.max(entry.getValue().length + 64, batch.byteSize()));
       }
       batch.put(keyspace, entry.getKey(), entry.getValue());
     }

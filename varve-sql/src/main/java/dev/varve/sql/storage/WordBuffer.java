@@ -122,6 +122,17 @@ final class WordBuffer {
     }
   }
 
+  /// Forgets all values, and keeps the memory.
+  void clear() {
+    count = 0;
+    repeats = 0;
+    bytes.size = 0;
+    large.clear();
+    largeBytes = 0;
+    table = table.length == 0 ? new long[4 * TRIAL_WORDS] : table;
+    Arrays.fill(table, 0);
+  }
+
   long weight() {
     return bytes.size + largeBytes + 8L * count;
   }
