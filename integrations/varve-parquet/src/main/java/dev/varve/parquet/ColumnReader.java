@@ -141,8 +141,12 @@ final class ColumnReader {
     try {
       return convert(decoder.read(row, field, 0));
     } catch (SqlException e) {
-      throw new SqlException(e.state(), "column " + name + ": " + e.reason(), e);
+      throw named(e);
     }
+  }
+
+  SqlException named(SqlException e) {
+    return new SqlException(e.state(), "column " + name + ": " + e.reason(), e);
   }
 
   private @Nullable Object convert(Object decoded) {

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.varve.kv.LimitException;
 import dev.varve.kv.UsageException;
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.SqlException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.AccessDeniedException;
@@ -188,20 +190,52 @@ final class ParquetRows implements AutoCloseable {
 
   /// Returns the next row, or null at the end.
   @Nullable Group next() throws IOException {
-    while (leftInGroup <= 0 || group == null) {
+    if (leftInGroup <= 0 || group == null) {
       group = null;
-      if (!groups.hasNext()) {
+      PageReadStore pages = nextGroup();
+      if (pages == null) {
         return null;
       }
+      group = guarded(() -> open(pages));
+    }
+    leftInGroup--;
+    return guarded(group::read);
+  }
+
+  private @Nullable PageReadStore nextGroup() throws IOException {
+    while (groups.hasNext()) {
       BlockMetaData block = groups.next();
       leftInGroup = wanted.test(block) ? block.getRowCount() : 0;
       int index = groupIndex++;
       if (leftInGroup > 0) {
-        group = guarded(() -> open(reader.readRowGroup(index)));
+        return guarded(() -> reader.readRowGroup(index));
       }
     }
-    leftInGroup--;
-    return guarded(group::read);
+    return null;
+  }
+
+  /// Fills a vector from each column, in place of [#next]. Returns the number of rows, 0 at the
+  /// end.
+  int read(List<VectorColumn> columns, ColumnVector[] into, int max) throws IOException {
+    PageReadStore pages = leftInGroup > 0 ? null : nextGroup();
+    if (leftInGroup <= 0) {
+      return 0;
+    }
+    return guarded(
+        () -> {
+          int count = (int) Math.min(max, leftInGroup);
+          for (VectorColumn column : columns) {
+            if (pages != null) {
+              column.open(pages);
+            }
+            count = Math.min(count, column.available());
+          }
+          for (int i = 0; i < into.length; i++) {
+            columns.get(i).read(into[i], count);
+          }
+          leftInGroup -= count;
+          return count;
+        });
   }
 
   private RecordReader<Group> open(PageReadStore pages) {
@@ -214,7 +248,7 @@ final class ParquetRows implements AutoCloseable {
   private <T> T guarded(Callable<T> action) throws IOException {
     try {
       return action.call();
-    } catch (LimitException e) {
+    } catch (LimitException | SqlException e) {
       throw e;
     } catch (Exception | StackOverflowError e) {
       Throwable cause = e;

@@ -4,6 +4,7 @@ import dev.varve.sql.function.FileDirectory.Found;
 import dev.varve.sql.function.TableFunction.Field;
 import dev.varve.sql.table.FileFormat;
 import dev.varve.sql.table.FileOptions;
+import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -111,6 +112,7 @@ public final class ParquetTables implements FileFormat {
     private final ParquetRows rows;
     private final List<Type> fields = new ArrayList<>();
     private final List<Function<Group, @Nullable Object>> readers = new ArrayList<>();
+    private final List<VectorColumn> vectors = new ArrayList<>();
     private final @Nullable Object[] row;
 
     /// The rows left, if no column has to be read.
@@ -153,6 +155,10 @@ public final class ParquetTables implements FileFormat {
       SqlType type = decodes ? SqlType.BYTES : column.type();
       boolean round = type.kind() == typeOf(field, rows).kind() && !type.isNumeric();
       ColumnReader reader = new ColumnReader(field, column.name(), type, round, _ -> {});
+      VectorColumn vector = decodes ? null : VectorColumn.of(field, type, reader);
+      if (vector != null) {
+        vectors.add(vector);
+      }
       return group -> {
         Object value = reader.read(group, position);
         return decodes && value instanceof byte[] bytes
@@ -171,6 +177,11 @@ public final class ParquetTables implements FileFormat {
         row[i] = readers.get(i).apply(group);
       }
       return group == null ? null : row;
+    }
+
+    @Override
+    public int read(ColumnVector[] into, int max) throws IOException {
+      return row.length > 0 && vectors.size() == row.length ? rows.read(vectors, into, max) : -1;
     }
 
     @Override

@@ -1,54 +1,85 @@
 package dev.varve.parquet;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 
 /// Decodes a Snappy block. The libraries for this use native code or `sun.misc.Unsafe`, and both
 /// make the JVM print a warning.
 ///
 /// @source google/snappy, format_description.txt
 final class Snappy {
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+  /// Up to this many bytes are moved as two longs, which may run past their end.
+  private static final int SHORT = 2 * Long.BYTES;
+
   private Snappy() {}
 
   /// Returns the number of bytes written to `target`. A corrupt block may throw any exception.
   static int decode(byte[] source, byte[] target) throws IOException {
-    ByteBuffer in = ByteBuffer.wrap(source);
-    while (in.get() < 0) {
+    int at = 0;
+    while (source[at++] < 0) {
       // The block starts with its length as a varint, which the page header repeats.
     }
     int done = 0;
-    while (in.hasRemaining()) {
-      int tag = in.get() & 0xFF;
+    while (at < source.length) {
+      int tag = source[at++] & 0xFF;
       int high = tag >>> 2;
-      done +=
-          switch (tag & 3) {
-            case 0 -> {
-              int length = 1 + (high < 60 ? high : littleEndian(in, high - 59));
-              in.get(target, done, length);
-              yield length;
-            }
-            case 1 -> copy(target, done, (high >>> 3 << 8) | littleEndian(in, 1), 4 + (high & 7));
-            case 2 -> copy(target, done, littleEndian(in, 2), 1 + high);
-            default -> copy(target, done, littleEndian(in, 4), 1 + high);
-          };
+      int length = 1 + high;
+      if ((tag & 3) == 0) {
+        if (high >= 60) {
+          length = 1 + littleEndian(source, at, high - 59);
+          at += high - 59;
+        }
+        move(source, at, target, done, length);
+        at += length;
+      } else if ((tag & 3) == 1) {
+        length = 4 + (high & 7);
+        repeat(target, done, (high >>> 3 << 8) | (source[at++] & 0xFF), length);
+      } else if ((tag & 3) == 2) {
+        repeat(target, done, (source[at] & 0xFF) | (source[at + 1] & 0xFF) << 8, length);
+        at += 2;
+      } else {
+        repeat(target, done, littleEndian(source, at, 4), length);
+        at += 4;
+      }
+      done += length;
     }
     return done;
   }
 
-  private static int copy(byte[] target, int at, int distance, int length) throws IOException {
+  private static void move(byte[] source, int from, byte[] target, int to, int length) {
+    if (length > 0
+        && length <= SHORT
+        && from + SHORT <= source.length
+        && to + SHORT <= target.length) {
+      LONG.set(target, to, (long) LONG.get(source, from));
+      LONG.set(target, to + Long.BYTES, (long) LONG.get(source, from + Long.BYTES));
+    } else {
+      System.arraycopy(source, from, target, to, length);
+    }
+  }
+
+  private static void repeat(byte[] target, int at, int distance, int length) throws IOException {
     if (distance <= 0 || distance > at) {
       throw new IOException("a Snappy block refers to bytes before its start");
+    }
+    if (distance >= length) {
+      move(target, at - distance, target, at, length);
+      return;
     }
     for (int i = at; i < at + length; i++) {
       target[i] = target[i - distance];
     }
-    return length;
   }
 
-  private static int littleEndian(ByteBuffer in, int bytes) {
+  private static int littleEndian(byte[] source, int at, int bytes) {
     int value = 0;
     for (int i = 0; i < bytes; i++) {
-      value |= (in.get() & 0xFF) << (8 * i);
+      value |= (source[at + i] & 0xFF) << (8 * i);
     }
     return value;
   }

@@ -2,6 +2,7 @@ package dev.varve.sql.table;
 
 import dev.varve.sql.function.FileDirectory;
 import dev.varve.sql.function.TableFunction;
+import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -56,6 +57,12 @@ public interface FileFormat {
   interface Reader extends Closeable {
     /// Returns the wanted columns of the next row, or null at the end. The array may be reused.
     @Nullable Object @Nullable [] next() throws IOException;
+
+    /// Fills a cleared vector for each wanted column with up to `max` rows, and returns their
+    /// number. Returns 0 at the end, or always -1 if the rows must be read with [#next].
+    default int read(ColumnVector[] into, int max) throws IOException {
+      return -1;
+    }
   }
 
   /// The conditions that a hint can express.

@@ -153,14 +153,6 @@ public record FileRows(
 
     @Override
     public int read(ColumnVector[] into, int max) {
-      int count = 0;
-      for (long bytes = 0; count < max && bytes < TARGET_BYTES && advance(); count++) {
-        bytes += CursorRows.store(wanted, into, count);
-      }
-      return count;
-    }
-
-    private boolean advance() {
       try {
         while (reader != null || rest.hasNext()) {
           if (reader == null) {
@@ -172,19 +164,45 @@ public record FileRows(
                     ? layout.open(file, stored, hints)
                     : layout.openPart(file, part, stored, hints);
           }
-          @Nullable Object[] row = reader.next();
-          if (row != null) {
-            for (int i = 0; i < wanted.length; i++) {
-              wanted[i] = positions[i] < 0 ? name : row[positions[i]];
-            }
-            return true;
+          int count = readVectors(reader, into, max);
+          count = count < 0 ? readRows(reader, into, max) : count;
+          if (count > 0) {
+            return count;
           }
           close();
         }
-        return false;
+        return 0;
       } catch (IOException | VarveException | SqlException e) {
         throw failure(name, e);
       }
+    }
+
+    private int readVectors(FileFormat.Reader file, ColumnVector[] into, int max)
+        throws IOException {
+      if (positions.length != stored.length) {
+        return -1;
+      }
+      ColumnVector[] sorted = new ColumnVector[stored.length];
+      for (int i = 0; i < positions.length; i++) {
+        sorted[positions[i]] = into[i];
+      }
+      return file.read(sorted, max);
+    }
+
+    private int readRows(FileFormat.Reader file, ColumnVector[] into, int max) throws IOException {
+      int count = 0;
+      for (long bytes = 0; count < max && bytes < TARGET_BYTES; count++) {
+        @Nullable Object[] row = file.next();
+        if (row == null) {
+          close();
+          break;
+        }
+        for (int i = 0; i < wanted.length; i++) {
+          wanted[i] = positions[i] < 0 ? name : row[positions[i]];
+        }
+        bytes += CursorRows.store(wanted, into, count);
+      }
+      return count;
     }
 
     @Override

@@ -1,0 +1,370 @@
+package dev.varve.parquet;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.table.RowSource;
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.Dictionary;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlType;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.LocalDate;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.parquet.bytes.ByteBufferInputStream;
+import org.apache.parquet.bytes.BytesInput;
+import org.apache.parquet.column.ColumnDescriptor;
+import org.apache.parquet.column.Encoding;
+import org.apache.parquet.column.ValuesType;
+import org.apache.parquet.column.page.DataPage;
+import org.apache.parquet.column.page.DataPageV1;
+import org.apache.parquet.column.page.DataPageV2;
+import org.apache.parquet.column.page.DictionaryPage;
+import org.apache.parquet.column.page.PageReadStore;
+import org.apache.parquet.column.page.PageReader;
+import org.apache.parquet.column.values.ValuesReader;
+import org.apache.parquet.example.data.Group;
+import org.apache.parquet.example.data.simple.SimpleGroup;
+import org.apache.parquet.io.api.Binary;
+import org.apache.parquet.schema.LogicalTypeAnnotation;
+import org.apache.parquet.schema.LogicalTypeAnnotation.IntLogicalTypeAnnotation;
+import org.apache.parquet.schema.LogicalTypeAnnotation.TimeUnit;
+import org.apache.parquet.schema.LogicalTypeAnnotation.TimestampLogicalTypeAnnotation;
+import org.apache.parquet.schema.MessageType;
+import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
+import org.apache.parquet.schema.Type;
+import org.jspecify.annotations.Nullable;
+
+/// Decodes the pages of a flat column of numbers, times or text straight into vectors. Corrupt
+/// input may throw any exception.
+final class VectorColumn {
+  private static final long FIRST_DAY = LocalDate.of(1, 1, 1).toEpochDay();
+  private static final long LAST_DAY = LocalDate.of(9999, 12, 31).toEpochDay();
+
+  /// The stored numbers that become values by a multiplication alone.
+  private record Range(long min, long max, long factor) {
+    static final Range ALL = new Range(Long.MIN_VALUE, Long.MAX_VALUE, 1);
+  }
+
+  private final MessageType schema;
+  private final ColumnDescriptor descriptor;
+  private final PrimitiveTypeName physical;
+  private final Range range;
+
+  /// Converts the numbers outside the range.
+  private final ColumnReader general;
+
+  private @Nullable PageReader pages;
+  private long[] numbers = {};
+  private @Nullable Dictionary texts;
+  private int leftInPage;
+  private int rowsPerBatch;
+  private @Nullable PackedRuns levels;
+  private @Nullable ValuesReader otherLevels;
+
+  // The page's values are in the first of these that is set.
+  private @Nullable PackedRuns codes;
+  private @Nullable ValuesReader other;
+  private ByteBuffer plain = ByteBuffer.allocate(0);
+
+  private int[] integers = {};
+  private long[] dense = {};
+
+  private VectorColumn(Type field, Range range, ColumnReader general) {
+    schema = new MessageType("row", List.of(field));
+    descriptor = schema.getColumns().getFirst();
+    physical = field.asPrimitiveType().getPrimitiveTypeName();
+    this.range = range;
+    this.general = general;
+  }
+
+  /// Returns null unless the field has one of the common types, and the column has that type.
+  static @Nullable VectorColumn of(Type field, SqlType type, ColumnReader general) {
+    if (!field.isPrimitive()
+        || field.isRepetition(Type.Repetition.REPEATED)
+        || !Scalars.of(field.asPrimitiveType()).type().equals(type)) {
+      return null;
+    }
+    Range range =
+        switch (field.asPrimitiveType().getPrimitiveTypeName()) {
+          case BOOLEAN, DOUBLE -> Range.ALL;
+          case BINARY -> type.equals(SqlType.TEXT) ? Range.ALL : null;
+          case INT32, INT64 -> range(field.getLogicalTypeAnnotation(), type);
+          default -> null;
+        };
+    return range == null ? null : new VectorColumn(field, range, general);
+  }
+
+  private static @Nullable Range range(@Nullable LogicalTypeAnnotation logical, SqlType type) {
+    if (type.layout() != SqlType.Layout.LONG) {
+      return null;
+    }
+    if (logical instanceof TimestampLogicalTypeAnnotation time) {
+      long factor = time.getUnit() == TimeUnit.MILLIS ? 1000 : 1;
+      long day = 86_400_000_000L / factor;
+      return time.getUnit() == TimeUnit.NANOS
+          ? null
+          : new Range(FIRST_DAY * day, LAST_DAY * day, factor);
+    }
+    if (type.isInteger()) {
+      boolean unsigned = logical instanceof IntLogicalTypeAnnotation i && !i.isSigned();
+      long max =
+          type.equals(SqlType.SMALLINT)
+              ? Short.MAX_VALUE
+              : type.equals(SqlType.INTEGER) ? Integer.MAX_VALUE : Long.MAX_VALUE;
+      return new Range(unsigned ? 0 : -max - 1, max, 1);
+    }
+    if (type.kind() == SqlType.Kind.DECIMAL) {
+      long max = Math.powExact(10L, type.precision()) - 1;
+      return new Range(-max, max, 1);
+    }
+    return type.equals(SqlType.DATE) ? new Range(FIRST_DAY, LAST_DAY, 1) : null;
+  }
+
+  /// Starts a row group.
+  void open(PageReadStore group) throws IOException {
+    pages = group.getPageReader(descriptor);
+    leftInPage = 0;
+    numbers = new long[0];
+    texts = null;
+    DictionaryPage page = pages.readDictionaryPage();
+    if (page != null) {
+      other = null;
+      plain = buffer(page.getBytes());
+      int size = page.getDictionarySize();
+      if (size > plain.remaining() / Integer.BYTES) {
+        throw new IOException("a dictionary is shorter than it states");
+      }
+      if (physical == PrimitiveTypeName.BINARY) {
+        texts = readTexts(size);
+      } else {
+        numbers = new long[size];
+        readNumbers(numbers, size);
+      }
+    }
+  }
+
+  private static ByteBuffer buffer(BytesInput bytes) throws IOException {
+    ByteBuffer buffer = bytes.toInputStream().slice(Math.toIntExact(bytes.size()));
+    return buffer.slice().order(LITTLE_ENDIAN);
+  }
+
+  /// Returns how many rows the next [#read] may take.
+  int available() throws IOException {
+    while (leftInPage <= 0) {
+      DataPage page = requireNonNull(requireNonNull(pages).readPage(), "a page is missing");
+      leftInPage = page.getValueCount();
+      if (page instanceof DataPageV2 v2) {
+        otherLevels = null;
+        levels = isOptional() ? new PackedRuns(buffer(v2.getDefinitionLevels()), 1) : null;
+        startValues(v2.getDataEncoding(), buffer(v2.getData()));
+      } else {
+        DataPageV1 v1 = (DataPageV1) page;
+        startValues(v1.getValueEncoding(), startLevels(v1.getDlEncoding(), buffer(v1.getBytes())));
+      }
+    }
+    return Math.min(leftInPage, rowsPerBatch);
+  }
+
+  private boolean isOptional() {
+    return descriptor.getMaxDefinitionLevel() > 0;
+  }
+
+  /// Returns the bytes after the levels.
+  private ByteBuffer startLevels(Encoding encoding, ByteBuffer page) throws IOException {
+    levels = null;
+    otherLevels = null;
+    int end = 0;
+    if (isOptional() && encoding == Encoding.RLE) {
+      end = Integer.BYTES + page.getInt(0);
+      levels = new PackedRuns(page.slice(Integer.BYTES, page.getInt(0)).order(LITTLE_ENDIAN), 1);
+    } else if (isOptional()) {
+      ByteBufferInputStream in = ByteBufferInputStream.wrap(page);
+      otherLevels = encoding.getValuesReader(descriptor, ValuesType.DEFINITION_LEVEL);
+      otherLevels.initFromPage(leftInPage, in);
+      end = Math.toIntExact(in.position());
+    }
+    return page.slice(end, page.limit() - end).order(LITTLE_ENDIAN);
+  }
+
+  private void startValues(Encoding encoding, ByteBuffer values) throws IOException {
+    codes = null;
+    other = null;
+    plain = values;
+    rowsPerBatch =
+        Math.clamp(
+            (long) RowSource.Rows.TARGET_BYTES * leftInPage / (values.limit() + 1L),
+            1,
+            Integer.MAX_VALUE);
+    if (encoding.usesDictionary()) {
+      codes = new PackedRuns(values, values.hasRemaining() ? values.get() : 0);
+    } else if (encoding != Encoding.PLAIN || physical == PrimitiveTypeName.BOOLEAN) {
+      other = encoding.getValuesReader(descriptor, ValuesType.VALUES);
+      other.initFromPage(leftInPage, ByteBufferInputStream.wrap(values));
+    }
+  }
+
+  /// Fills the start of a cleared vector.
+  void read(ColumnVector into, int count) throws IOException {
+    if (integers.length < count) {
+      integers = new int[count];
+      dense = new long[count];
+    }
+    leftInPage -= count;
+    int present = readNulls(into, count);
+    if (codes != null) {
+      codes.read(integers, present);
+    }
+    if (physical == PrimitiveTypeName.BINARY) {
+      storeTexts(into, count, present);
+      return;
+    }
+    long[] values = present == count && into.layout == SqlType.Layout.LONG ? into.longs : dense;
+    if (codes == null) {
+      readNumbers(values, present);
+    }
+    for (int i = 0; codes != null && i < present; i++) {
+      values[i] = numbers[integers[i]];
+    }
+    if (into.layout == SqlType.Layout.DOUBLE) {
+      for (int row = 0, at = 0; row < count; row++) {
+        into.doubles[row] = into.nulls[row] ? 0 : Double.longBitsToDouble(values[at++]);
+      }
+      return;
+    }
+    convert(values, present, into.type);
+    for (int row = 0, at = 0; present < count && row < count; row++) {
+      into.longs[row] = into.nulls[row] ? 0 : values[at++];
+    }
+  }
+
+  /// Returns the number of rows that are not null.
+  private int readNulls(ColumnVector into, int count) {
+    if (levels != null) {
+      levels.read(integers, count);
+    } else if (otherLevels == null) {
+      return count;
+    }
+    for (int row = 0; otherLevels != null && row < count; row++) {
+      integers[row] = otherLevels.readInteger();
+    }
+    int present = 0;
+    for (int row = 0; row < count; row++) {
+      present += integers[row] & 1;
+    }
+    for (int row = 0; present < count && row < count; row++) {
+      into.nulls[row] = (integers[row] & 1) == 0;
+    }
+    into.hasNulls |= present < count;
+    return present;
+  }
+
+  private void readNumbers(long[] out, int count) {
+    if (other != null) {
+      for (int i = 0; i < count; i++) {
+        out[i] =
+            switch (physical) {
+              case BOOLEAN -> other.readBoolean() ? 1 : 0;
+              case INT32 -> other.readInteger();
+              case INT64 -> other.readLong();
+              default -> Double.doubleToRawLongBits(other.readDouble());
+            };
+      }
+    } else if (physical == PrimitiveTypeName.INT32) {
+      int start = plain.position();
+      plain.position(start + Integer.BYTES * count);
+      for (int i = 0; i < count; i++) {
+        out[i] = plain.getInt(start + Integer.BYTES * i);
+      }
+    } else {
+      plain.asLongBuffer().get(out, 0, count);
+      plain.position(plain.position() + Long.BYTES * count);
+    }
+  }
+
+  private void convert(long[] values, int count, SqlType type) {
+    long min = range.min;
+    long max = range.max;
+    for (int i = 0; i < count; i++) {
+      long value = values[i];
+      values[i] = value >= min && value <= max ? value * range.factor : convert(value, type);
+    }
+  }
+
+  private long convert(long stored, SqlType type) {
+    Group row = new SimpleGroup(schema);
+    if (physical == PrimitiveTypeName.INT32) {
+      row.add(0, (int) stored);
+    } else {
+      row.add(0, stored);
+    }
+    return type.toLong(requireNonNull(general.read(row, 0)));
+  }
+
+  private void storeTexts(ColumnVector into, int count, int present) throws IOException {
+    if (present == 0) {
+      Arrays.fill(into.objects, 0, count, null);
+      return;
+    }
+    Dictionary entries = codes == null ? readTexts(present) : texts;
+    int[] out = into.encode(requireNonNull(entries, "a dictionary is missing"));
+    int outside = 0;
+    for (int row = 0, at = 0; row < count; row++) {
+      out[row] = into.nulls[row] ? 0 : codes == null ? at++ : integers[at++];
+      outside |= out[row] | (entries.size() - 1 - out[row]);
+    }
+    if (outside < 0) {
+      throw new IOException("a page refers to a value outside its dictionary");
+    }
+  }
+
+  private Dictionary readTexts(int count) {
+    int[] offsets = new int[count + 1];
+    byte[] bytes;
+    if (other == null) {
+      int start = plain.position();
+      for (int i = 0; i < count; i++) {
+        int length = plain.getInt();
+        plain.position(plain.position() + length);
+        offsets[i + 1] = offsets[i] + length;
+      }
+      bytes = new byte[offsets[count]];
+      for (int i = 0; i < count; i++) {
+        int from = start + offsets[i] + Integer.BYTES * (i + 1);
+        plain.get(from, bytes, offsets[i], offsets[i + 1] - offsets[i]);
+      }
+    } else {
+      bytes = new byte[16 * count];
+      for (int i = 0; i < count; i++) {
+        ByteBuffer text = other.readBytes().toByteBuffer();
+        offsets[i + 1] = Math.addExact(offsets[i], text.remaining());
+        bytes = offsets[i + 1] > bytes.length ? Arrays.copyOf(bytes, 2 * offsets[i + 1]) : bytes;
+        text.get(bytes, offsets[i], text.remaining());
+      }
+    }
+    checkUtf8(bytes, offsets, count);
+    return Dictionary.ofUtf8(bytes, offsets, count);
+  }
+
+  private void checkUtf8(byte[] bytes, int[] offsets, int count) {
+    ByteBuffer all = ByteBuffer.wrap(bytes).order(LITTLE_ENDIAN);
+    long seen = 0;
+    for (int at = 0; at + Long.BYTES <= bytes.length; at += Long.BYTES) {
+      seen |= all.getLong(at);
+    }
+    for (int at = bytes.length & -Long.BYTES; at < bytes.length; at++) {
+      seen |= bytes[at];
+    }
+    boolean ascii = (seen & 0x8080_8080_8080_8080L) == 0;
+    try {
+      for (int i = 0; !ascii && i < count; i++) {
+        int length = offsets[i + 1] - offsets[i];
+        var _ = Scalars.text(Binary.fromConstantByteArray(bytes, offsets[i], length));
+      }
+    } catch (SqlException e) {
+      throw general.named(e);
+    }
+  }
+}
