@@ -258,7 +258,8 @@ final class SqlClusterTest {
   void a_transaction_larger_than_memory_outlives_a_leader_that_was_applying_it() throws Exception {
     long rows = Long.getLong("rows", 1_000_000);
     SqlNodes nodes = new SqlNodes(root);
-    List<Process> processes = ALL.stream().map(node -> spawn(nodes, node)).toList();
+    // An election on a busy machine would abort minutes of work.
+    List<Process> processes = ALL.stream().map(node -> spawn(nodes, node, 4, 20)).toList();
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       ALL.forEach(node -> awaitVoters(nodes, node));
       nodes.onLeader("CREATE TABLE big (id INT PRIMARY KEY, n INT); CREATE INDEX ON big (n)");
@@ -343,11 +344,16 @@ final class SqlClusterTest {
   }
 
   private Process spawn(SqlNodes nodes, int node) {
+    return spawn(nodes, node, 1, 2);
+  }
+
+  private Process spawn(SqlNodes nodes, int node, int compilerTier, int electionSeconds) {
     return ProcessCluster.spawn(
         List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx256m",
-            "-XX:TieredStopAtLevel=1",
+            "-XX:TieredStopAtLevel=" + compilerTier,
+            "-Delection=" + electionSeconds,
             "-XX:+UseSerialGC",
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",

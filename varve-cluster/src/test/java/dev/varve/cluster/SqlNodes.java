@@ -34,9 +34,11 @@ final class SqlNodes {
     }
   }
 
-  /// Runs a node until its input ends.
+  /// Runs a node until its input ends. The property `election` is its timeout in seconds.
   static void main(String[] arguments) throws IOException {
-    try (ClusterNode _ = start(Path.of(arguments[0]), Integer.parseInt(arguments[1]))) {
+    Duration election = Duration.ofSeconds(Long.getLong("election", 2));
+    try (ClusterNode _ =
+        start(Path.of(arguments[0]), Integer.parseInt(arguments[1]), "off", election)) {
       System.in.transferTo(OutputStream.nullOutputStream());
     }
   }
