@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.apache.parquet.bytes.ByteBufferInputStream;
 import org.apache.parquet.bytes.BytesInput;
+import org.apache.parquet.bytes.BytesUtils;
 import org.apache.parquet.column.ColumnDescriptor;
 import org.apache.parquet.column.Encoding;
 import org.apache.parquet.column.ValuesType;
@@ -24,7 +25,9 @@ import org.apache.parquet.column.page.DataPageV2;
 import org.apache.parquet.column.page.DictionaryPage;
 import org.apache.parquet.column.page.PageReadStore;
 import org.apache.parquet.column.page.PageReader;
+import org.apache.parquet.column.values.RequiresPreviousReader;
 import org.apache.parquet.column.values.ValuesReader;
+import org.apache.parquet.column.values.delta.DeltaBinaryPackingValuesReader;
 import org.apache.parquet.example.data.Group;
 import org.apache.parquet.example.data.simple.SimpleGroup;
 import org.apache.parquet.io.api.Binary;
@@ -43,9 +46,12 @@ final class VectorColumn {
   private static final long FIRST_DAY = LocalDate.of(1, 1, 1).toEpochDay();
   private static final long LAST_DAY = LocalDate.of(9999, 12, 31).toEpochDay();
 
+  private static final int DELTA_BLOCK_MAX = 1 << 20;
+
   /// The stored numbers that become values by a multiplication alone.
   private record Range(long min, long max, long factor) {
     static final Range ALL = new Range(Long.MIN_VALUE, Long.MAX_VALUE, 1);
+    static final Range NONE = new Range(1, 0, 1);
   }
 
   private final MessageType schema;
@@ -89,7 +95,7 @@ final class VectorColumn {
     }
     Range range =
         switch (field.asPrimitiveType().getPrimitiveTypeName()) {
-          case BOOLEAN, DOUBLE -> Range.ALL;
+          case BOOLEAN, FLOAT, DOUBLE -> Range.ALL;
           case BINARY -> type.equals(SqlType.TEXT) ? Range.ALL : null;
           case INT32, INT64 -> range(field.getLogicalTypeAnnotation(), type);
           default -> null;
@@ -105,7 +111,7 @@ final class VectorColumn {
       long factor = time.getUnit() == TimeUnit.MILLIS ? 1000 : 1;
       long day = 86_400_000_000L / factor;
       return time.getUnit() == TimeUnit.NANOS
-          ? null
+          ? Range.NONE
           : new Range(FIRST_DAY * day, LAST_DAY * day, factor);
     }
     if (type.isInteger()) {
@@ -120,7 +126,7 @@ final class VectorColumn {
       long max = Math.powExact(10L, type.precision()) - 1;
       return new Range(-max, max, 1);
     }
-    return type.equals(SqlType.DATE) ? new Range(FIRST_DAY, LAST_DAY, 1) : null;
+    return type.equals(SqlType.DATE) ? new Range(FIRST_DAY, LAST_DAY, 1) : Range.NONE;
   }
 
   /// Starts a row group.
@@ -190,20 +196,52 @@ final class VectorColumn {
   }
 
   private void startValues(Encoding encoding, ByteBuffer values) throws IOException {
+    ValuesReader previous = other;
     codes = null;
     other = null;
     plain = values;
+    if (encoding == Encoding.DELTA_BINARY_PACKED || encoding == Encoding.DELTA_LENGTH_BYTE_ARRAY) {
+      var _ = checkDeltas(values);
+    }
+    long bytes = values.limit() + (encoding == Encoding.DELTA_BYTE_ARRAY ? sharedBytes(values) : 0);
     rowsPerBatch =
         Math.clamp(
-            (long) RowSource.Rows.TARGET_BYTES * leftInPage / (values.limit() + 1L),
-            1,
-            Integer.MAX_VALUE);
+            (long) RowSource.Rows.TARGET_BYTES * leftInPage / (bytes + 1), 1, Integer.MAX_VALUE);
     if (encoding.usesDictionary()) {
       codes = new PackedRuns(values, values.hasRemaining() ? values.get() : 0);
     } else if (encoding != Encoding.PLAIN || physical == PrimitiveTypeName.BOOLEAN) {
       other = encoding.getValuesReader(descriptor, ValuesType.VALUES);
       other.initFromPage(leftInPage, ByteBufferInputStream.wrap(values));
+      // Early writers let a page's first value share its start with the page before.
+      if (other instanceof RequiresPreviousReader reader
+          && previous instanceof RequiresPreviousReader) {
+        reader.setPreviousReader(previous);
+      }
     }
+  }
+
+  /// Returns the total length of the prefixes that values take from their predecessors.
+  private long sharedBytes(ByteBuffer values) throws IOException {
+    ValuesReader prefixes = new DeltaBinaryPackingValuesReader();
+    long total = 0;
+    int count = checkDeltas(values);
+    prefixes.initFromPage(leftInPage, ByteBufferInputStream.wrap(values.duplicate()));
+    for (int i = 0; i < count; i++) {
+      total += Math.max(0, prefixes.readInteger());
+    }
+    return total;
+  }
+
+  /// Returns the number of delta-encoded values. The library allocates memory by these fields.
+  private int checkDeltas(ByteBuffer values) throws IOException {
+    ByteBufferInputStream in = ByteBufferInputStream.wrap(values.duplicate());
+    int block = BytesUtils.readUnsignedVarInt(in);
+    int parts = BytesUtils.readUnsignedVarInt(in);
+    int count = BytesUtils.readUnsignedVarInt(in);
+    if (block > DELTA_BLOCK_MAX || parts > block || count > leftInPage) {
+      throw new IOException("a page has more values than it states");
+    }
+    return count;
   }
 
   /// Fills the start of a cleared vector.
@@ -269,6 +307,7 @@ final class VectorColumn {
               case BOOLEAN -> other.readBoolean() ? 1 : 0;
               case INT32 -> other.readInteger();
               case INT64 -> other.readLong();
+              case FLOAT -> Double.doubleToRawLongBits(other.readFloat());
               default -> Double.doubleToRawLongBits(other.readDouble());
             };
       }
@@ -277,6 +316,10 @@ final class VectorColumn {
       plain.position(start + Integer.BYTES * count);
       for (int i = 0; i < count; i++) {
         out[i] = plain.getInt(start + Integer.BYTES * i);
+      }
+    } else if (physical == PrimitiveTypeName.FLOAT) {
+      for (int i = 0; i < count; i++) {
+        out[i] = Double.doubleToRawLongBits(plain.getFloat());
       }
     } else {
       plain.asLongBuffer().get(out, 0, count);
