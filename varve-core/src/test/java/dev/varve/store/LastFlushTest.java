@@ -101,6 +101,23 @@ final class LastFlushTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"BTREE", "LSM"})
+  void one_change_in_memory_does_not_keep_the_log_of_a_flushed_load(EngineKind engine) {
+    MemoryFileSystem fs = StoreFixture.memory();
+    StoreOptions small =
+        StoreOptions.defaults().withDurability(Durability.NONE).withMemory(ByteSize.ofMebibytes(8));
+    try (Store store = StoreFixture.openInline(fs, small, new InlineBackground())) {
+      fill(store, EngineKind.RBTREE, 1);
+      fill(store, engine, MANY);
+    }
+    try (Store store = open(fs)) {
+      assertTrue(store.recovery().logBytes() < 10_000, store.recovery()::toString);
+      requireFilled(store, EngineKind.RBTREE, 1);
+      requireFilled(store, engine, MANY);
+    }
+  }
+
   @Test
   void what_is_read_soon_or_would_have_much_written_beside_stays_in_the_log() {
     MemoryFileSystem few = StoreFixture.memory();

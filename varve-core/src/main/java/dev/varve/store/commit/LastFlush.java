@@ -21,12 +21,14 @@ final class LastFlush {
   private LastFlush() {}
 
   /// Whether it is worth its while.
-  static boolean isDue(StoreStats stats, List<KeyspaceStats> keyspaces) {
+  static boolean isDue(StoreStats stats, List<KeyspaceStats> keyspaces, long logBytes) {
     long waiting = 0;
     long resident = 0;
+    boolean hasFiles = false;
     for (KeyspaceStats keyspace : keyspaces) {
       LsmStats lsm = keyspace.lsm();
       BtreeStats btree = keyspace.btree();
+      hasFiles |= lsm != null || btree != null;
       if (lsm != null) {
         waiting += lsm.memtables().activeBytes() + lsm.memtables().sealedBytes();
       } else if (btree != null) {
@@ -36,6 +38,8 @@ final class LastFlush {
         resident += keyspace.keyBytes() + keyspace.valueBytes();
       }
     }
+    // An engine may have flushed by itself, while one change in memory keeps all the log after it.
+    waiting = hasFiles ? Math.max(waiting, logBytes - resident) : waiting;
     // Whoever only reads a store writes nothing when it closes.
     waiting = Math.min(waiting, stats.log().bytes());
     return waiting >= BYTES_MIN && resident <= waiting;
@@ -54,7 +58,7 @@ final class LastFlush {
               .filter(each -> LayerName.holdsData(each.name()))
               .map(KeyspaceState::stats)
               .toList();
-      if (isDue(store.stats(), keyspaces)) {
+      if (isDue(store.stats(), keyspaces, store.log().usedBytes())) {
         flusher.flush(ProgressListener.NONE);
       }
     } catch (VarveException | CancellationException e) {
