@@ -122,9 +122,8 @@ final class OpenTables {
   /// @param submitted whether the transaction's batch has gone to the storage
   void close(boolean hasReaders, boolean submitted) {
     if (appends != null) {
-      // A replicated or prepared commit that fails may still take effect.
-      boolean certain = transaction.store.storage.isLocal() && transaction.vote == null;
-      appends.close(hasReaders, submitted && !certain);
+      // A prepared commit that fails may still take effect.
+      appends.close(hasReaders, submitted && transaction.vote != null);
     }
   }
 

@@ -213,10 +213,6 @@ final class SegmentMerges {
         WriteBatch batch =
             store.schema().findTable(table.id()) == table ? replace(view, run, merged) : null;
         if (batch != null) {
-          if (!store.storage.isLocal()) {
-            // A replicated commit that fails may still take effect.
-            uploads.clear();
-          }
           store.commitAside(batch);
         }
       }

@@ -66,9 +66,13 @@ final class SegmentUploads {
     batch.delete(store.catalog().keyspace, key(space, number));
   }
 
-  /// Deletes an upload unless a commit has adopted it. No such commit may still be undecided.
+  /// Deletes an upload unless a commit has adopted it. No such commit may still be prepared.
   void abandon(Space space, long number) {
     try {
+      if (!store.storage.isLocal() && store.catalog().keyspace.contains(key(space, number))) {
+        // A replicated commit that failed may still take effect, but not after a later one.
+        commit(new WriteBatch().markFreesSpace().delete(store.catalog().keyspace, key(space, -1)));
+      }
       if (store.catalog().keyspace.contains(key(space, number))) {
         Keyspace keyspace = store.keyspace(space.engine());
         WriteBatch batch = new WriteBatch().markFreesSpace();

@@ -10,6 +10,7 @@ import dev.varve.fs.CrashImage;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.ByteSize;
+import dev.varve.kv.Change;
 import dev.varve.kv.DiskFullException;
 import dev.varve.kv.Entry;
 import dev.varve.kv.KeyRange;
@@ -21,6 +22,7 @@ import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import dev.varve.testing.Samples;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -76,6 +78,15 @@ class ColumnStoreTest {
     final Store store;
     volatile Runnable beforeCommit = () -> {};
     volatile Runnable afterCommit = () -> {};
+    volatile boolean local = true;
+
+    /// Whether the next batch that stores a header fails.
+    volatile boolean fails;
+
+    /// Whether the failed batch takes effect before the one after it.
+    volatile boolean late;
+
+    private WriteBatch delayed;
 
     Watched(FileSystem files, int mebibytes) {
       store =
@@ -93,9 +104,28 @@ class ColumnStoreTest {
     @Override
     public CompletableFuture<Void> commit(WriteBatch batch, boolean alone) {
       beforeCommit.run();
+      if (delayed != null) {
+        store.write(delayed);
+        delayed = null;
+      } else if (fails && batch.changes().stream().anyMatch(Watched::isHeader)) {
+        fails = false;
+        delayed = late ? batch : null;
+        throw new SqlException(SqlState.STATEMENT_COMPLETION_UNKNOWN, "injected");
+      }
       CompletableFuture<Void> durable = Storage.super.commit(batch, alone);
       afterCommit.run();
       return durable;
+    }
+
+    private static boolean isHeader(Change change) {
+      return change instanceof Change.Put put
+          && put.keyspace().endsWith("btree")
+          && put.key()[1] == SeriesKey.SEGMENT;
+    }
+
+    @Override
+    public boolean isLocal() {
+      return local;
     }
 
     /// Counts the entries of the first table that have a marker.
@@ -265,6 +295,28 @@ class ColumnStoreTest {
       assertTrue(!e.state().code().startsWith("XX"), e::toString);
       return "!" + e.state().code();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_failed_replicated_commit_keeps_its_uploads_only_if_it_takes_effect(boolean late) {
+    watched.local = false;
+    create();
+    run(session, "BEGIN");
+    load(session, 14_000);
+    watched.fails = true;
+    watched.late = late;
+    assertTrue(outcome(session, "COMMIT").startsWith("!"));
+    assertEquals(0, watched.uploads());
+    assertEquals(late, watched.count(SeriesKey.PART) > 0);
+    watched.store.sync();
+    Watched again = new Watched(disk.crash(new CrashImage(1, CrashImage.Mode.SYNCED_ONLY)), 12);
+    try (Store _ = again.store;
+        Database next = Database.through(again)) {
+      assertEquals(late ? "14000" : "0", run(next.session(), "SELECT count(ts) FROM t"));
+      assertEquals(List.of(), next.verify().problems());
+    }
+    run(session, "DROP TABLE t");
   }
 
   @Test
