@@ -82,6 +82,21 @@ class PgCopyTest {
   }
 
   @Test
+  void a_column_table_takes_all_lines_or_none() throws Exception {
+    run(
+        db,
+        "DROP TABLE t; CREATE TABLE t (id int NOT NULL, s varchar(5)) WITH (engine = columnar)");
+    StringBuilder rows = new StringBuilder();
+    IntStream.range(0, 2500).forEach(id -> rows.append(id + (id % 7 == 1 ? ",\n" : ",ab\n")));
+    for (String bad : List.of("7,too long\n", ",a\n", "x,a\n")) {
+      String message = failure("CSV", rows + bad + rows).getMessage();
+      assertTrue(message.contains("(COPY line 2501)"), message);
+    }
+    assertEquals(2500, load("CSV", rows.toString()));
+    assertEquals(rows.toString(), unload("COPY t TO STDOUT CSV"));
+  }
+
+  @Test
   void messages_may_end_anywhere() throws Exception {
     Random random = new Random(1);
     String alphabet = "\\\t\",'N.\r\n \u00e9\u20b9";

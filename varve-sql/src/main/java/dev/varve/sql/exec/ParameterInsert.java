@@ -1,20 +1,50 @@
 package dev.varve.sql.exec;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Column;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableWriter;
+import dev.varve.sql.storage.VectorInsert;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// An insert whose values are parameters and constants, so that it needs no evaluators.
-///
-/// @param template the constant or default of each column
-/// @param sources the parameter of each column, or -1
-record ParameterInsert(TableWriter writer, @Nullable Object[] template, int[] sources)
-    implements Prepared.RowInserter {
+final class ParameterInsert implements Prepared.RowInserter {
+  /// Rows whose converted values are larger than this together are inserted one by one.
+  private static final long VECTOR_BYTES_MAX = 1 << 20;
+
+  private final StatementContext context;
+  private final Command.Insert insert;
+  private final TableWriter writer;
+
+  /// The constant or default of each column.
+  private final @Nullable Object[] template;
+
+  /// The parameter of each column, or -1.
+  private final int[] sources;
+
+  private @Nullable VectorInsert target;
+  private ColumnVector[] vectors = {};
+
+  private ParameterInsert(
+      StatementContext context, Command.Insert insert, @Nullable Object[] template, int[] sources) {
+    this.context = context;
+    this.insert = insert;
+    this.template = template;
+    this.sources = sources;
+    writer = context.writer(insert.target().table());
+  }
+
   /// Returns null if the command does more, or its rows could notice each other.
   static @Nullable ParameterInsert of(Command command, StatementContext context) {
     if (!(command.change() instanceof Command.Insert insert
@@ -41,8 +71,8 @@ record ParameterInsert(TableWriter writer, @Nullable Object[] template, int[] so
         }
       }
     }
-    TableWriter writer = context.writer(insert.target().table());
-    return writer.insertsIndependently() ? new ParameterInsert(writer, template, sources) : null;
+    ParameterInsert inserter = new ParameterInsert(context, insert, template, sources);
+    return inserter.writer.insertsIndependently() ? inserter : null;
   }
 
   @Override
@@ -52,5 +82,48 @@ record ParameterInsert(TableWriter writer, @Nullable Object[] template, int[] so
       row[i] = sources[i] < 0 ? template[i] : parameters[sources[i]];
     }
     writer.insert(row);
+  }
+
+  @Override
+  public boolean prefersColumns(int rows) {
+    if (VectorInsert.isBulk(rows)) {
+      target = VectorInsert.of(context, insert.target().table(), insert.ordinals());
+    }
+    return target != null;
+  }
+
+  @Override
+  public boolean insertByColumn(List<Object[]> rows) {
+    if (vectors.length == 0 || vectors[0].capacity() < rows.size()) {
+      List<Column> columns = insert.target().table().columns();
+      vectors =
+          insert.ordinals().stream()
+              .map(column -> new ColumnVector(columns.get(column).type(), rows.size()))
+              .toArray(ColumnVector[]::new);
+    }
+    Object[][] all = rows.toArray(new Object[0][]);
+    long bytes = 0;
+    try {
+      for (int i = 0; i < vectors.length && bytes <= VECTOR_BYTES_MAX; i++) {
+        bytes += fill(vectors[i], insert.ordinals().get(i), all);
+      }
+    } catch (SqlException _) {
+      return false;
+    }
+    return bytes <= VECTOR_BYTES_MAX && requireNonNull(target).insert(vectors, all.length);
+  }
+
+  /// Returns the size of the values, and stops early if that is too large.
+  private long fill(ColumnVector vector, int column, Object[][] rows) {
+    vector.clear();
+    int source = sources[column];
+    long bytes = 0;
+    for (int row = 0; row < rows.length && bytes <= VECTOR_BYTES_MAX; row++) {
+      Object given = source < 0 ? template[column] : rows[row][source];
+      Object value = Casts.assign(given, vector.type, context);
+      vector.set(row, value);
+      bytes += vector.layout == SqlType.Layout.OBJECT ? Values.size(value) : 0;
+    }
+    return bytes;
   }
 }

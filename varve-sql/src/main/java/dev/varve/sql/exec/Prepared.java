@@ -53,6 +53,12 @@ public final class Prepared {
   public interface RowInserter {
     /// Inserts the row of these parameters.
     void insert(@Nullable Object[] parameters);
+
+    /// Inserts many rows by column. If it returns false, it has changed nothing.
+    boolean insertByColumn(List<Object[]> rows);
+
+    /// Returns whether [#insertByColumn] may succeed, and pays for this many rows.
+    boolean prefersColumns(int rows);
   }
 
   private record Size(Table table, long rows) {}

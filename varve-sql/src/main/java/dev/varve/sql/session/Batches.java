@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// The runs of a plain insert share one statement, and so its snapshot, privilege check and table
 /// lock, if nothing could tell the difference. A row that fails is undone alone either way.
 final class Batches {
+  private static final int CHUNK_ROWS = 1024;
+
   private final Session session;
   private final FunctionRegistry functions;
   private final Command command;
@@ -89,6 +91,9 @@ final class Batches {
     context.expectInserts(rows.size() - from);
     Prepared.RowInserter inserter = plan.inserter(context);
     int next = from;
+    if (inserter != null && inserter.prefersColumns(rows.size() - from)) {
+      next = insertByColumn(context, inserter, from);
+    }
     while (inserter != null
         && next < rows.size()
         && (next == from || command.fits(rows.get(next)))
@@ -96,6 +101,30 @@ final class Batches {
       next++;
     }
     return next;
+  }
+
+  /// Inserts rows in chunks while they fit and succeed, and returns the position after the last.
+  private int insertByColumn(StatementContext context, Prepared.RowInserter inserter, int from) {
+    for (int next = from, end = from + 1; ; next = end) {
+      while (end < rows.size() && end - next < CHUNK_ROWS && command.fits(rows.get(end))) {
+        end++;
+      }
+      SqlTransaction.Mark before = context.transaction().mark();
+      try {
+        context.checkCancelled();
+        if (end == next || !inserter.insertByColumn(rows.subList(next, end))) {
+          return next;
+        }
+        session.lastInsertId = context.generatedId();
+      } catch (SqlException e) {
+        if (e.state().code().startsWith("40")) {
+          throw e;
+        }
+        // Inserting the rows one by one finds the one that fails.
+        context.transaction().rollbackTo(before);
+        return next;
+      }
+    }
   }
 
   private boolean insertRow(

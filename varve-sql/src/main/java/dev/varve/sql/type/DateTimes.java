@@ -55,6 +55,13 @@ public final class DateTimes {
         : infinity(value.equals(LocalDate.MAX), value.equals(LocalDate.MIN));
   }
 
+  /// Returns whether a time is certain to need neither rounding nor a range check.
+  static boolean isExact(LocalDateTime time) {
+    return time.toLocalTime().toNanoOfDay() % 1000 == 0
+        && time.getYear() > 0
+        && time.getYear() < 10_000;
+  }
+
   private static boolean holds(long second) {
     return second >= -JULIAN_1970 * 86_400 && second < TIMESTAMP_END * 86_400;
   }

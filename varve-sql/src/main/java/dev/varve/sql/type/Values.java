@@ -28,7 +28,8 @@ public final class Values {
     if (object == null
         || object instanceof Long
         || object instanceof String
-        || object instanceof Double) {
+        || object instanceof Double
+        || (object instanceof LocalDateTime time && DateTimes.isExact(time))) {
       return object;
     }
     return switch (object) {

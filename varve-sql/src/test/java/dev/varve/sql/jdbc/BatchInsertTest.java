@@ -10,6 +10,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -41,7 +42,45 @@ class BatchInsertTest {
         }
         assertEquals(oneByOne(single, rows), inBatch(batched, rows));
       }
-      assertEquals(contents(single), contents(batched));
+      assertEquals(contents(single, "id"), contents(batched, "id"));
+    }
+  }
+
+  /// Long batches go to the column store by column. Every other round has an odd value.
+  @ParameterizedTest
+  @ValueSource(strings = {"WITH (engine = columnar)", "TIMESERIES(a)"})
+  void a_long_batch_equals_its_statements(String layout) throws SQLException {
+    List<Object[]> odd =
+        List.of(
+            new Object[] {null, 1},
+            new Object[] {"2020-01-01", 1},
+            new Object[] {LocalDateTime.of(2020, 1, 1, 0, 0), 1},
+            new Object[] {LocalDateTime.of(2030, 1, 1, 0, 0), 1000},
+            new Object[] {LocalDateTime.MAX, null});
+    try (Connection batched = DriverManager.getConnection("jdbc:varve:mem:");
+        Connection single = DriverManager.getConnection("jdbc:varve:mem:")) {
+      for (Connection db : List.of(batched, single)) {
+        try (Statement statement = db.createStatement()) {
+          statement.execute(
+              "CREATE TABLE t (id int, c char(9), a timestamp(3) NOT NULL, b numeric(4, 1)) "
+                  + layout);
+        }
+        db.setAutoCommit(false);
+      }
+      LocalDateTime time = LocalDateTime.of(2025, 1, 1, 0, 0);
+      for (int round = -1; round < odd.size(); round++) {
+        List<Object[]> rows = new ArrayList<>();
+        for (int i = 0; i < 1200; i++) {
+          time = time.plusNanos(700_400);
+          rows.add(new Object[] {time, i % 11 == 3 ? null : i % 900});
+        }
+        if (round >= 0) {
+          rows.set(round % 2 == 0 ? 1100 : 300, odd.get(round));
+        }
+        assertEquals(oneByOne(single, rows), inBatch(batched, rows));
+      }
+      batched.commit();
+      assertEquals(contents(single, "a, b"), contents(batched, "a, b"));
     }
   }
 
@@ -106,10 +145,11 @@ class BatchInsertTest {
     }
   }
 
-  private static String contents(Connection db) throws SQLException {
+  private static String contents(Connection db, String order) throws SQLException {
     try (Statement statement = db.createStatement();
         ResultSet rows =
-            statement.executeQuery("SELECT string_agg(t::text, ' ' ORDER BY id) FROM t")) {
+            statement.executeQuery(
+                "SELECT string_agg(t::text, ' ' ORDER BY " + order + ") FROM t")) {
       rows.next();
       return rows.getString(1);
     }
