@@ -120,6 +120,30 @@ final class BatchExpressionTest {
     }
   }
 
+  /// Keys in long runs are numbered and added by run, unless the rows are shuffled.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "id / 700 * 99999",
+        "id / 20 % 7 * 99999",
+        "nullif(id / 900, 3) * 99999",
+        "id / 90"
+      })
+  void runs_of_a_key_are_aggregated_like_scattered_rows(String key) {
+    for (String keys : List.of("k", "k, c")) {
+      String query =
+          """
+          SELECT %1$s, count(*), count(i), sum(id), avg(m), sum(b), sum(g), min(g), max(g), max(f),
+            min(-id), max(ts), max(s) FROM (SELECT %2$s k, id / 4::numeric(9, 2) m,
+            CASE id WHEN 3000 THEN 'NaN' WHEN 4000 THEN '-Infinity' ELSE id %% 97 / 8::float8 END g,
+            * FROM c %3$s) q GROUP BY %1$s ORDER BY %1$s
+          """;
+      assertEquals(
+          db.rows(query.formatted(keys, key, "ORDER BY id * 7919 % 5003 LIMIT 9999")),
+          db.rows(query.formatted(keys, key, "")));
+    }
+  }
+
   @Test
   void sums_of_unboxed_decimals_keep_their_scale_and_do_not_overflow() {
     String sums = "SELECT i, sum(%s), avg(%1$s) FROM c WHERE id <> 5001 GROUP BY i ORDER BY i";

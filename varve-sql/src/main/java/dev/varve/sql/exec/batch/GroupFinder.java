@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Numbers keys through a [KeyTable], without hashing where it can. If each key column has
 /// dictionary codes or integers of a narrow range, they combine into the position of a *cell* that
-/// remembers the key's number.
+/// remembers the key's number. Integers that come in long runs, such as the buckets of a time
+/// series, get a new position for each run.
 public final class GroupFinder {
   private static final int CELLS_MAX = 1 << 16;
 
@@ -17,10 +18,18 @@ public final class GroupFinder {
   /// number of rows.
   private static final int ROWS_MIN = 2048;
 
+  /// Runs are used if they are this long on average.
+  private static final int RUN_ROWS = 16;
+
   private final KeyTable table;
   private final List<SqlType> types;
   private @Nullable Dictionary[] dictionaries = {};
+
+  /// The value of each column's first position, or that of its latest run.
   private long[] bases = {};
+
+  /// The position of each column's latest run, or -1 if it is not numbered by runs.
+  private int[] runs = {};
 
   /// The number of positions of each column, of which the last is for null.
   private int[] spans = {};
@@ -100,7 +109,9 @@ public final class GroupFinder {
       }
       if (column.dictionary != null) {
         addCodes(column, spans[c], batch.size);
-      } else if (!addLongs(column, bases[c], spans[c], batch.size)) {
+      } else if (runs[c] >= 0
+          ? !addRuns(column, c, batch.size)
+          : !addLongs(column, bases[c], spans[c], batch.size)) {
         return false;
       }
     }
@@ -144,12 +155,43 @@ public final class GroupFinder {
     return outside >= 0;
   }
 
+  private boolean addRuns(ColumnVector column, int c, int size) {
+    if (column.hasNulls) {
+      return false;
+    }
+    for (int from = 0, to; from < size; from = to) {
+      if (column.longs[from] != bases[c]) {
+        bases[c] = column.longs[from];
+        if (++runs[c] == spans[c]) {
+          return false;
+        }
+      }
+      to = runEnd(column.longs, from, size);
+      addPosition(from, to, spans[c], runs[c]);
+    }
+    return true;
+  }
+
+  private void addPosition(int from, int to, int span, int position) {
+    int[] at = positions;
+    for (int row = from; row < to; row++) {
+      at[row] = at[row] * span + position;
+    }
+  }
+
+  private static int runEnd(long[] values, int from, int size) {
+    int last = size - 1;
+    int differs = Arrays.mismatch(values, from, last, values, from + 1, size);
+    return differs < 0 ? size : from + differs + 1;
+  }
+
   /// Chooses positions that cover a batch, with a margin around the integers.
   private boolean setUp(Batch batch) {
     if (spans.length == 0) {
       dictionaries = new Dictionary[types.size()];
       bases = new long[types.size()];
       spans = new int[types.size()];
+      runs = new int[types.size()];
     }
     long total = 1;
     for (int c = 0; c < spans.length && total <= CELLS_MAX; c++) {
@@ -178,6 +220,7 @@ public final class GroupFinder {
   private int cover(ColumnVector column, int size, int c) {
     long min = Long.MAX_VALUE;
     long max = Long.MIN_VALUE;
+    runs[c] = -1;
     for (int row = 0; row < size; row++) {
       if (!column.nulls[row]) {
         min = Math.min(min, column.longs[row]);
@@ -185,11 +228,30 @@ public final class GroupFinder {
       }
     }
     long range = min > max ? 0 : max - min;
+    if (range <= 0 || range > size) {
+      int count = countRuns(column, size);
+      if (count > 0) {
+        runs[c] = 0;
+        bases[c] = column.longs[0];
+        return 8 * count;
+      }
+    }
     if (range < 0 || range > CELLS_MAX) {
       return CELLS_MAX + 1;
     }
     long margin = 2 + range / 4;
     bases[c] = min - margin;
     return (int) (range + 2 * margin + 2);
+  }
+
+  /// Returns 0 unless the values are in long runs.
+  private static int countRuns(ColumnVector column, int size) {
+    int count = 0;
+    for (int row = 0; row < size; row = runEnd(column.longs, row, size)) {
+      if (column.hasNulls || ++count > size / RUN_ROWS) {
+        return 0;
+      }
+    }
+    return count;
   }
 }

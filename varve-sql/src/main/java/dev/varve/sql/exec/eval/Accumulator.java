@@ -84,6 +84,18 @@ public abstract class Accumulator {
     }
   }
 
+  /// Returns whether [#addRun] is faster than [#addAll] for a batch.
+  public boolean takesRuns(Batch batch) {
+    return false;
+  }
+
+  /// Adds consecutive rows of a batch that passes [#takesRuns] to one group.
+  public void addRun(Batch batch, int from, int to, int group) {
+    for (int row = from; row < to; row++) {
+      add(batch, row, group);
+    }
+  }
+
   /// Adds all rows to group 0, of which `zeros` has one for each.
   public void addToFirst(Batch batch, int[] zeros) {
     addAll(batch, zeros);

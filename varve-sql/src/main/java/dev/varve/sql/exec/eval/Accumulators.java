@@ -43,6 +43,16 @@ final class Accumulators {
     }
 
     @Override
+    public boolean takesRuns(Batch batch) {
+      return args.length == 0 || !batch.columns[args[0]].hasNulls;
+    }
+
+    @Override
+    public void addRun(Batch batch, int from, int to, int group) {
+      counts[group] += to - from;
+    }
+
+    @Override
     public void addToFirst(Batch batch, int[] zeros) {
       counts[0] += args.length == 0 ? batch.size : findPresent(batch.columns[args[0]], batch.size);
     }
@@ -104,6 +114,57 @@ final class Accumulators {
       } else {
         super.addAll(batch, groups);
       }
+    }
+
+    @Override
+    public boolean takesRuns(Batch batch) {
+      ColumnVector column = batch.columns[args[0]];
+      return !column.hasNulls && column.layout != SqlType.Layout.OBJECT;
+    }
+
+    @Override
+    public void addRun(Batch batch, int from, int to, int group) {
+      ColumnVector column = batch.columns[args[0]];
+      int row =
+          column.layout == SqlType.Layout.LONG
+              ? bestRow(column.longs, from, to)
+              : bestRow(column.doubles, from, to);
+      if (row < 0) {
+        super.addRun(batch, from, to, group);
+      } else {
+        add(batch, row, group);
+      }
+    }
+
+    private int bestRow(long[] values, int from, int to) {
+      long flip = sign >> 1;
+      long most = values[from] ^ flip;
+      int found = from;
+      for (int row = from + 1; row < to; row++) {
+        if ((values[row] ^ flip) > most) {
+          most = values[row] ^ flip;
+          found = row;
+        }
+      }
+      return found;
+    }
+
+    /// Returns -1 if there is a NaN.
+    private int bestRow(double[] values, int from, int to) {
+      double direction = sign;
+      double most = Double.NEGATIVE_INFINITY;
+      int found = from;
+      for (int row = from; row < to; row++) {
+        double value = direction * values[row];
+        if (!(value <= most)) {
+          if (Double.isNaN(value)) {
+            return -1;
+          }
+          most = value;
+          found = row;
+        }
+      }
+      return found;
     }
 
     @Override

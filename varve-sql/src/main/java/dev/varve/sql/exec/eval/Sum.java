@@ -77,12 +77,15 @@ final class Sum extends Accumulator {
   }
 
   private void addDoubles(double[] values, int[] rows, int count, int[] groups) {
+    double[] sums = doubles;
+    long[] own = counts;
     for (int i = 0; i < count; i++) {
       int group = groups[rows[i]];
-      double sum = doubles[group] + values[rows[i]];
-      doubles[group] =
-          Double.isInfinite(sum) ? Arithmetic.doubles('+', doubles[group], values[rows[i]]) : sum;
-      counts[group]++;
+      double value = values[rows[i]];
+      double sum = sums[group] + value;
+      sums[group] =
+          Math.abs(sum) <= Double.MAX_VALUE ? sum : Arithmetic.doubles('+', sums[group], value);
+      own[group]++;
     }
   }
 
@@ -100,6 +103,37 @@ final class Sum extends Accumulator {
       }
       own[group]++;
     }
+  }
+
+  @Override
+  public boolean takesRuns(Batch batch) {
+    ColumnVector column = batch.columns[args[0]];
+    return !column.hasNulls
+        && (column.layout == SqlType.Layout.DOUBLE
+            || (fitsLongs(column) && Numbers.bits(column.longs, batch.size) <= BITS_MAX));
+  }
+
+  @Override
+  public void addRun(Batch batch, int from, int to, int group) {
+    ColumnVector column = batch.columns[args[0]];
+    if (column.layout == SqlType.Layout.DOUBLE) {
+      double sum = doubles[group];
+      for (int row = from; row < to; row++) {
+        sum += column.doubles[row];
+      }
+      if (!Double.isFinite(sum)) {
+        super.addRun(batch, from, to, group);
+        return;
+      }
+      doubles[group] = sum;
+    } else {
+      long sum = 0;
+      for (int row = from; row < to; row++) {
+        sum += column.longs[row];
+      }
+      addLong(group, sum);
+    }
+    counts[group] += to - from;
   }
 
   @Override

@@ -8,6 +8,7 @@ import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.SqlType;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +95,13 @@ final class TimeBucket extends Evaluator {
     long start = type.toLong(first);
     ColumnVector times = time.vector(batch, rows, count);
     ColumnVector out = result(batch);
+    int size = rows[count - 1] + 1;
+    if (!times.hasNulls
+        && Math.abs(start / 2) <= NEAR_MAX
+        && isWithin(times.longs, size, start, micros)) {
+      Arrays.fill(out.longs, 0, size, start);
+      return out;
+    }
     for (int i = 0; i < count; i++) {
       int row = rows[i];
       long offset = times.longs[row] - start;
@@ -110,5 +118,14 @@ final class TimeBucket extends Evaluator {
       out.longs[row] = start;
     }
     return out;
+  }
+
+  private static boolean isWithin(long[] times, int size, long start, long width) {
+    long outside = 0;
+    for (int row = 0; row < size; row++) {
+      long offset = times[row] - start;
+      outside |= offset | (width - 1 - offset);
+    }
+    return outside >= 0;
   }
 }

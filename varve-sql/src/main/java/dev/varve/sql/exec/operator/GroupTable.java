@@ -6,12 +6,16 @@ import dev.varve.sql.exec.batch.KeyTable;
 import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.exec.eval.Accumulator;
 import dev.varve.sql.type.SqlType;
+import java.util.Arrays;
 import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Groups in memory, with the states of their aggregates.
 final class GroupTable {
+  /// Runs of one group are added as a whole if they are this long on average.
+  private static final int RUN_ROWS = 16;
+
   private final Grouping.Shape shape;
   private final KeyTable keys;
   private final GroupFinder finder;
@@ -19,6 +23,7 @@ final class GroupTable {
   private @Nullable Batch known;
   private int[] numbers = {};
   private int[] rows = {};
+  private int[] runEnds = {};
   private long reported;
 
   GroupTable(Grouping.Shape shape, Workspace workspace) {
@@ -86,10 +91,32 @@ final class GroupTable {
   }
 
   private void accumulate(Batch batch, int[] groups) {
+    int runs = findRuns(groups, batch.size);
     for (Accumulator accumulator : accumulators) {
       accumulator.reserve(size());
-      accumulator.addAll(batch, groups);
+      if (runs > 0 && accumulator.takesRuns(batch)) {
+        for (int run = 0, from = 0; run < runs; from = runEnds[run++]) {
+          accumulator.addRun(batch, from, runEnds[run], groups[from]);
+        }
+      } else {
+        accumulator.addAll(batch, groups);
+      }
     }
+  }
+
+  /// Fills [#runEnds] and returns their number, or 0 unless the groups come in long runs.
+  private int findRuns(int[] groups, int size) {
+    int runs = 0;
+    for (int row = 0; row < size; runs++) {
+      if (runs >= Math.min(size / RUN_ROWS, 2 + row / RUN_ROWS)) {
+        return 0;
+      }
+      int differs = Arrays.mismatch(groups, row, size - 1, groups, row + 1, size);
+      row = differs < 0 ? size : row + differs + 1;
+      runEnds = Batch.fit(runEnds, size / RUN_ROWS);
+      runEnds[runs] = row;
+    }
+    return runs;
   }
 
   /// Adds another table's groups, whose keys are `from` and whose numbers are in `groups`.
