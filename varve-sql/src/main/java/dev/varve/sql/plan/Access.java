@@ -23,6 +23,11 @@ public sealed interface Access {
     return List.of();
   }
 
+  /// Returns whether an operand only lets the scan skip rows, so that a null may replace it.
+  default boolean isHint(int operand) {
+    return false;
+  }
+
   /// Returns the source that takes the values of [#operands].
   RowSource source(Table table);
 
@@ -38,6 +43,11 @@ public sealed interface Access {
     @Override
     public List<Scalar> operands() {
       return zones.stream().map(Zone::value).toList();
+    }
+
+    @Override
+    public boolean isHint(int operand) {
+      return true;
     }
 
     @Override
@@ -123,6 +133,12 @@ public sealed interface Access {
         return IndexRanges.End.EXCLUSIVE_IF_GIVEN;
       }
       return bound.inclusive() ? IndexRanges.End.INCLUSIVE : IndexRanges.End.EXCLUSIVE;
+    }
+
+    @Override
+    public boolean isHint(int operand) {
+      int zone = operand - prefix.stream().mapToInt(List::size).sum();
+      return zone >= 0 && zone < zones.size();
     }
 
     @Override

@@ -8,10 +8,12 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Decimals;
+import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.math.BigDecimal;
 import java.util.Arrays;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A compiled expression. Every evaluator works on one row; the common ones also have loops over
@@ -28,6 +30,9 @@ public abstract class Evaluator {
 
   /// The most digits, and the largest scale, of an unboxed decimal.
   static final int UNBOXED_DIGITS = 18;
+
+  /// The classes of errors that depend on values: cardinality, data, and those that routines raise.
+  private static final Set<String> DATA_ERRORS = Set.of("21", "22", "23", "P0");
 
   /// The row-wise part of an evaluator.
   interface Body {
@@ -62,6 +67,23 @@ public abstract class Evaluator {
         return body.value(batch, row);
       }
     };
+  }
+
+  /// Returns an evaluator that yields null where the data makes this one fail. It serves for a hint
+  /// whose condition is also tested on each row, and fails then if there is one.
+  public final Evaluator orNull() {
+    return of(
+        type,
+        (batch, row) -> {
+          try {
+            return value(batch, row);
+          } catch (SqlException e) {
+            if (DATA_ERRORS.contains(e.state().code().substring(0, 2))) {
+              return null;
+            }
+            throw e;
+          }
+        });
   }
 
   /// Returns the position of the input column that this is, or -1.

@@ -103,6 +103,15 @@ public final class OperatorBuilder {
     return compiler(List.of()).compileAll(values);
   }
 
+  /// Compiles the operands of a scan.
+  Evaluator[] operands(Access access) {
+    Evaluator[] operands = constants(access.operands());
+    for (int i = 0; i < operands.length; i++) {
+      operands[i] = access.isHint(i) ? operands[i].orNull() : operands[i];
+    }
+    return operands;
+  }
+
   /// Returns an operator that yields exactly these values.
   public Operator select(Rel rel, List<? extends Scalar> values) {
     return project(build(rel, plus(Set.of(), values)), values);
@@ -211,12 +220,7 @@ public final class OperatorBuilder {
     Access access = scan.access();
     List<Column> declared = scan.table().columns();
     return new Node(
-        new SourceScan(
-                environment,
-                access.source(scan.table()),
-                layout,
-                columns,
-                constants(access.operands()))
+        new SourceScan(environment, access.source(scan.table()), layout, columns, operands(access))
             .withRequired(c -> c >= 0 && c < declared.size() && declared.get(c).notNull()),
         layout);
   }

@@ -45,7 +45,7 @@ final class SkipScan extends Operator {
     columns = layout.stream().mapToInt(Var::ordinal).toArray();
     List<Var> key = range.index().columns().stream().map(scan.columns()::get).toList();
     List<Var> grouped = key.subList(0, access.width());
-    operands = builder.constants(range.operands());
+    operands = builder.operands(range);
     groupCondition = builder.compiler(grouped).compile(access.groupCondition());
     condition = builder.compiler(layout).compile(access.condition());
     order = access.ordered() ? layout.indexOf(key.get(access.width())) : -1;
