@@ -60,6 +60,9 @@ final class SqlClusterTest {
     try {
       running.add(SqlNodes.start(nodes.path(0), nodes.ports.get(0)));
       nodes.createSchema();
+      nodes.onLeader(
+          "DROP TABLE IF EXISTS facts; CREATE TABLE facts WITH (engine = columnar) AS SELECT i,"
+              + " md5(i::text) s FROM generate_series(1, 1000) i");
       without(0)
           .forEach(node -> running.add(SqlNodes.start(nodes.path(node), nodes.ports.get(node))));
       ALL.forEach(node -> awaitVoters(nodes, node));
@@ -67,6 +70,9 @@ final class SqlClusterTest {
           "DROP SCHEMA IF EXISTS app CASCADE; CREATE SCHEMA app; CREATE TYPE app.e AS ENUM ('x');"
               + " CREATE TABLE app.t AS SELECT 'x'::app.e");
       nodes.onLeader("ALTER DATABASE varve SET app.region = 'north'");
+      nodes.onLeader(
+          "DELETE FROM facts WHERE i > 990; INSERT INTO facts SELECT i, md5(i::text)"
+              + " FROM generate_series(1001, 2000) i");
       int first = nodes.awaitLeader(ALL);
       try (Connection old = nodes.connect(first)) {
         try {
@@ -81,6 +87,7 @@ final class SqlClusterTest {
       }
       assertEquals("", nodes.onLeader("SELECT * FROM log"));
       assertEquals("x", nodes.onLeader("SELECT * FROM app.t"));
+      assertEquals("1990", nodes.onLeader("SELECT count(*) FROM facts WHERE s = md5(i::text)"));
       assertEquals("north", nodes.onLeader("SELECT current_setting('app.region')"));
       // The former leader's temporary view would prevent this.
       nodes.onLeader("DROP TABLE IF EXISTS app.t");

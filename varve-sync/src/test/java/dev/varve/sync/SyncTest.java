@@ -33,6 +33,7 @@ class SyncTest {
   private static final String SERIAL = "(id SERIAL PRIMARY KEY, n INT, ts TIMESTAMPTZ, v TEXT)";
   private static final String KEYLESS = "(n INT, ts TIMESTAMPTZ, v TEXT)";
   private static final String SERIES = KEYLESS + " TIMESERIES(ts)";
+  private static final String COLUMNAR = KEYED + " WITH (engine = columnar)";
   private static final String CAMERA =
       "CREATE TABLE t (n INT, ts TIMESTAMPTZ, image BYTEA) TIMESERIES(ts) WITH (max_size = '1MiB')";
 
@@ -83,7 +84,7 @@ class SyncTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {KEYED, SERIAL, KEYLESS, SERIES})
+  @ValueSource(strings = {KEYED, SERIAL, KEYLESS, SERIES, COLUMNAR})
   void rows_updates_deletes_and_schema_changes_follow(String definition) {
     device.run("CREATE TABLE t " + definition);
     insert(1, 300);

@@ -14,6 +14,9 @@ import java.util.stream.IntStream;
 final class RandomQueries {
   private static final int[] SIZES = {0, 7, 30, 60};
 
+  /// An insert of this many rows makes a segment, which is the least that a thread reads.
+  private static final int SEGMENT_ROWS = 280;
+
   private final Random random;
   private final long seed;
   private final int scale;
@@ -67,7 +70,7 @@ final class RandomQueries {
                   options));
       int size = SIZES[t] * (t < 2 ? 1 : scale);
       for (int id = 0, count; id < size; id += count) {
-        count = Math.min(size - id, 1 + data.nextInt(size));
+        count = Math.min(size - id, scale > 1 ? SEGMENT_ROWS : 1 + data.nextInt(size));
         statements.add(values.insert(t, id, count));
       }
     }

@@ -1,6 +1,7 @@
 package dev.varve.sql.query;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.varve.testing.Samples;
 import java.sql.Connection;
@@ -90,6 +91,11 @@ final class RandomQueryTest {
     }
     for (String sql : copy.indexed ? random.indexes() : List.<String>of()) {
       Tpch.rows(connection, sql);
+    }
+    for (String setting : copy.settings) {
+      Tpch.rows(connection, setting);
+      String plan = Tpch.rows(connection, "EXPLAIN ANALYZE SELECT sum(a) FROM t3").toString();
+      assertEquals(setting.equals(FOUR_THREADS), plan.contains("threads="), plan);
     }
     return connection;
   }

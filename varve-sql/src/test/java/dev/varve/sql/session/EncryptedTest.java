@@ -34,6 +34,7 @@ class EncryptedTest {
       MERGE INTO t USING (SELECT 1) s ON false WHEN NOT MATCHED THEN INSERT VALUES ('{secret}', '"secret"', 'secret', 'secret label')
       CREATE MATERIALIZED VIEW m AS SELECT *, 'secret text' AS s FROM t
       CREATE TEMP TABLE scratch AS SELECT * FROM m
+      CREATE TABLE columns WITH (engine = columnar) AS SELECT 'secret ' || n s FROM generate_series(1, 600) n
       COMMENT ON TABLE t IS 'secret comment'
       ALTER DATABASE varve SET search_path = public, secret_schema
       """;
@@ -65,6 +66,7 @@ class EncryptedTest {
     assertEquals(encrypted, revealing.stream().noneMatch(file -> file.contains("spill")));
     try (Database database = open(encrypted)) {
       check(database, "SELECT m, w FROM m => secret label,secret default");
+      check(database, "SELECT count(DISTINCT s), max(s) FROM columns => 600,secret 99");
     }
   }
 
