@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.server.client.RemoteSql;
+import dev.varve.server.client.RespClient;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.type.SqlException;
 import java.io.StringReader;
@@ -273,6 +274,22 @@ final class AnyNodeTest {
         session.cancel();
       }
       assertEquals("57014", sleeping.get().code());
+    }
+  }
+
+  @Test
+  void killing_a_forwarded_script_on_the_leader_ends_its_statement() throws Exception {
+    try (RemoteSql session =
+            new RemoteSql(() -> Nodes.connect(nodes.redisPort(follower)), null, "");
+        RespClient admin = Nodes.connect(nodes.redisPort(leader))) {
+      FutureTask<SqlException> sleeping =
+          inBackground(
+              () -> assertThrows(SqlException.class, () -> first(session, "SELECT pg_sleep(501)")));
+      String running = "SELECT count(*) FROM pg_stat_activity WHERE query = 'SELECT pg_sleep(501)'";
+      Nodes.await(() -> "the statement has not started", () -> nodes.onLeader(running).equals("1"));
+      admin.call("CLIENT", "KILL", "TYPE", "normal");
+      var _ = sleeping.get();
+      Nodes.await(() -> "the statement still runs", () -> nodes.onLeader(running).equals("0"));
     }
   }
 

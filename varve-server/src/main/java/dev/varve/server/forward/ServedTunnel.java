@@ -69,7 +69,8 @@ public final class ServedTunnel extends Socket {
     canceller.run();
   }
 
-  void abandon() {
+  /// Closes the tunnel, and runs the actions of [#onAbandon].
+  public void abandon() {
     close();
     abandoned.complete(true);
   }

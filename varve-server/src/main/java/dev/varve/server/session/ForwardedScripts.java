@@ -38,7 +38,8 @@ record ForwardedScripts(Service service) {
 
   private void run(ServedTunnel tunnel, SessionState state) throws IOException {
     try (ExternalSession session =
-        new ExternalSession(service, state.remote(), state.local(), tunnel::close, tunnel::close)) {
+        new ExternalSession(
+            service, state.remote(), state.local(), tunnel::close, tunnel::abandon)) {
       session.assume(state, "forwarded");
       try (ScriptSession script = ScriptSession.resume(service.sql, session.principal(), state)) {
         tunnel.onCancel(script::cancel);

@@ -296,6 +296,10 @@ record DdlContext(
     return compiled;
   }
 
+  Prepared prepareView(String query) {
+    return Prepared.ofView(Parser.parse(query).statement(), statement, functions);
+  }
+
   Prepared prepare(String query) {
     return Prepared.prepare(Parser.parse(query).statement(), statement, functions, List.of());
   }

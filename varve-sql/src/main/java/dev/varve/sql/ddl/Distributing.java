@@ -14,6 +14,7 @@ import dev.varve.sql.catalog.Trigger;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.syntax.RoutineCommand.Event;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.Names;
@@ -252,18 +253,28 @@ final class Distributing {
       throw unsupported(child.name(), named + ", whose parent is on one shard only")
           .withHint("Create " + Names.quote(parent.name()) + " with DISTRIBUTE BY REPLICATION.");
     }
-    if (own != null
-        && !schema.catalog().triggers(child.id()).isEmpty()
-        && Stream.of(key.onDelete(), key.onUpdate())
-            .anyMatch(
-                action ->
-                    action != ForeignKey.Action.NO_ACTION
-                        && action != ForeignKey.Action.RESTRICT)) {
-      throw unsupported(
-          child.name(),
-          "is distributed, so it cannot have both triggers and the actions of "
-              + Names.quote(key.name()));
+    for (Trigger trigger :
+        own == null ? List.<Trigger>of() : schema.catalog().triggers(child.id())) {
+      if (fires(key, trigger)) {
+        throw unsupported(
+                child.name(),
+                "is distributed, so the actions of %s cannot fire its trigger %s"
+                    .formatted(Names.quote(key.name()), Names.quote(trigger.name())))
+            .withHint("Use ON DELETE and ON UPDATE NO ACTION, or a trigger for other events.");
+      }
     }
+  }
+
+  /// Referential actions run on the shards, and triggers on the coordinator.
+  private static boolean fires(ForeignKey key, Trigger trigger) {
+    boolean deletes = key.onDelete() == ForeignKey.Action.CASCADE;
+    boolean updates = changesRows(key.onUpdate()) || (changesRows(key.onDelete()) && !deletes);
+    return (deletes && trigger.events().contains(Event.DELETE))
+        || (updates && trigger.events().contains(Event.UPDATE));
+  }
+
+  private static boolean changesRows(ForeignKey.Action action) {
+    return action != ForeignKey.Action.NO_ACTION && action != ForeignKey.Action.RESTRICT;
   }
 
   private static SqlException unsupported(String table, String problem) {

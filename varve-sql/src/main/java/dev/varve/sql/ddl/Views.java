@@ -33,7 +33,7 @@ record Views(DdlContext ddl) {
   void create(Ddl.CreateView create) {
     Name name = create.name();
 
-    Prepared plan = at(create.query().position(), () -> ddl.prepare(create.query().text()));
+    Prepared plan = at(create.query().position(), () -> ddl.prepareView(create.query().text()));
     StoredQuery query = resolve(create.query());
     Privileges.checkQuery(ddl.statement(), plan);
     int namespace = home(name, query);

@@ -1,5 +1,6 @@
 package dev.varve.sql.exec;
 
+import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Spool;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
@@ -79,6 +80,17 @@ final class Execution {
     } catch (RuntimeException | Error e) {
       end(false);
       throw e;
+    }
+  }
+
+  void declareShards(StatementContext context, @Nullable Object[] parameters) {
+    if (!builder.gathers().isEmpty()) {
+      environment.start(context, parameters);
+      try {
+        Gather.declare(context, builder.gathers());
+      } finally {
+        environment.finish();
+      }
     }
   }
 
@@ -208,7 +220,17 @@ final class Execution {
       // The table's lock on the coordinator orders the change with those of the schema.
       var _ = environment.statement().writer(target.table());
       rows.open(Operator.ALL_ROWS);
-      Spool returned = new Spool(environment.workspace, rows.types).addAll(rows);
+      Spool returned = new Spool(environment.workspace, rows.types);
+      for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
+        for (int row = 0; row < batch.size; row++) {
+          @Nullable Object[] values = new Object[batch.columns.length];
+          for (int i = 0; i < values.length; i++) {
+            values[i] = batch.columns[i].get(row);
+          }
+          environment.statement().checkReturned(values);
+          returned.add(batch, row);
+        }
+      }
       long count = shards.takeChanged();
       return rows.types.isEmpty()
           ? finished(null, count)

@@ -90,7 +90,7 @@ public final class Prepared {
   private final ColumnUses columnUses;
   private @Nullable Execution reusable;
 
-  private Prepared(Statement statement, StatementContext context, Binder binder) {
+  private Prepared(Statement statement, StatementContext context, Binder binder, boolean runs) {
     schema = context.schema();
     reader = reader(context);
     statistics = TableStatistics.version(context);
@@ -114,7 +114,7 @@ public final class Prepared {
     keyed = statement instanceof Statement.Declare ? CurrentRow.sources(bound.source()) : List.of();
     bound = keyed.isEmpty() ? bound : withKeys(bound, keyed);
     Set<Table> distributed = distributedTables(context, binder);
-    if (!distributed.isEmpty()) {
+    if (runs && !distributed.isEmpty()) {
       if (binder.currentRow() != null) {
         throw new SqlException(
             SqlState.FEATURE_NOT_SUPPORTED,
@@ -148,12 +148,29 @@ public final class Prepared {
       StatementContext context,
       FunctionRegistry functions,
       List<SqlType> parameterTypes) {
+    return prepare(statement, context, functions, parameterTypes, true);
+  }
+
+  /// Plans the query of a view, which must not be executed. Whether shards can run it depends on
+  /// the conditions of the statement that uses the view.
+  public static Prepared ofView(
+      Statement query, StatementContext context, FunctionRegistry functions) {
+    return prepare(query, context, functions, List.of(), false);
+  }
+
+  private static Prepared prepare(
+      Statement statement,
+      StatementContext context,
+      FunctionRegistry functions,
+      List<SqlType> parameterTypes,
+      boolean runs) {
     try {
       return new Prepared(
           statement,
           context,
           new Binder(context.schema(), functions, parameterTypes, reader(context))
-              .seeing(context.variables()));
+              .seeing(context.variables()),
+          runs);
     } catch (StackOverflowError _) {
       // The limits on nesting apply one by one; views can combine them, and a thread's stack may be
       // small.
@@ -221,7 +238,7 @@ public final class Prepared {
     Binder binder =
         new Binder(context.schema(), functions, List.of(), materialized.grants().owner());
     binder.enter(materialized);
-    return new Prepared(Parser.parse(sql).statement(), context, binder);
+    return new Prepared(Parser.parse(sql).statement(), context, binder, true);
   }
 
   /// The reader decides which views are barriers.
@@ -322,10 +339,19 @@ public final class Prepared {
     if (explain != null) {
       return new Explanation(explain, command, estimates).run(context, parameters);
     }
+    return idle().run(context, parameters);
+  }
+
+  /// Takes the snapshots on shards that a later [#execute] in this context will read.
+  public void declareShards(StatementContext context, @Nullable Object[] parameters) {
+    idle().declareShards(context, parameters);
+  }
+
+  private Execution idle() {
     if (reusable == null || !reusable.isIdle()) {
       reusable = instantiate();
     }
-    return reusable.run(context, parameters);
+    return reusable;
   }
 
   /// Locks the table and returns an inserter, if this inserts one row of parameters and constants,

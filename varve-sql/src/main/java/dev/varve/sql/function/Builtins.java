@@ -1,8 +1,10 @@
 package dev.varve.sql.function;
 
 import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
+import static dev.varve.sql.function.ScalarFunction.Trait.SESSION;
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 import static dev.varve.sql.function.ScalarFunction.Trait.VARIADIC;
+import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
 
 import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.PseudoType;
@@ -14,6 +16,7 @@ import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,11 +30,16 @@ final class Builtins {
 
   private final Map<String, List<ScalarFunction>> table = new HashMap<>();
 
+  /// Set for the groups whose functions get [ScalarFunction.Trait#SESSION] unless they are
+  /// deterministic.
+  private boolean ofSession;
+
   private Map<String, List<ScalarFunction>> load() {
     TextFunctions.addTo(this);
     NumberFunctions.addTo(this);
     TimeFunctions.addTo(this);
     JsonFunctions.addTo(this);
+    ofSession = true;
     CatalogFunctions.addTo(this);
     SchemaFunctions.addTo(this);
     TypeFunctions.addTo(this);
@@ -45,6 +53,7 @@ final class Builtins {
     ActivityFunctions.addTo(this);
     PrivilegeFunctions.addTo(this);
     LargeObjectFunctions.addTo(this);
+    ofSession = false;
     Aggregates.addTo(this);
     OperatorFunctions.addTo(this);
     VectorFunctions.addTo(this);
@@ -80,9 +89,12 @@ final class Builtins {
         VARIADIC,
         ACCEPTS_NULL);
     add("varve_slot(any) integer", a -> (long) HashSlots.of(a.get(0)));
-    add("last_insert_id() bigint", a -> a.context().lastInsertId(), STABLE);
+    add("last_insert_id() bigint", a -> a.context().lastInsertId(), STABLE, SESSION);
 
-    add("current_database current_catalog() text", a -> a.context().schema().database().name());
+    add(
+        "current_database current_catalog() text",
+        a -> a.context().schema().database().name(),
+        SESSION);
     return table;
   }
 
@@ -99,9 +111,13 @@ final class Builtins {
         required += parameter.endsWith("?") ? 0 : 1;
       }
     }
+    Set<ScalarFunction.Trait> all = new HashSet<>(List.of(traits));
+    if (ofSession && (all.contains(STABLE) || all.contains(VOLATILE))) {
+      all.add(SESSION);
+    }
     ScalarFunction function =
         new ScalarFunction(
-            type(declaration.substring(close + 2)), parameters, required, Set.of(traits), body);
+            type(declaration.substring(close + 2)), parameters, required, Set.copyOf(all), body);
     for (String name : declaration.substring(0, open).split(" ", -1)) {
       table.computeIfAbsent(name, _ -> new ArrayList<>()).add(function);
     }

@@ -1,5 +1,6 @@
 package dev.varve.sql.function;
 
+import static dev.varve.sql.function.ScalarFunction.Trait.SESSION;
 import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
 
 import dev.varve.sql.type.Arithmetic;
@@ -46,7 +47,7 @@ final class FloatFunctions {
     addAngles(f);
     f.add("pi() double", _ -> Math.PI);
     f.add("random rand() double", a -> a.context().settings().random().nextDouble(), VOLATILE);
-    f.add("setseed(double) text", FloatFunctions::seed, VOLATILE);
+    f.add("setseed(double) text", FloatFunctions::seed, VOLATILE, SESSION);
     f.add(
         "random_normal(double?, double?) double",
         a ->

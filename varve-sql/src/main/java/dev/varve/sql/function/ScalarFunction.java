@@ -24,7 +24,10 @@ public record ScalarFunction(
     /// The result can differ between calls with the same arguments.
     VOLATILE,
     /// The body needs its transaction to be open, so a query that calls it runs to its end at once.
-    TRANSACTIONAL
+    TRANSACTIONAL,
+    /// The body reads the session, the catalog or tables, or changes a setting. In a cluster it
+    /// runs on the coordinator, and never on the shard that has the row.
+    SESSION
   }
 
   /// Computes the result. It must be thread-safe and must not change its arguments.

@@ -1,5 +1,6 @@
 package dev.varve.sql.function;
 
+import static dev.varve.sql.function.ScalarFunction.Trait.SESSION;
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
 
@@ -39,7 +40,8 @@ final class TrigramFunctions {
                   false);
           return (double) (float) a.number(0);
         },
-        VOLATILE);
+        VOLATILE,
+        SESSION);
   }
 
   private static void addWordSimilarity(

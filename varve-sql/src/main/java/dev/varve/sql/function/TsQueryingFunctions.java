@@ -1,5 +1,6 @@
 package dev.varve.sql.function;
 
+import static dev.varve.sql.function.ScalarFunction.Trait.SESSION;
 import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
 
 import dev.varve.sql.function.textsearch.Rewriting;
@@ -24,8 +25,9 @@ final class TsQueryingFunctions {
     f.add(
         "ts_stat(text, text?) text",
         TableFunction.rows("word text, ndoc int, nentry int", TsQueryingFunctions::statistics),
-        VOLATILE);
-    f.add("ts_rewrite(tsquery, text) tsquery", TsQueryingFunctions::rewrite, VOLATILE);
+        VOLATILE,
+        SESSION);
+    f.add("ts_rewrite(tsquery, text) tsquery", TsQueryingFunctions::rewrite, VOLATILE, SESSION);
   }
 
   /// Counts the documents and occurrences of each lexeme. One without positions occurs once.

@@ -8,7 +8,6 @@ import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Values;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -61,9 +60,9 @@ final class Batches {
       try {
         next = session.run(context -> insert(context, from));
       } catch (SqlException e) {
-        // A parent that this transaction deleted is missed only at the statement's end. Separate
-        // statements find the row that refers to it.
-        if (e.state() == SqlState.FOREIGN_KEY_VIOLATION) {
+        // A parent that this transaction deleted is missed only at the statement's end, and so is a
+        // row that another shard rejects. Separate statements find the row.
+        if (e.code().matches("2[23]...")) {
           return from;
         }
         throw e;

@@ -82,7 +82,11 @@ final class Cursor implements AutoCloseable {
         new Activity.Cursor(name, sql, context.statementStart(), holds, declare.binary(), scrolls);
     running = new Running(plan, context, values.clone());
     plan.awaitTables(context);
-    source = plan.writes() ? plan.execute(context, running.values()) : null;
+    if (plan.writes()) {
+      source = plan.execute(context, running.values());
+    } else {
+      plan.declareShards(context, running.values());
+    }
     try {
       context.keepOpen();
     } catch (RuntimeException e) {

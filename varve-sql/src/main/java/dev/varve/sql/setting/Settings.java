@@ -320,13 +320,20 @@ public final class Settings implements TypeContext {
   public SettingsImage image() {
     Snapshot now = committed.lasting;
     List<SettingsImage.Value> later = new ArrayList<>();
-    // A change of the user resets the role, and either can take away the right to set others.
-    Stream.concat(
-            SettingTable.all().stream()
-                .filter(each -> !each.is(Trait.IDENTITY) && !each.is(Trait.TRANSACTION_MODE)),
-            Stream.of(SettingTable.SESSION_AUTHORIZATION, SettingTable.ROLE))
+    // The user and the role can take away the right to set others, so they are set last.
+    boolean assumed = !initial.withUserOf(Snapshot.DEFAULTS).equals(initial);
+    if (assumed) {
+      later.add(valueOf(SettingTable.SESSION_AUTHORIZATION, Snapshot.DEFAULTS));
+    }
+    SettingTable.all().stream()
+        .filter(each -> !each.is(Trait.IDENTITY) && !each.is(Trait.TRANSACTION_MODE))
         .filter(each -> !now.get(each).equals(initial.get(each)))
         .forEach(each -> later.add(valueOf(each, now)));
+    if (assumed || !now.withUserOf(Snapshot.DEFAULTS).equals(now)) {
+      // A change of the user resets the role.
+      later.add(valueOf(SettingTable.SESSION_AUTHORIZATION, now));
+      later.add(valueOf(SettingTable.ROLE, now));
+    }
     customNames.forEach(
         name -> later.add(new SettingsImage.Value(name, now.custom.getOrDefault(name, ""))));
     return new SettingsImage(List.copyOf(atLogin), later);

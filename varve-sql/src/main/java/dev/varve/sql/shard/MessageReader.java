@@ -8,6 +8,8 @@ import dev.varve.sql.catalog.TaggedRecord;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.type.ArrayValue;
+import dev.varve.sql.type.ObjectId;
+import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.RowValue;
 import dev.varve.sql.type.SqlException;
@@ -189,6 +191,9 @@ public final class MessageReader {
       case MessageWriter.DEFAULT -> Column.DEFAULT;
       case MessageWriter.ROW ->
           decoding(() -> new RowValue((RowType) type().definition(), values()));
+      case MessageWriter.OBJECT_ID ->
+          decoding(
+              () -> new ObjectId((ObjectIdType) type().definition(), number(), optionalText()));
       case MessageWriter.ARRAY -> decoding(this::array);
       case MessageWriter.OTHER -> decoding(this::other);
       default -> throw malformed();

@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.TaggedRecord;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.type.ArrayValue;
+import dev.varve.sql.type.ObjectId;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.RowValue;
 import dev.varve.sql.type.SqlException;
@@ -29,6 +30,7 @@ public final class MessageWriter {
   static final int ARRAY = 5;
   static final int ROW = 6;
   static final int OTHER = 7;
+  static final int OBJECT_ID = 8;
 
   /// Anonymous row types are all equal, so types are told apart by identity.
   private final IdentityHashMap<SqlType, Integer> types = new IdentityHashMap<>(4);
@@ -132,6 +134,7 @@ public final class MessageWriter {
       case Double number ->
           number(DOUBLE).number(Long.reverseBytes(Double.doubleToRawLongBits(number)));
       case String text -> number(TEXT).text(text);
+      case ObjectId id -> number(OBJECT_ID).type(id.type()).number(id.oid()).text(id.name());
       case RowValue row -> number(ROW).type(row.type()).values(row.fields());
       case ArrayValue array -> {
         number(ARRAY).type(array.type()).number(array.dimensions());

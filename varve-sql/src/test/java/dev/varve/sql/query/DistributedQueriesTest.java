@@ -2,15 +2,22 @@ package dev.varve.sql.query;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.session.Command;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.storage.TestShards;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -99,6 +106,65 @@ final class DistributedQueriesTest {
     }
     if (!db.sharded.session.inTransaction() && db.random.nextInt(8) == 0) {
       db.moveSomeSlots();
+    }
+  }
+
+  @Test
+  void a_change_fails_if_its_caller_cannot_take_a_returned_row() {
+    try (Twins db = Twins.open(1)) {
+      db.sharded.run(
+          "CREATE TABLE t (k int PRIMARY KEY, v int) DISTRIBUTE BY (k); INSERT INTO t SELECT"
+              + " generate_series(1, 8), 0");
+      db.sharded.session.caller(
+          new Caller() {
+            @Override
+            public String user() {
+              return Caller.EMBEDDED.user();
+            }
+
+            @Override
+            public boolean isAdministrator() {
+              return true;
+            }
+
+            @Override
+            public void checkReturned(Object[] row) {
+              throw new SqlException(SqlState.PROGRAM_LIMIT_EXCEEDED, "the row is too large");
+            }
+          });
+      for (int k = 1; k <= 8; k++) {
+        for (String sql :
+            List.of(
+                "UPDATE t SET v = 1 WHERE k = %d",
+                "DELETE FROM t WHERE k = %d",
+                "INSERT INTO t VALUES (%d) ON CONFLICT (k) DO UPDATE SET v = 1")) {
+          assertEquals("54000", db.sharded.failure(sql.formatted(k) + " RETURNING v"));
+        }
+      }
+      assertEquals("8", db.sharded.text("SELECT count(*) FROM t WHERE v = 0"));
+    }
+  }
+
+  @Test
+  void a_batch_stops_at_the_row_that_a_shard_rejects() {
+    try (Twins db = Twins.open(1)) {
+      db.sharded.run("CREATE TABLE t (k int PRIMARY KEY) DISTRIBUTE BY (k)");
+      Session session = db.sharded.session;
+      for (long twice = 1; twice <= 8; twice++) {
+        List<Object[]> rows =
+            LongStream.concat(LongStream.rangeClosed(1, 8), LongStream.of(twice, 9))
+                .mapToObj(k -> new Object[] {k})
+                .toList();
+        List<Long> counts = new ArrayList<>();
+        session.begin();
+        Command insert = session.prepare("INSERT INTO t VALUES (?)");
+        assertThrows(
+            SqlException.class,
+            () -> session.executeBatch(insert, rows, new Cancellation(0), null, counts::add));
+        assertEquals(8, counts.size());
+        assertEquals("8", db.sharded.text("SELECT count(*) FROM t"));
+        session.rollback();
+      }
     }
   }
 

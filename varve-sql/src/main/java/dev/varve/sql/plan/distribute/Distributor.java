@@ -57,6 +57,9 @@ public final class Distributor {
   /// The scans whose rows the statement changes or locks.
   private final Set<Var> rowKeys = new HashSet<>();
 
+  /// The columns that hold their rows' distribution values, wherever those rows are by now.
+  final Set<Var> keys = new HashSet<>();
+
   /// Creates the planner of one statement.
   ///
   /// @param estimator returns the number of rows of a logical plan
@@ -190,6 +193,7 @@ public final class Distributor {
             IntStream.range(0, parts.size())
                 .mapToObj(i -> new Rel.Branch(central(parts.get(i)), r.branches().get(i).columns()))
                 .toList();
+        inheritKeys(r.columns(), r.branches().stream().map(Rel.Branch::columns).toList());
         yield new Placed.Central(
             new Rel.Union(branches, r.columns(), r.order()),
             parts.stream().anyMatch(Placed::isWide));
@@ -210,12 +214,26 @@ public final class Distributor {
     }
 
     if (distribution.column() >= 0) {
+      keys.add(scan.columns().get(distribution.column()));
       return new Placed.Sharded(
           scan, Routes.of(scan.columns().get(distribution.column())), List.of());
     }
     return rowKeys.contains(scan.columns().getLast())
         ? new Placed.Central(scan, false)
         : new Placed.Anywhere(scan);
+  }
+
+  /// Notes the columns that copy a key from each of their sources.
+  private void inheritKeys(List<Var> columns, List<? extends List<? extends Scalar>> sources) {
+    IntStream.range(0, columns.size())
+        .filter(
+            i ->
+                sources.stream()
+                    .allMatch(
+                        source ->
+                            Route.plain(source.get(i)) instanceof Var copied
+                                && keys.contains(copied)))
+        .forEach(i -> keys.add(columns.get(i)));
   }
 
   private Placed above(Rel input, UnaryOperator<Rel> operator) {
@@ -251,6 +269,7 @@ public final class Distributor {
   private Placed stored(Rel.CommonScan scan) {
     Subquery query = scan.table().query();
     Placed rows = placeOnce(query.logical());
+    inheritKeys(scan.columns(), List.of(query.columns()));
     CommonTable table =
         stored.computeIfAbsent(
             scan.table(), old -> new CommonTable(old.name(), central(rows), query.columns(), true));
@@ -340,6 +359,7 @@ public final class Distributor {
   Placed compute(Placed input, Rel.Compute compute, BiPredicate<Var, Scalar> defers) {
     Expressions expressions =
         new Expressions(this, input instanceof Placed.Sharded rows ? rows.route() : null);
+    inheritKeys(compute.columns(), List.of(compute.values()));
     Map<Var, Scalar> shipped = new LinkedHashMap<>();
     Map<Var, Scalar> kept = new LinkedHashMap<>();
     for (int i = 0; i < compute.columns().size(); i++) {
@@ -520,9 +540,8 @@ public final class Distributor {
                     condition,
                     part ->
                         (part instanceof Subquery query && !Shipping.isOperand(query))
-                            || (part instanceof Scalar.Call call
-                                && !Shipping.runsOnShard(call, functions)
-                                && !Shipping.isConstant(call)))
+                            || (!Shipping.runsOnShard(part, functions)
+                                && !Shipping.isConstant(part)))
                 && shipped.add(condition));
     if (shipped.isEmpty()) {
       return gather;

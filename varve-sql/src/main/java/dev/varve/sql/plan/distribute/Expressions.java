@@ -53,12 +53,12 @@ final class Expressions {
     }
     if (value instanceof Scalar.Call call) {
       Distributor.requireSupported(call);
-      if (!Shipping.runsOnShard(call, planner.functions)) {
-        return Shipping.isConstant(call) ? planner.central(call, false) : null;
-      }
-      if (route == null && !call.function().stable()) {
-        return null;
-      }
+    }
+    if (!Shipping.runsOnShard(value, planner.functions)) {
+      return Shipping.isConstant(value) ? planner.central(value, false) : null;
+    }
+    if (route == null && value instanceof Scalar.Call call && !call.function().stable()) {
+      return null;
     }
     List<Scalar> args = value.args().isEmpty() ? List.of() : ship(value.args());
     return args == null ? null : withArgs(value, args);

@@ -17,7 +17,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Places joins. Two distributed inputs are joined on the shards if their distribution values are
-/// equal, and a small input is sent to the shards. A join that would have to move both is rejected.
+/// equal, and a small input is sent to the shards. If an input had to leave the shards, the
+/// coordinator joins on those values. Any other join of two distributed inputs is rejected.
 record Joins(Distributor planner) {
 
   /// Places a tree of inner joins and filters. Its inputs are regrouped, since the order in which
@@ -29,7 +30,9 @@ record Joins(Distributor planner) {
     Set<Var> all = Rels.columns(tree);
     List<Placed> parts = new ArrayList<>();
     for (Rel leaf : leaves) {
-      parts.add(filtered(planner.place(leaf), conditions, all, leaves.size() == 1));
+      parts.add(
+          filtered(
+              planner.place(restricted(leaf, conditions)), conditions, all, leaves.size() == 1));
     }
     while (parts.size() > 1) {
       Placed merged = null;
@@ -55,6 +58,41 @@ record Joins(Distributor planner) {
     } else {
       leaves.add(rel);
     }
+  }
+
+  /// Moves conditions into the joins within an input, where they may restrict a table to some
+  /// distribution values.
+  private static Rel restricted(Rel input, List<Scalar> conditions) {
+    if (input instanceof Rel.Compute compute
+        && compute.values().stream().noneMatch(Scalars::isVolatile)) {
+      Rel below = compute.input();
+      return below instanceof Rel.Join
+              || (below instanceof Rel.Filter filter && filter.input() instanceof Rel.Join)
+          ? new Rel.Compute(withOwn(below, conditions), compute.columns(), compute.values())
+          : input;
+    }
+    return input instanceof Rel.Join join && join.type() != JoinType.FULL
+        ? new Rel.Join(
+            join.type(), withOwn(join.left(), conditions), join.right(), join.conditions())
+        : input;
+  }
+
+  /// Filters a plan by the simple conditions on its columns alone, and removes those from the list.
+  private static Rel withOwn(Rel plan, List<Scalar> conditions) {
+    Set<Var> columns = Rels.columns(plan);
+    List<Scalar> own = new ArrayList<>();
+    conditions.removeIf(
+        c ->
+            (c.is(Op.EQ) || c.is(Op.IN) || Scalars.isMembership(c))
+                && Scalars.reads(c, columns)
+                && c.args().stream()
+                    .allMatch(
+                        arg ->
+                            Shipping.isConstant(arg)
+                                || (Route.plain(arg) instanceof Var column
+                                    && columns.contains(column)))
+                && own.add(c));
+    return Rels.filter(plan, own);
   }
 
   /// Applies and removes the conditions that need no other input. Volatile ones come last.
@@ -98,10 +136,11 @@ record Joins(Distributor planner) {
                   case 1 -> isLinked(a, b, conditions) ? onShards(a, b) : null;
                   case 2 ->
                       isLinked(a, b, conditions) && !(a.isWide() && b.isWide())
-                          ? central(a, b)
+                          ? central(a, b, conditions)
                           : null;
-                  case 3 -> onShards(a, b);
-                  default -> central(a, b);
+                  case 3 -> equatesKeys(a, b, conditions) ? central(a, b, conditions) : null;
+                  case 4 -> onShards(a, b);
+                  default -> central(a, b, conditions);
                 };
         if (merged != null) {
           parts.remove(Math.max(i, j));
@@ -150,15 +189,26 @@ record Joins(Distributor planner) {
         : planner.send(plan, Distributor.visible(plan), host.route());
   }
 
-  private Placed central(Placed a, Placed b) {
+  private Placed central(Placed a, Placed b, List<Scalar> conditions) {
     if (a instanceof Placed.Anywhere && b instanceof Placed.Anywhere) {
       return new Placed.Anywhere(cross(a.plan(), b.plan()));
     }
-    return new Placed.Central(cross(planner.central(a), planner.central(b)), isWide(a, b));
+    return new Placed.Central(
+        cross(planner.central(a), planner.central(b)), isWide(a, b, conditions));
   }
 
-  private static boolean isWide(Placed a, Placed b) {
-    if (a.isWide() && b.isWide()) {
+  private boolean equatesKeys(Placed a, Placed b, List<Scalar> conditions) {
+    return Routes.meet(keysOf(a), keysOf(b), conditions);
+  }
+
+  private Route keysOf(Placed part) {
+    Set<Var> keys = new HashSet<>(Distributor.visible(part.plan()));
+    keys.retainAll(planner.keys);
+    return new Route(keys, Set.of(), List.of(), List.of());
+  }
+
+  private boolean isWide(Placed a, Placed b, List<Scalar> conditions) {
+    if (a.isWide() && b.isWide() && !equatesKeys(a, b, conditions)) {
       throw needsShuffle();
     }
     return a.isWide() || b.isWide();
@@ -200,7 +250,7 @@ record Joins(Distributor planner) {
                 plan, pair.route(), Rels.concat(pair.inputs(), expressions.inputs));
       }
     }
-    boolean wide = isWide(left, right);
+    boolean wide = isWide(left, right, conditions);
     return new Placed.Central(
         new Rel.Join(
             join.type(),
@@ -260,6 +310,6 @@ record Joins(Distributor planner) {
     }
     return new Placed.Central(
         new Rel.LoopJoin(join.type(), planner.central(left), planner.central(right)),
-        isWide(left, right));
+        isWide(left, right, List.of()));
   }
 }

@@ -73,7 +73,10 @@ record Reductions(Distributor planner) {
 
   private boolean runOnShard(List<SetCall> calls) {
     return calls.stream()
-        .allMatch(call -> FragmentWriter.canWrite(call.function(), planner.functions));
+        .allMatch(
+            call ->
+                FragmentWriter.canWrite(call.function(), planner.functions)
+                    && call.args().stream().noneMatch(Shipping::hasNames));
   }
 
   Placed sort(Rel.Sort sort) {

@@ -1,6 +1,6 @@
 package dev.varve.sql.plan.distribute;
 
-import dev.varve.sql.function.BoundFunction;
+import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.function.Primitive;
 import dev.varve.sql.function.ScalarFunction;
@@ -12,39 +12,43 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.TableCall;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.type.ObjectIdType;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 
 /// Decides which expressions a shard can evaluate, and which the coordinator evaluates for it.
 final class Shipping {
-  /// The volatile functions that use nothing of a session.
-  private static final Pattern SELF_CONTAINED =
-      Pattern.compile("random(_normal)?|gen_random_.*|uuid.*|clock_timestamp");
-
-  /// The functions that read a session, or parts of the catalog that shards lack.
-  private static final Pattern LOCAL =
-      Pattern.compile(
-          "_?pg_.*|has_.*|lo_.*|to_reg.*|.*_description|format_type|version|inet_(client|server)_.*"
-              + "|current_(setting|user|role|schemas?|database|catalog|query)|(session_|system_)?user"
-              + "|statement_timestamp|last_insert_id|currval|lastval|varve_pin.*|row_security_active");
-
   private Shipping() {}
 
-  /// Returns whether a shard can call a function. A user's routine runs on the coordinator, since
-  /// it may read any table.
-  static boolean runsOnShard(Scalar.Call call, FunctionRegistry functions) {
-    BoundFunction function = call.function();
-    if (function.overload().body() instanceof Primitive) {
+  /// Returns whether a shard can do an expression's own operation, given its arguments.
+  ///
+  /// A user's routine runs on the coordinator, since it may read any table. So does an
+  /// application's volatile function, which may have state of its own.
+  static boolean runsOnShard(Scalar value, FunctionRegistry functions) {
+    if (value instanceof Scalar.Apply apply) {
+      return apply.op().isComparison() || !usesNames(value);
+    }
+    if (!(value instanceof Scalar.Call call)) {
       return true;
     }
-    return functions.overloads(call.name()).contains(function.overload())
-        && !function.overload().traits().contains(ScalarFunction.Trait.TRANSACTIONAL)
-        && (function.stable()
-            ? !LOCAL.matcher(call.name()).matches()
-            : SELF_CONTAINED.matcher(call.name()).matches());
+    ScalarFunction function = call.function().overload();
+    return !usesNames(value)
+        && (function.body() instanceof Primitive
+            || (functions.overloads(call.name()).contains(function)
+                && !function.traits().contains(ScalarFunction.Trait.TRANSACTIONAL)
+                && !function.traits().contains(ScalarFunction.Trait.SESSION)
+                && (call.function().stable() || !functions.isAdded(call.name()))));
+  }
+
+  private static boolean usesNames(Scalar value) {
+    return hasNames(value) || value.args().stream().anyMatch(Shipping::hasNames);
+  }
+
+  /// Returns whether a value's text has names of objects, some of which a shard lacks.
+  static boolean hasNames(Scalar value) {
+    return UserTypes.anyPart(value.type(), ObjectIdType::isIn);
   }
 
   /// Returns whether the coordinator runs a subquery once, and sends its value.
@@ -80,7 +84,7 @@ final class Shipping {
   private static void collect(Scalar value, Set<Scalar> operands, FunctionRegistry functions) {
     if (value instanceof Scalar.Parameter
         || (value instanceof Subquery query && isOperand(query))
-        || (value instanceof Scalar.Call call && !runsOnShard(call, functions))) {
+        || !runsOnShard(value, functions)) {
       operands.add(value);
       return;
     }
