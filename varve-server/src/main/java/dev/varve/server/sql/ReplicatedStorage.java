@@ -7,6 +7,7 @@ import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.server.cluster.Cluster;
 import dev.varve.server.partition.Request;
+import dev.varve.server.shard.ClientLatency;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.NotCommittedException;
 import dev.varve.sql.shard.ShardLink;
@@ -81,8 +82,7 @@ final class ReplicatedStorage implements Storage, ShardLink {
   public CompletableFuture<Void> submit(WriteBatch batch) {
     requireCurrent();
     checkMemory(batch);
-    return committer
-        .commit(term, batch)
+    return timed(committer.commit(term, batch))
         .handle(
             (_, error) -> {
               if (error != null) {
@@ -101,6 +101,13 @@ final class ReplicatedStorage implements Storage, ShardLink {
       throw e.getCause() instanceof SqlException cause ? cause : e;
     }
     return applied;
+  }
+
+  /// Records the wait for a round, so that migrations yield to SQL clients too.
+  private CompletableFuture<?> timed(CompletableFuture<?> round) {
+    ClientLatency latency = committer.latency();
+    long began = System.nanoTime();
+    return latency == null ? round : round.thenRun(() -> latency.record(began, System.nanoTime()));
   }
 
   private SqlException failed(@Nullable Throwable cause) {
@@ -178,7 +185,7 @@ final class ReplicatedStorage implements Storage, ShardLink {
   public void confirmReads() {
     requireCurrent();
     try {
-      committer.readBarrier(term, false).join();
+      timed(committer.readBarrier(term, false)).join();
     } catch (CompletionException _) {
       ended = true;
       throw deposed();
