@@ -193,13 +193,14 @@ final class LocalCluster {
     return own;
   }
 
-  /// Returns the memory and compiler options among `inherited`, followed by the user's options.
+  /// Returns the launcher's tuning among `inherited`, followed by the user's options.
   static List<String> jvmOptions(List<String> inherited, String varveOpts) {
     List<String> users =
         Stream.of(varveOpts.split("\\s+", -1)).filter(word -> !word.isEmpty()).toList();
     return Stream.concat(
             inherited.stream()
-                .filter(word -> word.matches("(-XX:|-Xm[nsx]|-Dvarve\\.memory=).*"))
+                .filter(
+                    word -> word.matches("(-XX:|-Xm[nsx]|-Xlog|-Dvarve\\.memory=|-Dio\\.netty).*"))
                 .filter(word -> !users.contains(word)),
             users.stream())
         .toList();
@@ -227,9 +228,10 @@ final class LocalCluster {
                 "--sun-misc-unsafe-memory-access=allow",
                 "-XX:MaxRAMPercentage=" + 50 / count));
     Map<String, String> environment = console.streams().environment();
+    boolean tuned = small || System.getProperty("varve.command") != null;
     command.addAll(
         jvmOptions(
-            small ? ManagementFactory.getRuntimeMXBean().getInputArguments() : List.of(),
+            tuned ? ManagementFactory.getRuntimeMXBean().getInputArguments() : List.of(),
             environment.getOrDefault("VARVE_OPTS", "")));
     String classPath =
         Stream.of("jdk.module.path", "java.class.path")

@@ -47,6 +47,16 @@ class LauncherTest {
   }
 
   @Test
+  void nodes_of_a_local_cluster_get_the_launchers_tuning() {
+    List<String> tuning =
+        List.of(
+            "-XX:+UseG1GC", "-Xms160m", "-Dio.netty.leakDetection.level=disabled", "-Xlog:disable");
+    List<String> own = new ArrayList<>(tuning);
+    own.add("-Dvarve.terminals=1");
+    assertEquals(tuning, LocalCluster.jvmOptions(own, ""));
+  }
+
+  @Test
   void nodes_of_a_small_local_cluster_get_the_small_options_before_the_users() throws Exception {
     List<String> small =
         Files.readAllLines(Path.of("src/dist/conf/small.args")).stream()
