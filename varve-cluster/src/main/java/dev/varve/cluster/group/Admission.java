@@ -17,11 +17,17 @@ final class Admission {
 
   private static final long BATCH_BYTES_MAX = 32 << 20;
 
+  /// Measuring the inner nodes costs more than a small commit, and this many changes add little.
+  private static final int UNMEASURED_CHANGES_MAX = 256;
+
   private final long memoryBytes;
   private final FreeSpace space;
 
   /// The space for new data at the last measurement, less what was admitted since.
   private final AtomicLong available = new AtomicLong(Long.MAX_VALUE);
+
+  /// The changes that may follow before the inner nodes are measured again.
+  private final AtomicLong unmeasuredLeft = new AtomicLong();
 
   Admission(long memoryBytes) {
     this(memoryBytes, new FreeSpace());
@@ -77,7 +83,7 @@ final class Admission {
   }
 
   private void checkTrees(WriteBatch batch, Store store) {
-    if (TreeMemory.innerBytes(store) > memoryBytes / 4 && TreeMemory.growsTree(batch)) {
+    if (areTreesFull(batch, store) && TreeMemory.growsTree(batch)) {
       throw new LimitException(
           "the inner nodes of B+Trees may use a quarter of a node's memory budget; delete entries,"
               + " use LSM, or give every node more memory");
@@ -87,6 +93,15 @@ final class Admission {
           "the B+Tree leaves that this transaction changes may not fit a node's memory budget;"
               + " change fewer rows at a time");
     }
+  }
+
+  private boolean areTreesFull(WriteBatch batch, Store store) {
+    if (unmeasuredLeft.addAndGet(-batch.size()) > 0) {
+      return false;
+    }
+    boolean full = TreeMemory.innerBytes(store) > memoryBytes / 4;
+    unmeasuredLeft.set(full ? 0 : UNMEASURED_CHANGES_MAX);
+    return full;
   }
 
   private static long residentBytes(Store store) {

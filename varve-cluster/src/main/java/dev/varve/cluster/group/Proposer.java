@@ -7,6 +7,7 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.server.shard.ClientLatency;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.NotCommittedException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -47,6 +48,7 @@ final class Proposer implements Committer {
     final List<Change> changes = new ArrayList<>();
     private final CompletableFuture<Long> index = new CompletableFuture<>();
     private long bytes;
+    private int batches;
     boolean foreign;
 
     /// Whether the round is a log entry even without changes.
@@ -67,6 +69,7 @@ final class Proposer implements Committer {
 
   private final ReentrantLock evaluation = new ReentrantLock(true);
   private final Deque<Round> waiting = new ArrayDeque<>();
+  private final Gathering gathering;
   private final ClientLatency latency = new ClientLatency();
   private final AtomicLong epoch = new AtomicLong();
   private @Nullable Round active;
@@ -85,7 +88,9 @@ final class Proposer implements Committer {
 
   private boolean awaitsForeign;
 
-  Proposer(Consensus consensus, ToDoubleFunction<WriteBatch> admission) {
+  /// @param delay how long a round may [wait for more batches][Gathering]
+  Proposer(Consensus consensus, ToDoubleFunction<WriteBatch> admission, Duration delay) {
+    gathering = new Gathering(delay);
     this.consensus = consensus;
     this.admission = admission;
   }
@@ -168,6 +173,7 @@ final class Proposer implements Committer {
     Round round = waiting.getLast();
     round.changes.addAll(changes);
     round.bytes += bytes;
+    round.batches++;
     advance();
     return round.index;
   }
@@ -204,7 +210,9 @@ final class Proposer implements Committer {
 
   /// Starts the next round. A leader begins with an empty entry, which follows all earlier ones.
   synchronized void advance() {
-    if (active != null || raftTerm == 0) {
+    if (active != null
+        || raftTerm == 0
+        || (waiting.size() == 1 && gathering.delays(waiting.getFirst().batches, this::advance))) {
       return;
     }
     Round round = leads(term()) ? waiting.poll() : new Round();
@@ -271,6 +279,7 @@ final class Proposer implements Committer {
       active = null;
       awaitsForeign &= !round.foreign;
       epoch.updateAndGet(value -> value | 1);
+      gathering.roundEnded(round.batches, waiting.isEmpty() ? 0 : waiting.getFirst().batches);
       advance();
     }
     round.index.complete(index);

@@ -2,8 +2,6 @@ package dev.varve.cluster.group;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
-import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.EnumOutter;
@@ -81,7 +79,8 @@ public final class Replica implements AutoCloseable {
     votes = new Votes(raft, shard);
     snapshots = new Snapshots(disk, directory);
     admission = new Admission(disk.resources().memory().bytes(), space);
-    proposer = new Proposer(new Raft(), batch -> admission.check(batch, data().store()));
+    proposer =
+        new Proposer(new Raft(), batch -> admission.check(batch, data().store()), Gathering.DELAY);
     node = new NodeImpl("shard-" + shard, self.peerId());
     machine =
         new ShardMachine(
@@ -129,12 +128,9 @@ public final class Replica implements AutoCloseable {
   private void readIndex(Consumer<Boolean> result) {
     node.readIndex(
         BytesUtil.EMPTY_BYTES,
-        new ReadIndexClosure(2 * tuning.electionTimeout().toMillis()) {
-          @Override
-          public void run(Status status, long index, byte[] context) {
-            result.accept(status.isOk() && !isLeaderLeaving());
-          }
-        });
+        new ReadCheck(
+            tuning.electionTimeout().multipliedBy(2),
+            confirmed -> result.accept(confirmed && !isLeaderLeaving())));
   }
 
   /// Reports whether every entry that was committed before this call is now applied here.

@@ -16,6 +16,7 @@ import dev.varve.kv.LimitException;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -86,7 +87,8 @@ final class AdmissionTest {
               @Override
               public void confirm(long raftTerm, Consumer<Boolean> result) {}
             },
-            batch -> admission.check(batch, store));
+            batch -> admission.check(batch, store),
+            Duration.ZERO);
     proposer.leaderStarted(2);
     proposer.apply(rounds.remove(), 1, () -> {});
     for (int i = 0; i < 1000; i++) {
@@ -105,6 +107,22 @@ final class AdmissionTest {
     }
     assertEquals(1000, sizes.stream().mapToInt(size -> size).sum());
     assertTrue(sizes.size() < 20, sizes::toString);
+  }
+
+  @Test
+  void small_commits_are_rejected_soon_after_the_inner_nodes_fill_their_share() {
+    long share = tree.stats().btree().tree().innerBytes();
+    Admission admission = new Admission(4 * share);
+    assertDoesNotThrow(() -> admission.check(puts(tree, ENTRIES, 1, 1), store));
+    store.write(puts(tree, ENTRIES, 1, ENTRIES));
+    LimitException e =
+        assertThrows(
+            LimitException.class,
+            () ->
+                LongStream.range(0, 256)
+                    .forEach(i -> admission.check(puts(tree, -1, 1, 1), store)));
+    assertTrue(e.getMessage().contains("inner nodes"), e.getMessage());
+    assertThrows(LimitException.class, () -> admission.check(puts(tree, -1, 1, 1), store));
   }
 
   @Test

@@ -8,21 +8,25 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
 import dev.varve.kv.Change;
 import dev.varve.server.shard.NotCommittedException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// Checks the outcomes that clients see for each way a round can end.
 final class ProposerTest implements Proposer.Consensus {
   private static final List<Change> WRITE = List.of(new Change.Delete("keyspace", new byte[1]));
 
-  private final Deque<Proposer.Round> appended = new ArrayDeque<>();
+  private final BlockingQueue<Proposer.Round> appended = new LinkedBlockingQueue<>();
   private final Deque<Consumer<Boolean>> checks = new ArrayDeque<>();
-  private final Proposer proposer = new Proposer(this, _ -> 0);
+  private Proposer proposer = new Proposer(this, _ -> 0, Duration.ofDays(1));
   private long term;
 
   @Override
@@ -70,6 +74,52 @@ final class ProposerTest implements Proposer.Consensus {
     assertFalse(proposer.leads(proposer.term()));
     applyNext();
     assertTrue(proposer.leads(proposer.term()));
+  }
+
+  private void write(int batches) {
+    for (int i = 0; i < batches; i++) {
+      var _ = proposer.propose(term, WRITE, 1);
+    }
+  }
+
+  /// Leaves a round with this many batches in flight.
+  private void startRoundOf(int batches) {
+    write(1 + batches);
+    applyNext();
+    assertEquals(batches, appended.element().changes.size());
+  }
+
+  @Test
+  void a_round_waits_for_most_of_the_clients_that_the_last_one_released() {
+    startRoundOf(8);
+    write(2);
+    applyNext();
+    write(5);
+    assertTrue(appended.isEmpty());
+    write(1);
+    assertEquals(8, appended.element().changes.size());
+  }
+
+  @Test
+  void a_round_waits_neither_for_two_clients_nor_when_it_is_full() {
+    startRoundOf(2);
+    applyNext();
+    startRoundOf(8);
+    write(1);
+    var _ = proposer.propose(term, WRITE, 1 << 20);
+    applyNext();
+    assertEquals(1, appended.element().changes.size());
+  }
+
+  @Test
+  @Timeout(60)
+  void a_round_starts_without_the_clients_that_do_not_return() throws InterruptedException {
+    proposer = new Proposer(this, _ -> 0, Duration.ofMillis(20));
+    lead();
+    startRoundOf(8);
+    write(1);
+    applyNext();
+    assertEquals(WRITE, appended.take().changes);
   }
 
   @Test
