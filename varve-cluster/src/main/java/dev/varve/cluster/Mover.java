@@ -139,12 +139,17 @@ final class Mover {
 
   private int chunkEnd(Layout.Migration move) {
     LayoutStatus.ShardLoad load = status.load(move.from());
-    return Math.min(
-        move.last(),
-        move.next()
-            - 1
-            + Math.clamp(
-                CHUNK_BYTES * load.slots() / Math.max(1, load.bytes()), 1, CHUNK_SLOTS_MAX));
+    return chunkEnd(move, load.slots(), load.bytes());
+  }
+
+  /// Returns the last slot of the next chunk. The source's size still includes the chunks that have
+  /// left it, so their own size is the better estimate, as far as they are a fair sample.
+  static int chunkEnd(Layout.Migration move, int sourceSlots, long sourceBytes) {
+    long moved = (long) move.next() - move.first();
+    long bySample = Math.min(4 * moved, CHUNK_BYTES * moved / Math.max(1, move.bytes()));
+    long bySize = CHUNK_BYTES * sourceSlots / Math.max(1, sourceBytes);
+    int slots = Math.clamp(Math.max(bySample, bySize), 1, CHUNK_SLOTS_MAX);
+    return Math.min(move.last(), move.next() - 1 + slots);
   }
 
   /// Replaces or removes a migration that is still as `expected`, and returns the new layout.

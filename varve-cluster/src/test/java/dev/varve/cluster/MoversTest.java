@@ -41,6 +41,19 @@ final class MoversTest {
         List.of(2), chosen(List.of(), move(1, 1, 2, Stage.QUEUED), move(2, 9, 2, Stage.SWITCHING)));
   }
 
+  private static int chunkSlots(int moved, long movedBytes, int sourceSlots, long sourceBytes) {
+    Migration move = new Migration(1, 0, 9999, 1, 2, moved, moved, 0, Stage.QUEUED, movedBytes);
+    return Mover.chunkEnd(move, sourceSlots, sourceBytes) - moved + 1;
+  }
+
+  @Test
+  void chunks_keep_their_size_while_the_source_holds_deleted_data() {
+    assertEquals(1000, chunkSlots(0, 0, 10_000, 160 << 20));
+    assertEquals(1000, chunkSlots(8000, 128 << 20, 2000, 160 << 20));
+    // A few empty slots say little about the rest.
+    assertEquals(40, chunkSlots(10, 0, 10_000, 16_000L << 20));
+  }
+
   /// Runs steps of 10 ms for a simulated minute, with a client command every millisecond, and
   /// returns the share of the time that the migration worked.
   ///
