@@ -6,7 +6,9 @@
 # (SCRIPT:NODE:CLIENTS), and those of postgresql-servers.sh.
 first_port=${PORT:-7400}
 start_varve() {
-  VARVE_OPTS=${VARVE_OPTS:--Xmx1g} exec "$varve" -q -d varve cluster local --port "$first_port" \
+  # The launcher would build its start-up cache during the measurement.
+  export VARVE_AOT=off VARVE_OPTS=${VARVE_OPTS:--Xms1g -Xmx1g}
+  exec "$varve" -q -d varve cluster local --port "$first_port" \
     --http-port off --pg-port "${port[varve]}"
 }
 . "$(dirname "$0")/postgresql-servers.sh"

@@ -33,6 +33,13 @@ final class ProcessCluster implements AutoCloseable {
   static final String LIGHT =
       System.getProperty("varve.cluster.jvm", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
 
+  /// Compiles as the launcher does, for benchmarks.
+  static final String TUNED =
+      System.getProperty(
+          "varve.cluster.jvm",
+          "-XX:+UseSerialGC -XX:FreqInlineSize=120 -XX:InlineSmallCode=800"
+              + " -XX:-UseDynamicNumberOfCompilerThreads -Dio.netty.leakDetection.level=disabled");
+
   final List<Integer> members = new CopyOnWriteArrayList<>(List.of(0, 1, 2));
 
   private final Path root;

@@ -26,9 +26,9 @@ import java.util.stream.Stream;
 /// Measures distributed tables: the latency of work on one distribution value against the same work
 /// on an undistributed table, and what a transaction costs each node as nodes are added.
 final class SqlShardBenchmark {
-  private static final int ROWS = Integer.getInteger("rows", 20_000);
-  private static final int WARMUP_SECONDS = Integer.getInteger("warmup", 30);
-  private static final int SECONDS = Integer.getInteger("seconds", 15);
+  private static final int ROWS = Integer.getInteger("rows", 5000);
+  private static final int WARMUP_SECONDS = Integer.getInteger("warmup", 35);
+  private static final int SECONDS = Integer.getInteger("seconds", 10);
   private static final int TRANSACTIONS = Integer.getInteger("transactions", 8000);
   private static final int CLIENTS = 8;
   private static final String SELECT = "SELECT balance FROM %s WHERE id = ?";
@@ -59,8 +59,7 @@ final class SqlShardBenchmark {
     List<String> parts = List.of(System.getProperty("parts", "latency,spread").split(",", -1));
     List<Integer> ports = Stream.generate(Nodes::freePort).limit(ProcessCluster.CAPACITY).toList();
     Path root = Files.createTempDirectory("varve-sql-shards");
-    String flags = System.getProperty("varve.cluster.jvm", "-XX:+UseSerialGC");
-    try (ProcessCluster cluster = new ProcessCluster(root, flags, null, ports)) {
+    try (ProcessCluster cluster = new ProcessCluster(root, ProcessCluster.TUNED, null, ports)) {
       cluster.rebalance("SHARDS 3");
       SqlShardBenchmark benchmark = new SqlShardBenchmark(cluster, ports);
       benchmark.create("plain", "");
@@ -248,10 +247,25 @@ final class SqlShardBenchmark {
       usage[node] =
           new long[] {
             Long.parseLong(written.replaceAll("\\D", "")),
-            process.info().totalCpuDuration().orElseThrow().toNanos()
+            process.info().totalCpuDuration().orElseThrow().toNanos() - compilerNanos(process)
           };
     }
     return usage;
+  }
+
+  /// A node that has just joined compiles far more than the others.
+  private static long compilerNanos(ProcessHandle process) {
+    long nanos = 0;
+    for (Path thread : Disk.list(Path.of("/proc", "" + process.pid(), "task"))) {
+      try {
+        if (Files.readString(thread.resolve("comm")).contains("CompilerThre")) {
+          nanos += Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", -1)[0]);
+        }
+      } catch (IOException _) {
+        // The thread has ended.
+      }
+    }
+    return nanos;
   }
 
   private void load() {

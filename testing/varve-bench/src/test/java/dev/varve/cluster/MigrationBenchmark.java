@@ -2,12 +2,14 @@ package dev.varve.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.storage.Disk;
 import dev.varve.server.client.RespClient;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.datatype.Slots;
+import dev.varve.sql.type.HashSlots;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,12 +29,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Moves the keys of one shard to another and back, in an idle cluster and under load. Three nodes
-/// run three shards on default settings. The rate counts the bytes of keys and values.
+/// run three shards on default settings. The rate counts the bytes of keys and values, or of rows.
 final class MigrationBenchmark {
-  private static final long IDLE_BYTES = Integer.getInteger("megabytes", 100) * 1_000_000L;
-  private static final int KEYS = Integer.getInteger("keys", 200_000);
+  private static final long IDLE_BYTES = Integer.getInteger("megabytes", 40) * 1_000_000L;
+  private static final long ROW_BYTES = Integer.getInteger("rowMegabytes", 10) * 1_000_000L;
+  private static final int KEYS = Integer.getInteger("keys", 100_000);
   private static final int MOVES = Integer.getInteger("moves", 3);
-  private static final Duration BASELINE = Duration.ofSeconds(Integer.getInteger("seconds", 5));
+  private static final Duration BASELINE = Duration.ofSeconds(Integer.getInteger("seconds", 3));
+  private static final Duration WARMUP = Duration.ofSeconds(Integer.getInteger("warmup", 15));
   private static final int CLIENTS = 16;
   private static final int BATCH_BYTES = 400_000;
   private static final String VALUE = "v".repeat(100);
@@ -53,20 +57,22 @@ final class MigrationBenchmark {
 
   public static void main(String[] arguments) throws IOException {
     Path root = Files.createTempDirectory("varve-migration");
-    try (ProcessCluster cluster =
-        new ProcessCluster(
-            root, System.getProperty("varve.cluster.jvm", "-XX:+UseSerialGC"), null)) {
+    try (ProcessCluster cluster = new ProcessCluster(root, ProcessCluster.TUNED, null)) {
       cluster.rebalance("SHARDS 3");
       MigrationBenchmark benchmark = new MigrationBenchmark(cluster);
       System.out.println(
-          "| Clients | Value size | Moved | Time | MB/s | Range | Clients' share | Longest wait |");
-      System.out.println("|--:|--:|--:|--:|--:|--:|--:|--:|");
+          "| Data | Clients | Value size | Moved | Time | MB/s | Range | Clients' share | Longest"
+              + " wait |");
+      System.out.println("|---|--:|--:|--:|--:|--:|--:|--:|--:|");
       if (IDLE_BYTES > 0) {
-        benchmark.idle(1000);
-        benchmark.idle(100);
+        benchmark.idle(1000, IDLE_BYTES, true);
+        benchmark.idle(100, IDLE_BYTES / 4, false);
       }
       if (KEYS > 0) {
         benchmark.underLoad();
+      }
+      if (ROW_BYTES > 0) {
+        benchmark.rows(1000);
       }
     } finally {
       Disk.delete(root);
@@ -78,17 +84,17 @@ final class MigrationBenchmark {
   }
 
   /// Stores values that do not compress, in keys that all move.
-  private void idle(int valueBytes) {
+  private void idle(int valueBytes, long total, boolean first) {
     long bytes = 0;
     byte[] random = new byte[valueBytes * 3 / 4];
     List<String> command = new ArrayList<>(List.of("MSET"));
-    for (int number = 0; bytes < IDLE_BYTES; number++) {
+    for (int number = 0; bytes < total; number++) {
       String key = "key" + number;
       if (moves(key)) {
         values.nextBytes(random);
         command.addAll(List.of(key, Base64.getEncoder().encodeToString(random)));
         bytes += key.length() + valueBytes;
-        if (command.size() / 2 * valueBytes >= BATCH_BYTES || bytes >= IDLE_BYTES) {
+        if (command.size() / 2 * valueBytes >= BATCH_BYTES || bytes >= total) {
           call(command.toArray(String[]::new));
           command.subList(1, command.size()).clear();
         }
@@ -96,9 +102,55 @@ final class MigrationBenchmark {
     }
     // The shards count the loader as a client for a while.
     Waits.pause(Duration.ofSeconds(4));
+    if (first) {
+      print("keys, first move", 0, valueBytes, bytes, new double[] {move()}, " | ");
+      for (double spent = 0; spent < WARMUP.toSeconds(); ) {
+        spent += move();
+      }
+    }
     double[] seconds = DoubleStream.generate(this::move).limit(MOVES).sorted().toArray();
-    print(0, valueBytes, bytes, seconds, " | ");
+    print("keys", 0, valueBytes, bytes, seconds, " | ");
+    flush();
+  }
+
+  private void flush() {
     Nodes.await(() -> "cannot flush", () -> Nodes.call(cluster.port(0), "FLUSHALL").equals("OK"));
+  }
+
+  /// Like [#idle], for the rows of a distributed table.
+  private void rows(int valueBytes) {
+    sql("CREATE TABLE moving (id bigint PRIMARY KEY, body text) DISTRIBUTE BY (id)");
+    cluster.awaitBalanced();
+    long bytes = 0;
+    byte[] random = new byte[valueBytes * 3 / 4];
+    List<String> rows = new ArrayList<>();
+    for (long id = 0; bytes < ROW_BYTES; id++) {
+      if (HashSlots.of(id) <= range.last()) {
+        values.nextBytes(random);
+        rows.add("(%d, '%s')".formatted(id, Base64.getEncoder().encodeToString(random)));
+        bytes += Long.BYTES + valueBytes;
+        if (rows.size() * valueBytes >= BATCH_BYTES || bytes >= ROW_BYTES) {
+          sql("INSERT INTO moving VALUES " + String.join(",", rows));
+          rows.clear();
+        }
+      }
+    }
+    Waits.pause(Duration.ofSeconds(4));
+    double[] seconds = DoubleStream.generate(this::moveRows).limit(MOVES).sorted().toArray();
+    print("rows", 0, valueBytes, bytes, seconds, " | ");
+  }
+
+  private void sql(String statement) {
+    String reply = Nodes.call(cluster.port(0), "SQL", statement);
+    assertFalse(reply.startsWith("-"), reply);
+  }
+
+  /// Rows follow the layout after the keys.
+  private double moveRows() {
+    long began = System.nanoTime();
+    var _ = move();
+    cluster.awaitBalanced();
+    return (System.nanoTime() - began) / 1e9;
   }
 
   private void underLoad() {
@@ -123,7 +175,7 @@ final class MigrationBenchmark {
     try (ExecutorService clients = Executors.newCachedThreadPool()) {
       IntStream.range(0, CLIENTS)
           .forEach(number -> clients.execute(() -> load(clients, new Random(number))));
-      Waits.pause(Duration.ofSeconds(Integer.getInteger("warmup", 30)));
+      Waits.pause(WARMUP);
       double before = baseline();
       for (int i = 0; i < MOVES; i++) {
         operations.reset();
@@ -139,7 +191,8 @@ final class MigrationBenchmark {
     Arrays.sort(seconds);
     Arrays.sort(shares);
     String clients = "%.0f %% | %d ms".formatted(100 * shares[MOVES / 2], wait / 1_000_000);
-    print(CLIENTS, VALUE.length(), bytes, seconds, clients);
+    print("keys", CLIENTS, VALUE.length(), bytes, seconds, clients);
+    flush();
   }
 
   private double baseline() {
@@ -150,16 +203,17 @@ final class MigrationBenchmark {
   }
 
   private static void print(
-      int clients, int valueBytes, long bytes, double[] seconds, String rest) {
+      String data, int clients, int valueBytes, long bytes, double[] seconds, String rest) {
     double megabytes = bytes / 1e6;
     System.out.printf(
-        "| %d | %,d B | %.0f MB | %.1f s | %.1f | %.1f to %.1f | %s |%n",
+        "| %s | %d | %,d B | %.0f MB | %.1f s | %.1f | %.1f to %.1f | %s |%n",
+        data,
         clients,
         valueBytes,
         megabytes,
-        seconds[MOVES / 2],
-        megabytes / seconds[MOVES / 2],
-        megabytes / seconds[MOVES - 1],
+        seconds[seconds.length / 2],
+        megabytes / seconds[seconds.length / 2],
+        megabytes / seconds[seconds.length - 1],
         megabytes / seconds[0],
         rest);
   }
@@ -175,7 +229,7 @@ final class MigrationBenchmark {
     call("CLUSTER", "MIGRATE", "" + range.first(), "" + range.last(), "" + owner);
     try (RespClient client = Nodes.connect(cluster.port(0))) {
       do {
-        Waits.pause(Duration.ofMillis(100));
+        Waits.pause(Duration.ofMillis(50));
       } while (!Nodes.text(client.call("CLUSTER", "LAYOUT")).contains("\"migrations\":[]"));
     }
     return (System.nanoTime() - began) / 1e9;
