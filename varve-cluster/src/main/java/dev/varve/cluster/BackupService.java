@@ -52,7 +52,7 @@ final class BackupService implements ShardBackups, AutoCloseable {
     volumes = new Volumes(jobs, status, config);
     pins = new Pins(jobs, status.replicas(), volumes, disk.keys());
     builder = new ShardBuilder(jobs, status, volumes, disk, directory, raft);
-    restorer = new Restorer(jobs, status, sharding, volumes);
+    restorer = new Restorer(jobs, status, sharding, volumes, network.limits());
   }
 
   /// Returns a check that throws once this node has lost its present leadership of shard 0.

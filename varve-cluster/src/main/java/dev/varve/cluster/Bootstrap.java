@@ -84,12 +84,19 @@ public record Bootstrap(
     return false;
   }
 
+  private static boolean holds(Path file, ClusterKey key) {
+    try {
+      return ClusterKey.read(file).id().equals(key.id());
+    } catch (UsageException e) {
+      return false; // A member has its own copy, so this must not keep it from starting.
+    }
+  }
+
   private void warnOfOutdatedKey() {
-    String own = ClusterKey.read(directory.keyFile()).id();
-    if (keyFile != null && !ClusterKey.read(keyFile).id().equals(own)) {
+    if (keyFile != null && !holds(keyFile, ClusterKey.read(directory.keyFile()))) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "%s is not the cluster's key, so a node with an empty disk could not join. Replace it with a copy of %s"
+          "%s does not hold the cluster's key, so a node with an empty disk could not join. Replace it with a copy of %s"
               .formatted(keyFile, directory.keyFile()));
     }
   }

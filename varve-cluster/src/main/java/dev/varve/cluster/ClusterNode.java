@@ -156,6 +156,10 @@ public final class ClusterNode implements AutoCloseable {
       Tuning tuning,
       Environment environment,
       List<Address> seeds) {
+    if (Files.exists(ShardBuilder.ready(directory, NodeDirectory.FIRST_SHARD))) {
+      throw new UsageException(
+          "'varve cluster recover --shard 0' was interrupted on this node; run it again");
+    }
     try {
       return open(directory, config, tuning, environment, seeds);
     } catch (CorruptionException e) {

@@ -70,8 +70,16 @@ final class Pins {
     ShardStore data = replica.data();
     List<Keyspace> keyspaces = data.backedUp();
     Snapshot snapshot = data.store().snapshot();
+    if (!names(keyspaces).equals(names(data.backedUp()))) {
+      snapshot.close(); // It may have a catalog whose rows are in the new keyspace.
+      throw new UsageException("the keyspaces of shard " + pin.shard + " are changing");
+    }
     release(held.put(pin, new Held(keyspaces, snapshot, System.nanoTime())));
     return Image.slotsAt(data.store(), pin.shard, snapshot).toByteArray();
+  }
+
+  private static List<String> names(List<Keyspace> keyspaces) {
+    return keyspaces.stream().map(Keyspace::name).toList();
   }
 
   private static void release(@Nullable Held pinned) {

@@ -80,7 +80,12 @@ public final class Refounding {
               List.of(
                   ShardStore.save(layout),
                   ShardStore.save(
-                      new Restoration(source.name, manifest.number(), manifest.cluster(), true))));
+                      new Restoration(
+                          source.name,
+                          manifest.number(),
+                          manifest.made(),
+                          manifest.cluster(),
+                          true))));
     } catch (RuntimeException e) {
       Disk.delete(next.root());
       throw e;
@@ -125,13 +130,17 @@ public final class Refounding {
   /// @return where the old files of shard 0 are kept
   public Path recover(int nodes) {
     NodeFile settings = directory.settings().withPeers(List.of(), false);
+    UUID id = directory.clusterId();
+    if (id == null) {
+      throw new UsageException("this needs cluster version 2; recover without --shard");
+    }
+    Charter charter = awaiting(id, nodes);
     Disk disk = Disk.of(OsFileSystem.INSTANCE, StoreOptions.defaults(), directory.keys());
     Path ready = ShardBuilder.ready(directory, 0);
     try (RaftStore raft = new RaftStore(disk, directory.raft(), _ -> {})) {
       // Otherwise an earlier attempt has stopped between the two renames.
       if (Files.exists(directory.shard(0)) || !Files.exists(ready)) {
-        Disk.delete(ready);
-        refound(disk, raft, settings.member(raft.nodeId()), nodes, ready);
+        refound(disk, raft, settings.member(raft.nodeId()), charter, ready);
       }
       Path kept = detach(raft, settings, ClusterKey.generate());
       Disk.rename(ready, directory.shard(0));
@@ -139,14 +148,18 @@ public final class Refounding {
     }
   }
 
-  private void refound(Disk disk, RaftStore raft, Member self, int nodes, Path ready) {
-    new Snapshots(disk, directory.shard(0)).replay(new RaftLog(raft, 0));
+  /// From its creation on, `ready` keeps the node from starting: the replay applies entries that
+  /// the old cluster may never have committed.
+  private void refound(Disk disk, RaftStore raft, Member self, Charter charter, Path ready) {
+    Disk.list(ready).forEach(Disk::delete);
+    Disk.access(ready, () -> disk.fileSystem().createDirectories(ready));
+    try {
+      new Snapshots(disk, directory.shard(0)).replay(new RaftLog(raft, 0));
+    } catch (UsageException e) {
+      Disk.delete(ready); // The node had nothing to replay.
+      throw e;
+    }
     try (ShardStore data = new ShardStore(disk, directory.shard(0))) {
-      Charter charter = data.charter();
-      if (charter == null) {
-        throw new UsageException("this needs cluster version 2; recover without --shard");
-      }
-      Charter changed = awaiting(charter.id(), nodes);
       Layout layout =
           data.layout()
               .edit(
@@ -154,9 +167,8 @@ public final class Refounding {
                     draft.nextId += ID_GAP;
                     draft.leaving.clear();
                   });
-      Disk.access(ready, () -> disk.fileSystem().createDirectories(ready));
       data.store().checkpoint(ShardStore.directory(ready));
-      new Snapshots(disk, ready).found(self, changed, List.of(ShardStore.save(layout)));
+      new Snapshots(disk, ready).found(self, charter, List.of(ShardStore.save(layout)));
     }
   }
 
@@ -178,7 +190,9 @@ public final class Refounding {
     }
     Disk disk = Disk.of(OsFileSystem.INSTANCE, StoreOptions.defaults(), directory.keys());
     try (RaftStore raft = new RaftStore(disk, directory.raft(), _ -> {})) {
-      return detach(raft, settings, key);
+      Path kept = detach(raft, settings, key);
+      Disk.delete(ShardBuilder.ready(directory, 0));
+      return kept;
     }
   }
 

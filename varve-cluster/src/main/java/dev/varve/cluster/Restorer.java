@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.cluster.backup.Manifest;
 import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.group.Waits;
+import dev.varve.cluster.net.TimeLimits;
 import dev.varve.cluster.storage.Charter;
 import dev.varve.cluster.storage.Layout;
 import dev.varve.cluster.storage.Member;
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// @threads safe; the methods block
 final class Restorer {
   private static final System.Logger LOG = System.getLogger(Restorer.class.getName());
-  private static final Duration ELECTION_TIME = Duration.ofSeconds(5);
+  private static final Duration REPORT_TIME = Duration.ofSeconds(5);
+  private static final Duration ELECTION_TIME = Duration.ofSeconds(8);
   private static final Duration START_TIME = Duration.ofMinutes(1);
   private static final Duration RETRY_TIME = Duration.ofSeconds(3);
 
@@ -38,10 +40,12 @@ final class Restorer {
   private final ShardService sharding;
   private final Controller controller;
   private final Volumes volumes;
+  private final Duration electionTime;
   private long nextAttempt = System.nanoTime();
   private String lastProblem = "";
 
-  Restorer(Jobs jobs, Status status, ShardService sharding, Volumes volumes) {
+  Restorer(Jobs jobs, Status status, ShardService sharding, Volumes volumes, TimeLimits limits) {
+    electionTime = limits.stretch(ELECTION_TIME);
     this.jobs = jobs;
     this.status = status;
     this.sharding = sharding;
@@ -58,14 +62,14 @@ final class Restorer {
       throw new UsageException(
           "the other site follows this shard's log; fail over to it, or run 'varve site detach'");
     }
-    var _ = Waits.until(ELECTION_TIME, () -> status.lead(shard).isEmpty());
-    requireLost(shard);
     List<String> lines = new ArrayList<>();
     if (series == null) {
+      awaitLoss(shard);
       force(shard, cancellation, lines);
     } else {
       Manifest manifest = volumes.series(series, cancellation).find(number);
       requireOwn(series, manifest);
+      awaitLoss(shard);
       Member node = leastUsed(shard);
       List<String> losses =
           replace(order(shard, series, manifest.number(), true), List.of(node), cancellation);
@@ -84,6 +88,20 @@ final class Restorer {
   private boolean isServing(int shard) {
     return controller.layout().shard(shard).filter(each -> each.founder() == 0).isPresent()
         && status.lead(shard).isPresent();
+  }
+
+  /// Lets the reports of a dead leader expire, and a running majority elect another.
+  private void awaitLoss(int shard) {
+    var _ = Waits.until(REPORT_TIME, () -> status.lead(shard).isEmpty());
+    var _ = Waits.until(electionTime, () -> status.lead(shard).isPresent() || !mayElect(shard));
+    requireLost(shard);
+  }
+
+  /// Seats that are yet to vote count as well, so this proves no majority.
+  private boolean mayElect(int shard) {
+    List<Layout.Seat> seats =
+        controller.layout().shard(shard).map(Layout.Shard::seats).orElse(List.of());
+    return 2 * seats.stream().filter(seat -> node(seat).isPresent()).count() >= seats.size();
   }
 
   private void requireLost(int shard) {
@@ -109,9 +127,17 @@ final class Restorer {
 
   private void requireOwn(String series, Manifest manifest) {
     Restoration origin = status.replicas().first().data().restoration();
-    if (!manifest.cluster().equals(status.formation().id())
-        && (origin == null || !manifest.cluster().equals(origin.cluster()))) {
+    if (manifest.cluster().equals(status.formation().id())) {
+      return;
+    }
+    if (origin == null || !manifest.cluster().equals(origin.cluster())) {
       throw new UsageException(series + " has backups of another cluster, " + manifest.cluster());
+    }
+    // The two clusters have given the same ids to different tables and shards since they parted.
+    if (manifest.made() > origin.made()) {
+      throw new UsageException(
+          "backup %s is newer than the one that this cluster was restored from; use --from %s --backup %s"
+              .formatted(manifest.number(), origin.name(), origin.number()));
     }
   }
 
@@ -206,8 +232,7 @@ final class Restorer {
       long term = first.committer().term();
       loadShards(origin, cancellation);
       if (controller.layout().shards().stream().allMatch(this::hasMajority)) {
-        Restoration done = new Restoration(origin.name(), origin.number(), origin.cluster(), false);
-        var _ = ClusterService.await(first.propose(term, List.of(ShardStore.save(done))));
+        var _ = ClusterService.await(first.propose(term, List.of(ShardStore.save(origin.done()))));
         LOG.log(
             System.Logger.Level.INFO,
             "Restored backup " + origin.number() + " of " + origin.name());

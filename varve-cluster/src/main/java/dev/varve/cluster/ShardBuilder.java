@@ -20,7 +20,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +58,7 @@ final class ShardBuilder {
 
   private static final Duration CATCH_UP_TIME = Duration.ofSeconds(30);
 
+  private final Jobs jobs;
   private final Status status;
   private final Volumes volumes;
   private final Disk disk;
@@ -65,6 +68,9 @@ final class ShardBuilder {
   /// Fair, so that an abandoned order cannot replace the result of a later one.
   private final ReentrantLock building = new ReentrantLock(true);
 
+  /// When each shard was first seen with its leader. Guarded by `building`.
+  private final Map<Integer, Long> ledSince = new HashMap<>();
+
   ShardBuilder(
       Jobs jobs,
       Status status,
@@ -72,6 +78,7 @@ final class ShardBuilder {
       Disk disk,
       NodeDirectory directory,
       RaftStore raft) {
+    this.jobs = jobs;
     this.status = status;
     this.volumes = volumes;
     this.disk = disk;
@@ -106,7 +113,6 @@ final class ShardBuilder {
     building.lock();
     try {
       Disk.delete(work);
-      Disk.delete(ready(directory, order.shard));
       Disk.access(work, () -> disk.fileSystem().createDirectories(work));
       String series = order.series;
       List<String> losses = new ArrayList<>();
@@ -127,6 +133,9 @@ final class ShardBuilder {
         losses.addAll(fitTables(order, origin, work));
       }
       cancellation.run();
+      // An earlier result may be the shard's only copy, so it stays until this one is complete.
+      Disk.delete(ready(directory, order.shard));
+      ledSince.remove(order.shard);
       Disk.rename(work, ready(directory, order.shard));
       return losses.toArray(String[]::new);
     } finally {
@@ -192,15 +201,19 @@ final class ShardBuilder {
         .conform(Layout.slotsOf(order.slots, order.shard), move == null ? 0 : move.attempt());
   }
 
-  /// Deletes built shards that are not needed, since the shard has a leader.
+  /// Deletes built shards that are not needed, since the shard has had a leader for some time. A
+  /// brief one does not stop a recovery, and a stale layout may not show its commit yet.
   void tick() {
     if (!building.tryLock()) {
       return;
     }
     try {
       Disk.delete(directory.state().resolve("restoring"));
-      for (Layout.Shard shard : status.replicas().first().data().layout().shards()) {
-        if (shard.founder() == 0 && status.lead(shard.id()).isPresent()) {
+      Replica first = status.replicas().first();
+      for (Layout.Shard shard : first.data().layout().shards()) {
+        if (!first.isFresh() || shard.founder() != 0 || status.lead(shard.id()).isEmpty()) {
+          ledSince.remove(shard.id());
+        } else if (jobs.hasExpired(ledSince.computeIfAbsent(shard.id(), _ -> System.nanoTime()))) {
           Disk.delete(ready(directory, shard.id()));
         }
       }

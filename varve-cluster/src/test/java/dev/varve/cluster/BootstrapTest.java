@@ -76,6 +76,16 @@ final class BootstrapTest {
   }
 
   @Test
+  void a_member_starts_without_the_key_that_it_joined_with() throws IOException {
+    try (DeclaredCluster cluster = new DeclaredCluster(root, 1)) {
+      cluster.directory(0).init(cluster.places.getFirst());
+      Files.delete(cluster.key);
+      cluster.start(0);
+      assertTrue(cluster.node(0).isRunning());
+    }
+  }
+
+  @Test
   void a_node_of_cluster_version_1_cannot_move() throws IOException {
     NodeDirectory directory = new NodeDirectory(root);
     NodeFile first = DeclaredCluster.place(Nodes.HOST);

@@ -31,6 +31,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.Gatherers;
@@ -46,9 +47,16 @@ final class ClusterBackupTest {
   @TempDir Path root;
 
   static BackupInfo backUp(TestCluster cluster, int node) {
-    String report = cluster.call(node, "CLUSTER BACKUP nightly");
-    assertTrue(report.startsWith("{"), report);
-    return JsonMapper.shared().readValue(report, BackupReport.class).backup();
+    AtomicReference<String> report = new AtomicReference<>("");
+    // An election fails a backup, which then uses no number.
+    Nodes.await(
+        report::get,
+        () ->
+            !report
+                .updateAndGet(_ -> cluster.call(node, "CLUSTER BACKUP nightly"))
+                .matches("-.*(try again|has no leader|does not respond).*"));
+    assertTrue(report.get().startsWith("{"), report::get);
+    return JsonMapper.shared().readValue(report.get(), BackupReport.class).backup();
   }
 
   /// Copies one node's backups into another's directory.
@@ -123,6 +131,7 @@ final class ClusterBackupTest {
       assertEquals("value", next.call(0, "KV.GET plain key"));
       assertContains("reader", next.call(0, "ACL USERS"));
       assertContains("another cluster", next.call(0, "CLUSTER BACKUP nightly"));
+      assertContains("--backup 2", next.call(0, "CLUSTER RECOVER 1 ACCEPT-DATA-LOSS nightly"));
     }
   }
 
@@ -157,6 +166,56 @@ final class ClusterBackupTest {
       assertEquals(5, backUp(cluster, 0).number());
       assertContains(
           "\"problems\":[],\"notices\":[]", cluster.call(0, "CLUSTER BACKUPS nightly CHECK"));
+    }
+  }
+
+  private static List<Long> scheduled(TestCluster cluster, int node) {
+    String list =
+        cluster.call(node, "CLUSTER BACKUPS scheduled-" + cluster.directory(0).clusterId());
+    // The list fails before the first backup, and if a manifest is pruned while it is read.
+    return list.startsWith("[")
+        ? Stream.of(JsonMapper.shared().readValue(list, BackupInfo[].class))
+            .map(BackupInfo::number)
+            .toList()
+        : List.of();
+  }
+
+  private static boolean reportsBackups(TestCluster cluster, int node) {
+    return !cluster.call(node, "INFO persistence").contains("last_backup_time:0");
+  }
+
+  @Test
+  @Tag("acceptance")
+  void the_schedule_follows_the_leader_and_prunes() {
+    try (TestCluster cluster = new TestCluster(root)) {
+      cluster.memory = "48MiB";
+      cluster.settings =
+          config ->
+              config
+                  .with("backup-shards", "true")
+                  .with("backup-interval", "1s")
+                  .with("backup-keep", "2");
+      cluster.add(0, false);
+      cluster.add(1, false);
+      cluster.awaitHealthy(2);
+      cluster.rebalance("SHARDS 2");
+      for (int leader = 0; leader < 2; leader++) {
+        int node = leader;
+        Nodes.await(
+            () -> cluster.call(0, "INFO persistence") + cluster.call(1, "INFO persistence"),
+            () -> {
+              if (!cluster.self(node).isLeader()) {
+                cluster.call(0, "CLUSTER TRANSFER " + cluster.address(node));
+              }
+              return reportsBackups(cluster, node) && !reportsBackups(cluster, 1 - node);
+            });
+      }
+      Nodes.await(
+          () -> scheduled(cluster, 0).toString(),
+          () -> {
+            List<Long> kept = scheduled(cluster, 0);
+            return kept.size() == 2 && kept.getFirst() > 1;
+          });
     }
   }
 

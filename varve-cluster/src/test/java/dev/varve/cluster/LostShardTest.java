@@ -2,15 +2,27 @@ package dev.varve.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.cluster.group.Tuning;
+import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.storage.Disk;
+import dev.varve.kv.ByteSize;
+import dev.varve.kv.UsageException;
 import dev.varve.server.client.RespClient;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.datatype.Slots;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -24,7 +36,11 @@ final class LostShardTest {
   private TestCluster cluster;
 
   private void create(int nodes, String shards) {
-    cluster = new TestCluster(root);
+    create(TestCluster.QUICK, nodes, shards);
+  }
+
+  private void create(Tuning tuning, int nodes, String shards) {
+    cluster = new TestCluster(root, tuning);
     cluster.memory = "48MiB";
     IntStream.range(0, nodes).forEach(node -> cluster.add(node, false));
     cluster.awaitHealthy(nodes);
@@ -132,6 +148,89 @@ final class LostShardTest {
     cluster.awaitHealthy(3);
     move(leaves, lost);
     assertEquals("new", cluster.call(0, "GET " + leaves));
+  }
+
+  private boolean hasLeader(int shard) {
+    return cluster.node(0).replicas().stream()
+        .anyMatch(each -> each.shard() == shard && each.isLeader() && each.isReachable());
+  }
+
+  @Test
+  @Tag("soak")
+  void a_built_shard_outlasts_a_brief_return_of_the_lost_node() throws IOException {
+    create(3, "SHARDS 3 REPLICAS 1");
+    int lost =
+        IntStream.rangeClosed(1, 3)
+            .filter(shard -> nodesOf(shard, 3).equals(List.of(2)))
+            .findFirst()
+            .orElseThrow();
+    cluster.call(0, "SET " + key(lost, 0) + " old");
+    ClusterBackupTest.backUp(cluster, 0);
+    cluster.stop(2);
+    ClusterBackupTest.copy(cluster.backups(2), cluster.backups(0));
+    BooleanSupplier deleted =
+        () ->
+            IntStream.range(0, 2)
+                .noneMatch(node -> Files.exists(ShardBuilder.ready(cluster.directory(node), lost)));
+    cluster.onStep =
+        step -> {
+          if (step.equals("shard-built")) {
+            cluster.start(2);
+            Nodes.await(() -> "no leader", () -> hasLeader(lost));
+            assertFalse(Waits.until(Duration.ofSeconds(2), deleted));
+            cluster.stop(2);
+            Nodes.await(() -> "a leader", () -> !hasLeader(lost));
+          }
+        };
+    String report = recover(0, lost + " ACCEPT-DATA-LOSS nightly");
+    assertTrue(report.startsWith("[restored shard"), report);
+    assertEquals("old", cluster.call(0, "GET " + key(lost, 0)));
+  }
+
+  @Test
+  @Tag("soak")
+  void a_shard_whose_majority_is_about_to_elect_a_leader_is_not_recovered() {
+    Duration slow = Duration.ofSeconds(4);
+    create(new Tuning(slow, slow.multipliedBy(2), ByteSize.ofBytes(64 << 10)), 5, "SHARDS 5");
+    int shard =
+        IntStream.rangeClosed(1, 5)
+            .filter(each -> !nodesOf(each, 5).contains(0))
+            .findFirst()
+            .orElseThrow();
+    List<Integer> nodes = nodesOf(shard, 5);
+    nodes.stream().limit(2).forEach(cluster::stop);
+    Nodes.await(() -> "a leader", () -> !hasLeader(shard));
+    cluster.start(nodes.getFirst());
+    Nodes.await(
+        () -> "the node is not back",
+        () ->
+            cluster.node(0).replicas().stream()
+                    .filter(each -> each.shard() == 0 && each.isReachable())
+                    .count()
+                == 4);
+    Set<String> steps = ConcurrentHashMap.newKeySet();
+    cluster.onStep = steps::add;
+    String refusal = recover(0, shard + " ACCEPT-DATA-LOSS");
+    assertTrue(refusal.contains("needs no recovery"), refusal);
+    assertFalse(steps.contains("shard-built"));
+  }
+
+  @Test
+  void a_node_does_not_start_until_an_interrupted_recovery_is_repeated() {
+    cluster = new TestCluster(root);
+    cluster.add(0, false);
+    cluster.call(0, "SET kept 1");
+    cluster.stop(0);
+    NodeDirectory directory = cluster.directory(0);
+    assertThrows(UsageException.class, () -> new Refounding(directory).recover(0));
+    assertFalse(Files.exists(ShardBuilder.ready(directory, 0)));
+    new Refounding(directory).recover(1);
+    // Undoes the last step.
+    Disk.rename(directory.shard(0), ShardBuilder.ready(directory, 0));
+    assertThrows(UsageException.class, () -> cluster.start(0));
+    new Refounding(directory).recover(1);
+    cluster.start(0);
+    assertEquals("1", cluster.call(0, "GET kept"));
   }
 
   @Test

@@ -23,6 +23,10 @@ import java.util.logging.Logger;
 final class TestCluster implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger("dev.varve");
 
+  /// Elects soon and takes snapshots often.
+  static final Tuning QUICK =
+      new Tuning(Duration.ofSeconds(1), Duration.ofSeconds(2), ByteSize.ofBytes(64 << 10));
+
   String memory = "16MiB";
   String disk = "0";
 
@@ -32,6 +36,7 @@ final class TestCluster implements AutoCloseable {
   /// Whether the other nodes serve it too, on any free port.
   boolean sql;
 
+  UnaryOperator<ServerConfig> settings = same -> same;
   UnaryOperator<Address> route = same -> same;
   volatile Consumer<String> onStep = _ -> {};
   KeyProvider keys;
@@ -39,10 +44,8 @@ final class TestCluster implements AutoCloseable {
   private final Tuning tuning;
   private final Map<Integer, ClusterNode> running = new TreeMap<>();
 
-  /// Creates a cluster that takes snapshots often.
   TestCluster(Path root) {
-    this(
-        root, new Tuning(Duration.ofSeconds(1), Duration.ofSeconds(2), ByteSize.ofBytes(64 << 10)));
+    this(root, QUICK);
   }
 
   TestCluster(Path root, Tuning tuning) {
@@ -109,7 +112,9 @@ final class TestCluster implements AutoCloseable {
             route,
             same -> same,
             step -> onStep.accept(step));
-    running.put(node, ClusterNode.start(directory(node), config(node), tuning, environment));
+    running.put(
+        node,
+        ClusterNode.start(directory(node), settings.apply(config(node)), tuning, environment));
   }
 
   void stop(int node) {

@@ -6,9 +6,15 @@ import tools.jackson.databind.json.JsonMapper;
 /// The backup that a cluster was created from. It is one value in shard 0.
 ///
 /// @param name the series in each node's `backup-dir`
+/// @param made the time of the backup's cut, in milliseconds since 1970
 /// @param cluster the id of the cluster that was backed up
 /// @param pending whether data shards are still to be loaded
-public record Restoration(String name, long number, UUID cluster, boolean pending) {
+public record Restoration(String name, long number, long made, UUID cluster, boolean pending) {
+  /// Returns a copy for a cluster that has loaded all its shards.
+  public Restoration done() {
+    return new Restoration(name, number, made, cluster, false);
+  }
+
   static Restoration parse(byte[] stored) {
     return JsonMapper.shared().readValue(stored, Restoration.class);
   }

@@ -167,9 +167,9 @@ public final class Maintenance implements Executor, AutoCloseable {
 
   private void backupAndPrune() {
     if (shards != null && config.number(Setting.BACKUP_SHARDS) == 1) {
-      if (shards.backUpOnSchedule((int) config.number(Setting.BACKUP_KEEP))) {
-        backupStatus.updateAndGet(last -> last.after(null));
-      }
+      boolean leads = shards.backUpOnSchedule((int) config.number(Setting.BACKUP_KEEP));
+      // A former leader must not report its last failure, or an ever older success, for good.
+      backupStatus.updateAndGet(last -> leads ? last.after(null) : new Status(0, null));
       return;
     }
     backup(SCHEDULED, BackupOptions.defaults());
