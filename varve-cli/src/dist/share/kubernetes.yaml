@@ -70,6 +70,8 @@ spec:
             - cluster
             - run
             - --key=/etc/varve/cluster.key
+            # To survive the loss of this volume, mount another one for backups.
+            - --backup-dir=/data/backups
             - --host=$(POD).varve.$(NAMESPACE).svc
             - --peers
             - varve-0.varve.$(NAMESPACE).svc

@@ -11,8 +11,6 @@ import dev.varve.cluster.group.Waits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,6 +68,7 @@ final class ShippedNodeTest {
                 .map(word -> word.replaceAll("[^=]+\\.svc", "localhost"))
                 .map(
                     word -> word.replace("/etc/varve/cluster.key", key).replace("/data/node", data))
+                .filter(word -> !word.startsWith("--backup-dir"))
                 .toList(),
             probes);
     assertTrue(second.contains(" localhost:"), second);
@@ -79,7 +78,7 @@ final class ShippedNodeTest {
 
   /// Runs a node on free ports until the probes pass, and returns its status.
   private String run(List<String> command, List<String> probes) throws IOException {
-    List<Integer> ports = freePorts();
+    List<Integer> ports = List.of(FreePorts.next(), FreePorts.next(), FreePorts.next());
     List<String> line = new ArrayList<>(command);
     line.addAll(
         List.of(
@@ -87,6 +86,7 @@ final class ShippedNodeTest {
             "--peer-port=" + ports.get(1),
             "--http-port=" + ports.get(2),
             "--backup-dir=" + root.resolve("backups"),
+            "--set=store.disk=1GiB",
             "--set=audit-file=" + root.resolve("audit.jsonl")));
     Interruption interruption = new Interruption();
     ByteArrayOutputStream output = new ByteArrayOutputStream();
@@ -108,19 +108,11 @@ final class ShippedNodeTest {
       assertFalse(exit.isDone(), () -> output.toString(UTF_8));
       Ran doctor = Ran.varve("-d", root.resolve("data").toString(), "doctor");
       assertTrue(doctor.text().contains("cannot lose a node"), doctor::toString);
+      assertTrue(doctor.text().contains("not the node: with 1 shard,"), doctor::toString);
       return Ran.varve(status).text();
     } finally {
       interruption.ask();
       exit.join();
-    }
-  }
-
-  private static List<Integer> freePorts() throws IOException {
-    InetAddress loopback = InetAddress.getLoopbackAddress();
-    try (ServerSocket a = new ServerSocket(0, 1, loopback);
-        ServerSocket b = new ServerSocket(0, 1, loopback);
-        ServerSocket c = new ServerSocket(0, 1, loopback)) {
-      return List.of(a.getLocalPort(), b.getLocalPort(), c.getLocalPort());
     }
   }
 

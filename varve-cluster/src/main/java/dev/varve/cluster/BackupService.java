@@ -98,9 +98,13 @@ final class BackupService implements ShardBackups, AutoCloseable {
       return false;
     }
     String name = Maintenance.SCHEDULED + "-" + status.formation().id();
-    var _ = backup(name, false);
-    var _ = prune(name, BackupRetention.ofLast(keep));
-    return true;
+    try {
+      var _ = backup(name, false);
+      var _ = prune(name, BackupRetention.ofLast(keep));
+      return true;
+    } catch (CancellationException e) {
+      return false; // The next leader takes the next backup.
+    }
   }
 
   @Override
