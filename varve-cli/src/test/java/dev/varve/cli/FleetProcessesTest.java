@@ -8,8 +8,6 @@ import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sync.Sync;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -159,12 +157,6 @@ final class FleetProcessesTest {
     return ran.code() == 0 ? Long.parseLong(ran.lines().getLast()) : -1;
   }
 
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
-  }
-
   private void kill(Process process) throws Exception {
     assertTrue(process.isAlive(), "a process has ended by itself");
     process.destroyForcibly().waitFor();
@@ -185,8 +177,8 @@ final class FleetProcessesTest {
 
   private void setUp() throws Exception {
     Fleet.createCertificate(directory);
-    port = freePort();
-    pgPort = freePort();
+    port = FreePorts.next();
+    pgPort = FreePorts.next();
     try (Database database = Database.open(directory.resolve("base"));
         Session admin = database.session()) {
       while (devices.size() < 10) {

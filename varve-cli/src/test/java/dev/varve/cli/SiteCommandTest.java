@@ -11,13 +11,9 @@ import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.net.Address;
 import dev.varve.cluster.net.ClusterKey;
 import dev.varve.server.config.ServerConfig;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -30,23 +26,15 @@ final class SiteCommandTest {
   private static final Logger LOG = Logger.getLogger("dev.varve.cluster");
 
   private final ClusterKey key = ClusterKey.generate();
-  private int lastPort = new Random().nextInt(16_100, 19_000);
   @TempDir Path root;
-
-  /// Returns a port below the ephemeral range, so that no client takes it first.
-  private int freePort() {
-    try (ServerSocket socket = new ServerSocket(++lastPort, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      return freePort();
-    }
-  }
 
   private ClusterNode start(String name) {
     LOG.setLevel(Level.SEVERE);
     NodeDirectory directory = new NodeDirectory(root.resolve(name));
     directory.init(
-        new NodeFile(new Address("127.0.0.1", freePort()), freePort(), false, List.of()), key);
+        new NodeFile(
+            new Address("127.0.0.1", FreePorts.next()), FreePorts.next(), false, List.of()),
+        key);
     ServerConfig config =
         ServerConfig.defaults()
             .with("http-port", "off")

@@ -54,11 +54,11 @@ public final class ClusterNode implements AutoCloseable {
   private static final int TICK_MILLIS = 200;
 
   final Discovery discovery;
+  final Replicas replicas;
   private final NodeDirectory directory;
   private final ServerConfig config;
   private final Deque<Runnable> closers;
   private final Network network;
-  private final Replicas replicas;
   private final Peers peers;
   private final Status status;
   private final ShardService sharding;

@@ -86,6 +86,13 @@ final class AnyNodeTest {
         List.of(follower), "any", "varve?user=default&options=-c%20follower_reads=" + mode);
   }
 
+  /// Logins and stale reads see only what the follower has applied.
+  private void awaitFollower() throws SQLException {
+    try (Connection reader = reader("linearizable")) {
+      run(reader, "SELECT count(*) FROM log");
+    }
+  }
+
   private boolean isOnLeader(Connection connection) throws SQLException {
     int pid = connection.unwrap(PGConnection.class).getBackendPID();
     return nodes.onLeader("SELECT count(*) FROM pg_stat_activity WHERE pid = " + pid).equals("1");
@@ -154,6 +161,7 @@ final class AnyNodeTest {
     nodes.onLeader(
         "DROP ROLE IF EXISTS ann, clerk; CREATE ROLE clerk; CREATE USER ann PASSWORD 'secret' IN"
             + " ROLE clerk; ALTER ROLE ann SET follower_reads = linearizable");
+    awaitFollower();
     String login = "varve?user=ann&password=secret";
     try (Connection ann = nodes.connect(List.of(follower), "secondary", login)) {
       run(ann, "SET ROLE clerk");
@@ -208,6 +216,7 @@ final class AnyNodeTest {
   void a_reader_moves_with_its_prepared_statements_when_a_query_needs_the_leader()
       throws Exception {
     nodes.onLeader("CREATE SEQUENCE IF NOT EXISTS tickets");
+    awaitFollower();
     for (String query :
         List.of(
             "SELECT nextval('tickets') > 0",

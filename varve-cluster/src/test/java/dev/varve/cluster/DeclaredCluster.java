@@ -3,14 +3,12 @@ package dev.varve.cluster;
 import dev.varve.cluster.group.Tuning;
 import dev.varve.cluster.net.Address;
 import dev.varve.cluster.storage.Disk;
-import dev.varve.kv.ByteSize;
 import dev.varve.server.client.RespClient;
 import dev.varve.server.cluster.Addresses;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.config.ServerConfig;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,13 +26,12 @@ import java.util.stream.IntStream;
 /// Nodes in the test's own process that start as `cluster run` starts them.
 final class DeclaredCluster implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger("dev.varve");
-  private static final Tuning TUNING =
-      new Tuning(Duration.ofSeconds(1), Duration.ofSeconds(2), ByteSize.ofBytes(64 << 10));
 
   /// The peer list is made of these.
   final List<NodeFile> places = new ArrayList<>();
 
   Path key;
+  Tuning tuning = TestCluster.QUICK;
   private final Path root;
   private final Map<Integer, CompletableFuture<ClusterNode>> started = new TreeMap<>();
   private final Set<Integer> cancelled = ConcurrentHashMap.newKeySet();
@@ -83,7 +80,7 @@ final class DeclaredCluster implements AutoCloseable {
       started.put(
           node,
           CompletableFuture.supplyAsync(
-              () -> bootstrap.start(config, TUNING, () -> cancelled.contains(node)),
+              () -> bootstrap.start(config, tuning, () -> cancelled.contains(node)),
               Thread.ofPlatform()::start));
     }
   }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -42,13 +43,14 @@ final class KeyRotationTest {
       west.catchUp();
 
       link.cutAfter(0);
-      assertTrue(east.call("CLUSTER ROTATEKEY").contains("the key is unchanged"));
+      Nodes.await(
+          () -> "no refusal",
+          () -> east.call("CLUSTER ROTATEKEY").contains("the key is unchanged"));
       link.heal();
       west.catchUp();
 
       CompletableFuture<String> rotation =
-          CompletableFuture.supplyAsync(
-              () -> west.call("CLUSTER ROTATEKEY"), Thread.ofPlatform()::start);
+          CompletableFuture.supplyAsync(() -> rotate(west), Thread.ofPlatform()::start);
       AtomicInteger written = new AtomicInteger();
       Nodes.await(
           () -> "the rotation does not end",
@@ -78,6 +80,14 @@ final class KeyRotationTest {
       west.catchUp();
       assertEquals(written.toString(), west.call("GET last"));
     }
+  }
+
+  /// Repeats the command, which fails while a connection that was cut has yet to be replaced.
+  private static String rotate(TestSite site) {
+    AtomicReference<String> reply = new AtomicReference<>("");
+    Nodes.await(
+        reply::get, () -> !reply.updateAndGet(_ -> site.call("CLUSTER ROTATEKEY")).startsWith("-"));
+    return reply.get();
   }
 
   /// Three rotations take their steps on three nodes in a random order, and stop if they fail.

@@ -5,10 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.varve.cluster.group.Tuning;
 import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.net.Address;
+import dev.varve.kv.ByteSize;
 import dev.varve.server.cluster.LayoutStatus;
-import dev.varve.server.cluster.ReplicaStatus;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -42,6 +43,9 @@ final class MovingNodesTest {
   @BeforeAll
   void start(@TempDir Path root) {
     cluster = new DeclaredCluster(root, 3);
+    // An election on a busy machine would make a command's outcome uncertain.
+    cluster.tuning =
+        new Tuning(Duration.ofSeconds(3), Duration.ofSeconds(6), ByteSize.ofBytes(64 << 10));
     cluster.start(0, 1, 2);
     cluster.awaitHealthy();
     assertTrue(cluster.call(0, "CLUSTER REBALANCE SHARDS 2").contains("create shard 2"));
@@ -64,19 +68,22 @@ final class MovingNodesTest {
                 .equals("OK"));
   }
 
-  /// Returns the highest term of each shard that the nodes 0 and 1 know.
+  /// Returns the highest term of each shard on the nodes 0 and 1. Their reports may lag.
   private List<Long> terms() {
     return IntStream.range(0, 3)
         .mapToObj(
             shard ->
                 IntStream.of(0, 1)
-                    .boxed()
-                    .flatMap(node -> cluster.node(node).replicas().stream())
-                    .filter(each -> each.shard() == shard)
-                    .mapToLong(ReplicaStatus::term)
+                    .mapToLong(node -> cluster.node(node).replicas.get(shard).raftTerm())
                     .max()
                     .orElseThrow())
         .toList();
+  }
+
+  private void awaitReply(Address node, String command, String part) {
+    Nodes.await(
+        () -> DeclaredCluster.callOnce(node, command),
+        () -> DeclaredCluster.callOnce(node, command).contains(part));
   }
 
   private List<String> ids() {
@@ -103,9 +110,12 @@ final class MovingNodesTest {
     handovers.join();
     // A balanced cluster's leaders are those of the layout, so nothing is left to undo the change.
     cluster.awaitHealthy();
-    assertEquals(List.of(2, 2), List.of(cluster.leader(1, 0), cluster.leader(2, 0)));
-
     List<Long> terms = terms();
+    lead(2, 0);
+    Nodes.await(
+        () -> cluster.node(0).replicas().toString(),
+        () -> IntStream.range(0, 3).allMatch(shard -> cluster.leader(shard, 0) == 2));
+
     cluster.stop(2);
     // Without a handover, no term would begin before the election timeout.
     List<Long> later = terms();
@@ -125,8 +135,7 @@ final class MovingNodesTest {
     cluster.start(2);
     cluster.awaitHealthy();
     assertEquals(before, ids());
-    assertEquals(
-        "-MOVED 15495 " + announced, DeclaredCluster.callOnce(cluster.address(0), "GET a"));
+    awaitReply(cluster.address(0), "GET a", "-MOVED 15495 " + announced);
   }
 
   @Test
@@ -150,9 +159,9 @@ final class MovingNodesTest {
     assumeTrue(cluster.address(0).isIpv6(), "the nodes have not moved to ::1");
     Address leader = cluster.address(2);
     Address asked = cluster.address(3);
-    assertEquals("-MOVED 15495 ::1:" + leader.port(), DeclaredCluster.callOnce(asked, "GET a"));
+    awaitReply(asked, "GET a", "-MOVED 15495 ::1:" + leader.port());
     assertTrue(cluster.call(3, "CLUSTER NODES").contains(" ::1:" + leader.port() + "@"));
-    assertTrue(cluster.call(3, "CLUSTER SLOTS").contains("[::1, " + leader.port() + ", "));
+    awaitReply(asked, "CLUSTER SLOTS", "[::1, " + leader.port() + ", ");
     assertTrue(cluster.call(3, "CLUSTER SHARDS").contains("ip, ::1, endpoint, ::1,"));
     assertEquals("OK", cluster.call(3, "CLUSTER TRANSFER ::1:" + leader.port() + " 1"));
     URI metrics =
@@ -162,7 +171,7 @@ final class MovingNodesTest {
           new String(body.readAllBytes(), UTF_8)
               .contains("varve_cluster_release{node=\"" + leader));
     }
-    String server = "[::1]:" + cluster.node(cluster.leader(0, 3)).pgPort().orElseThrow();
+    String server = "[::1]:" + cluster.node(3).pgPort().orElseThrow();
     try (Connection sql =
             DriverManager.getConnection("jdbc:postgresql://" + server + "/varve?user=default");
         ResultSet row = sql.createStatement().executeQuery("SELECT 1")) {

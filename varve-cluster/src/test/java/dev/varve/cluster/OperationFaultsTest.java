@@ -104,7 +104,9 @@ final class OperationFaultsTest {
                           each.self() ? each.isLeader() : each.problem().contains("disk space")));
       assertEquals("OK", cluster.call(1, "MSET a 1 b 2"));
       assertEquals("503 the node is low on disk space", readiness(cluster, 0));
-      assertTrue(cluster.call(1, "CLUSTER TRANSFER " + cluster.address(0)).contains("disk space"));
+      Nodes.await(
+          () -> "the handover is not refused",
+          () -> cluster.call(1, "CLUSTER TRANSFER " + cluster.address(0)).contains("disk space"));
       cluster.awaitBalanced();
 
       ShortDisk.leave(cluster.path(1), 200 << 20);
@@ -114,7 +116,8 @@ final class OperationFaultsTest {
 
       ShortDisk.free(cluster.path(0));
       awaitView(cluster, 0, each -> each.self() && each.problem().isEmpty());
-      Nodes.await(() -> "writes do not resume", () -> cluster.call(0, "INCR b").equals("3"));
+      Nodes.await(() -> "writes do not resume", () -> cluster.call(0, "SET a 3").equals("OK"));
+      assertEquals("[3, 2]", cluster.call(0, "MGET a b"));
     }
   }
 
