@@ -94,8 +94,10 @@ final class BaseRows {
 
   void apply(List<Outbox.Change> changes, SeriesPlaces places) {
     boolean series = shape.identity() == RowIdentity.SERIES;
-    Map<Place, byte @Nullable []> known = series ? findInSeries(changes) : new HashMap<>();
+    Map<Place, byte @Nullable []> known =
+        series ? findInSeries(changes, places.moves) : new HashMap<>();
     if (series) {
+      followMoves(changes, places.moves, known);
       findMoved(changes, places, known);
     }
     List<Outbox.Change> inserts = new ArrayList<>();
@@ -110,22 +112,38 @@ final class BaseRows {
         inserts.add(change);
       }
       if (series && !change.deleted()) {
-        stored.add(place(change));
-        newest = Math.max(newest, place(change).time());
-      } else if (series && key != null) {
-        removed.add(place(change));
+        newest = Math.max(newest, shape.time(change));
+      }
+      if (series && change.firstTime() == null && (!change.deleted() || key != null)) {
+        (change.deleted() ? removed : stored).add(place(change));
       }
     }
     // Deletions go first, in case the base has a unique index of its own.
     inserts.forEach(this::insert);
   }
 
-  /// Adds to `known` the rows that the table has at another time than the batch names.
+  /// Adds to `known` the rows from before the first sync that have another time on the base, unless
+  /// the batch deletes them there.
+  private void followMoves(
+      List<Outbox.Change> changes, SeriesMoves moves, Map<Place, byte @Nullable []> known) {
+    Set<Place> named = new HashSet<>();
+    changes.forEach(change -> named.add(place(change)));
+    for (Outbox.Change change : changes) {
+      Long time = moves.find(change);
+      if (time != null && named.add(new Place(time, change.syncId()))) {
+        known.putIfAbsent(place(change), known.get(new Place(time, change.syncId())));
+      }
+    }
+  }
+
+  /// Adds to `known` the later rows that the table has at another time than the batch names.
   private void findMoved(
       List<Outbox.Change> changes, SeriesPlaces places, Map<Place, byte @Nullable []> known) {
     Map<Long, Place> wanted = new HashMap<>();
     for (Outbox.Change change : changes) {
-      if (change.action() != Outbox.Action.DELETE_AT && places.find(change.syncId()) != null) {
+      if (change.firstTime() == null
+          && change.action() != Outbox.Action.DELETE_AT
+          && places.find(change.syncId()) != null) {
         wanted.put(change.syncId(), place(change));
       }
     }
@@ -163,8 +181,7 @@ final class BaseRows {
   }
 
   private Place place(Outbox.Change change) {
-    return new Place(
-        DateTimes.micros(requireNonNull(change.row()[shape.key().getFirst()])), change.syncId());
+    return new Place(shape.time(change), change.syncId());
   }
 
   private byte @Nullable [] findByKey(Outbox.Change change) {
@@ -177,14 +194,17 @@ final class BaseRows {
   }
 
   /// Finds the stored rows of a batch. Rows that arrive in order of time need no search.
-  private Map<Place, byte @Nullable []> findInSeries(List<Outbox.Change> changes) {
+  private Map<Place, byte @Nullable []> findInSeries(
+      List<Outbox.Change> changes, SeriesMoves moves) {
     Map<Place, byte @Nullable []> keys = new HashMap<>();
     TreeSet<Long> times = new TreeSet<>();
     for (Outbox.Change change : changes) {
-      Place place = place(change);
-      if (place.time() <= newest) {
-        keys.put(place, null);
-        times.add(place.time());
+      long named = shape.time(change);
+      for (long time : new long[] {named, Objects.requireNonNullElse(moves.find(change), named)}) {
+        if (time <= newest) {
+          keys.put(new Place(time, change.syncId()), null);
+          times.add(time);
+        }
       }
     }
     int[] columns = {table.timeColumn(), device, syncId};

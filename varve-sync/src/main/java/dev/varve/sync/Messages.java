@@ -2,6 +2,7 @@ package dev.varve.sync;
 
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.Outbox;
+import dev.varve.sql.storage.RowIdentity;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -11,6 +12,7 @@ import java.util.function.LongConsumer;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
+import org.jspecify.annotations.Nullable;
 
 /// The messages that a device passes to `sync_receive`, and the replies. A message is a version, a
 /// kind, the length of its body, and the body in zlib format.
@@ -94,7 +96,16 @@ final class Messages {
           rows,
           i -> changes.get(i).deleted() && !inKey ? null : changes.get(i).row()[column]);
     }
+    if (shape.identity() == RowIdentity.SERIES) {
+      ColumnCodec.write(body, SqlType.BIGINT, rows, i -> shift(shape, changes.get(i)));
+    }
     return seal(BATCH, body);
+  }
+
+  /// Returns how far a row has moved since the first sync, which compresses better than the time.
+  private static @Nullable Long shift(Shape shape, Outbox.Change change) {
+    Long first = change.firstTime();
+    return first == null ? null : shape.time(change) - first;
   }
 
   static byte[] seal(int kind, Bytes.Out body) {

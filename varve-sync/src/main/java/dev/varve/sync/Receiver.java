@@ -3,6 +3,7 @@ package dev.varve.sync;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.Outbox;
+import dev.varve.sql.storage.RowIdentity;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -96,7 +97,7 @@ final class Receiver {
               () -> statements.run(c -> new SeriesPlaces(c, shape, header.origin(), changes)));
       BaseRows rows =
           statements.as(base.owner(), () -> statements.run(c -> apply(c, changes, newest, places)));
-      var _ = statements.as(null, () -> statements.run(context -> count(context, rows, places)));
+      var _ = statements.as(null, () -> statements.run(c -> count(c, changes, rows, places)));
     }
     return new byte[] {Messages.VERSION};
   }
@@ -114,7 +115,7 @@ final class Receiver {
       if (!((ids == null ? Long.valueOf(0) : ids[i]) instanceof Long id)) {
         throw Bytes.invalid("a sync id is null");
       }
-      changes.add(new Outbox.Change(actions[i], id, new Object[width]));
+      changes.add(new Outbox.Change(actions[i], id, null, new Object[width]));
     }
     for (int column = 0; column < width; column++) {
       SqlType type = BaseTable.type(statements.schema(), shape.fields().get(column));
@@ -124,6 +125,16 @@ final class Receiver {
           throw Bytes.invalid("a key is null");
         }
         changes.get(i).row()[column] = values[i];
+      }
+    }
+    if (shape.identity() == RowIdentity.SERIES) {
+      @Nullable Object[] shifts = ColumnCodec.read(in, SqlType.BIGINT, count);
+      for (int i = 0; i < count; i++) {
+        if (shifts[i] instanceof Long shift) {
+          Outbox.Change each = changes.get(i);
+          long first = shape.time(each) - shift;
+          changes.set(i, new Outbox.Change(each.action(), each.syncId(), first, each.row()));
+        }
       }
     }
     return changes;
@@ -167,7 +178,9 @@ final class Receiver {
     return rows;
   }
 
-  private boolean count(StatementContext context, BaseRows rows, SeriesPlaces places) {
+  private boolean count(
+      StatementContext context, List<Outbox.Change> changes, BaseRows rows, SeriesPlaces places) {
+    places.moves.save(context, changes);
     places.save(context, rows.removed, rows.stored);
     DevicePosition position = new DevicePosition(context, shape);
     position.add("received", rows.added);

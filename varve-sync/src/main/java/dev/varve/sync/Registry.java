@@ -42,6 +42,11 @@ record Registry(Statements statements) {
             PRIMARY KEY (device, table_name, block))\
           """,
           """
+          CREATE TABLE varve_sync.moves_v1 (device text, table_name text, sync_id bigint,
+            first_time bigint, present_time bigint NOT NULL,
+            PRIMARY KEY (device, table_name, sync_id, first_time))\
+          """,
+          """
           CREATE VIEW varve_sync.status AS
             SELECT device, table_name, received, pending, lost, bytes, last_contact,
               now() - complete_at AS lag FROM varve_sync.positions_v1\

@@ -42,19 +42,26 @@ final class SeriesPlaces {
     BitSet absent = new BitSet();
   }
 
+  /// The rows from before the first sync, which the blocks leave out.
+  final SeriesMoves moves;
+
   private final Shape shape;
   private final long origin;
   private final Map<Long, Block> blocks = new HashMap<>();
 
   /// Reads the blocks of a batch. The caller has locked the device's position.
   ///
-  /// @param origin keeps the ids of a replaced device apart from those of its predecessor
+  /// @param origin keeps apart the ids that were given out before and after syncing was restarted
   SeriesPlaces(StatementContext context, Shape shape, long origin, List<Outbox.Change> changes) {
     this.shape = shape;
     this.origin = origin;
+    moves = new SeriesMoves(context, shape, changes);
     if (shape.identity() == RowIdentity.SERIES) {
-      changes.forEach(
-          change -> blocks.computeIfAbsent(number(change.syncId()), each -> read(context, each)));
+      changes.stream()
+          .filter(change -> change.firstTime() == null)
+          .forEach(
+              change ->
+                  blocks.computeIfAbsent(number(change.syncId()), each -> read(context, each)));
     }
   }
 

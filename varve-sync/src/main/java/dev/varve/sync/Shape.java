@@ -1,11 +1,15 @@
 package dev.varve.sync;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserTypes;
+import dev.varve.sql.storage.Outbox;
 import dev.varve.sql.storage.RowIdentity;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.CollatedType;
+import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.SqlException;
@@ -163,6 +167,11 @@ record Shape(
 
   static String name(String schema, String table) {
     return (schema.equals("public") ? "" : Parser.quote(schema) + ".") + Parser.quote(table);
+  }
+
+  /// Returns the time of a time series' row, in microseconds.
+  long time(Outbox.Change change) {
+    return DateTimes.micros(requireNonNull(change.row()[key.getFirst()]));
   }
 
   boolean hasSyncId() {

@@ -64,20 +64,49 @@ class MovedRowsTest {
     assertEquals(device.rows(ROWS), base.rows(ROWS));
   }
 
+  @Test
+  void a_backup_from_before_the_first_sync_repeats_no_moved_row() {
+    device.run(TABLE);
+    insert(device, 1, 9);
+    MemoryFileSystem backup = device.backUp();
+    sync(device);
+    for (int round = 0; round < 2; round++) {
+      device.run("UPDATE t SET ts = ts + (n - 3.5) * INTERVAL '1 day' WHERE n <= 6");
+      device.restart();
+      device.run("UPDATE t SET ts = ts + INTERVAL '1 hour' WHERE n IN (1, 7)");
+      sync(device);
+      assertEquals(device.rows(ROWS), base.rows(ROWS));
+      device.restore(backup);
+      startSyncing();
+      device.run("UPDATE t SET ts = to_timestamp(0) WHERE n = 2", "DELETE FROM t WHERE n = 3");
+      sync(device);
+      assertEquals(device.rows(ROWS), base.rows(ROWS));
+    }
+  }
+
+  /// Makes the device note its changes, without sending any.
+  private void startSyncing() {
+    device.database.outbox("t", "").close();
+  }
+
   /// The base keeps what the device has lost, so it has more rows, but none twice.
   @Test
   void random_changes_and_restores_repeat_no_row() {
     Random random = new Random(Long.getLong("varve.seed", 1));
     device.run(TABLE);
     insert(device, 1, 5);
-    sync(device);
+    MemoryFileSystem neverSynced = device.backUp();
+    startSyncing();
     MemoryFileSystem backup = device.backUp();
     int rows = 5;
     for (int step = 0; step < Integer.getInteger("varve.steps", 60); step++) {
       String some = " WHERE n % 3 = " + random.nextInt(3);
       switch (random.nextInt(10)) {
         case 0 -> backup = device.backUp();
-        case 1 -> device.restore(backup);
+        case 1 -> {
+          device.restore(random.nextBoolean() ? backup : neverSynced);
+          startSyncing();
+        }
         case 2 -> {
           rows += 2;
           insert(device, rows - 1, rows);

@@ -133,7 +133,19 @@ final class ChangeCapture {
     if (transaction.evicts) {
       evicted(context, old);
     } else {
+      if (moves && synced.hasFirstTime(table, old.key)) {
+        keepFirstTime(old.key);
+      }
       deleted(old.key, isSeries ? NO_KEY : requireNonNull(rows.latest(old)), moves);
+    }
+  }
+
+  /// The record outlasts a deletion of the row, whose mark needs it.
+  private void keepFirstTime(byte[] key) {
+    synced.hasFirstTimes = true;
+    Node node = lock(synced.firstTimeKey(table, key), 0);
+    if (latest(node) == null) {
+      transaction.write(node, SyncedTable.bytes(SeriesKey.of(key).time()), 0);
     }
   }
 
@@ -188,6 +200,12 @@ final class ChangeCapture {
     boolean lost = current.isUnsent(place) || (mark != null && !offered);
     if (mark != null) {
       transaction.write(lock(markKey, WriteSet.WRITE), null, 0);
+    }
+    if (synced.hasFirstTimes && synced.hasFirstTime(table, old.key)) {
+      Node first = lock(synced.firstTimeKey(table, old.key), 0);
+      if (latest(first) != null) {
+        transaction.write(first, null, 0);
+      }
     }
     if ((lost || offered || current.isInFlight(place)) && isSelected(context, old)) {
       Node node = lock(synced.key(SyncedTable.LOSSES), WriteSet.WRITE);

@@ -43,7 +43,11 @@ public final class Outbox implements AutoCloseable {
   }
 
   /// A row to store or to remove. A deletion needs only the [RowIdentity#columns].
-  public record Change(Action action, long syncId, @Nullable Object[] row) {
+  ///
+  /// @param firstTime for a row of a time series from before the first sync, the time that it had
+  ///   then, in microseconds; otherwise null
+  public record Change(
+      Action action, long syncId, @Nullable Long firstTime, @Nullable Object[] row) {
     public boolean deleted() {
       return action != Action.STORE;
     }

@@ -70,8 +70,8 @@ final class OutboxRead {
     return filter == null || (filter.evaluate(context, row) instanceof Boolean holds && holds);
   }
 
-  private void add(Action action, long syncId, @Nullable Object[] row) {
-    changes.add(new Outbox.Change(action, syncId, row));
+  private void add(Action action, long syncId, byte[] rowKey, @Nullable Object[] row) {
+    changes.add(new Outbox.Change(action, syncId, synced.firstTime(table, rowKey), row));
     bytes += 32 + Values.sizeOfAll(row);
   }
 
@@ -87,7 +87,7 @@ final class OutboxRead {
           state.backlog = Math.max(0, state.backlog - 1);
           @Nullable Object[] row = rows.row();
           if (selects(row)) {
-            add(Action.STORE, synced.numberId(table, key), row);
+            add(Action.STORE, synced.numberId(table, key), key, row);
           }
         }
         if (isFull()) {
@@ -128,17 +128,18 @@ final class OutboxRead {
 
   private void take(byte[] key, Mark mark) {
     long syncId = synced.markedId(key);
+    byte[] rowKey = synced.markedRow(table, key);
     if (mark.kind() == Mark.DELETED || mark.kind() == Mark.LEFT) {
       Action action = mark.kind() == Mark.LEFT ? Action.DELETE_AT : Action.DELETE;
-      add(action, syncId, RowCodec.decode(table, mark.keyRow()));
+      add(action, syncId, rowKey, RowCodec.decode(table, mark.keyRow()));
       return;
     }
-    @Nullable Object[] row = context.get(table, synced.markedRow(table, key), table.allColumns());
+    @Nullable Object[] row = context.get(table, rowKey, table.allColumns());
     if (row != null && selects(row)) {
-      add(Action.STORE, syncId, row);
+      add(Action.STORE, syncId, rowKey, row);
     } else if (row != null && mark.kind() == Mark.CHANGED) {
       // An earlier version may have passed the filter.
-      add(Action.DELETE, syncId, row);
+      add(Action.DELETE, syncId, rowKey, row);
     } else {
       bytes += key.length + 32;
     }

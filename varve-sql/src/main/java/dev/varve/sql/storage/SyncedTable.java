@@ -36,6 +36,7 @@ final class SyncedTable {
   static final byte MARK = 4;
   static final byte RUN = 5;
   static final byte FIXED_ID = 6;
+  static final byte FIRST_TIME = 7;
 
   /// The least and the greatest of some times.
   static final class Times {
@@ -96,6 +97,9 @@ final class SyncedTable {
   /// it.
   volatile boolean edited;
 
+  /// Whether a row of a time series from before the first run may have moved.
+  volatile boolean hasFirstTimes;
+
   /// The marks of the batch in flight, with their values.
   volatile Map<ByteBuffer, byte[]> offered = Map.of();
 
@@ -123,6 +127,9 @@ final class SyncedTable {
             lastLong(stored.key()) ^ Long.MIN_VALUE,
             ByteBuffer.wrap(stored.value().toArray()).getLong());
       }
+    }
+    try (Entries stored = space.committed(KeyRange.prefix(key(FIRST_TIME)))) {
+      hasFirstTimes = stored.next();
     }
     long last = lastNumber(store.open(table.space()), table);
     first = Math.max(last == Long.MAX_VALUE ? last : last + 1, runs.isEmpty() ? 1 : runs.lastKey());
@@ -297,6 +304,25 @@ final class SyncedTable {
   boolean hasContentId(Table table, byte[] rowKey) {
     return (identity == RowIdentity.SERIAL || identity == RowIdentity.ROW)
         && runs.floorKey(number(table, rowKey)) == null;
+  }
+
+  /// Returns whether a row of a time series is older than all runs. Its time when syncing began is
+  /// then part of its identity, and is stored when it first changes.
+  boolean hasFirstTime(Table table, byte[] rowKey) {
+    return identity == RowIdentity.SERIES && runs.floorKey(number(table, rowKey)) == null;
+  }
+
+  byte[] firstTimeKey(Table table, byte[] rowKey) {
+    return Keys.concat(key(FIRST_TIME), bytes(number(table, rowKey)));
+  }
+
+  /// Returns null unless the row [has such a time][#hasFirstTime].
+  @Nullable Long firstTime(Table table, byte[] rowKey) {
+    if (!hasFirstTime(table, rowKey)) {
+      return null;
+    }
+    byte[] stored = hasFirstTimes ? space.committed(firstTimeKey(table, rowKey)) : null;
+    return stored == null ? SeriesKey.of(rowKey).time() : lastLong(stored);
   }
 
   /// Returns the sync id of a row that has no content id.
