@@ -28,6 +28,10 @@ import java.util.concurrent.locks.LockSupport;
 public final class ShardedTables implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ShardedTables.class.getName());
   private static final int TICK_MILLIS = 200;
+
+  /// A shard with this many commands per second has clients. The row mover's own count too.
+  private static final int BUSY_COMMANDS = 100;
+
   private static final long REST_NANOS_MAX = TimeUnit.SECONDS.toNanos(12);
 
   final Sharding sharding;
@@ -126,8 +130,8 @@ public final class ShardedTables implements AutoCloseable {
     }
   }
 
-  /// Moves rows until they are where the layout has their slots. After each step it rests for as
-  /// long as the step took, or longer to keep the limit on migrations.
+  /// Moves rows until they are where the layout has their slots. While the cluster has clients, it
+  /// rests after each step for as long as the step took. It also keeps the limit on migrations.
   private void moveRows() {
     ShardCoordinator coordinator = service.openCoordinator();
     long began = System.nanoTime();
@@ -139,10 +143,11 @@ public final class ShardedTables implements AutoCloseable {
           return;
         }
         long took = System.nanoTime() - began;
+        boolean rests = coordinator.mover().hasClients() || servesCommands();
         while (bytes > 0
             && !closed
             && System.nanoTime() - began
-                < Math.max(2.0 * took, 1e9 * bytes / sharding.migrationLimit())) {
+                < Math.max(rests ? 2.0 * took : 0, 1e9 * bytes / sharding.migrationLimit())) {
           LockSupport.parkNanos(2_000_000);
         }
       }
@@ -158,6 +163,11 @@ public final class ShardedTables implements AutoCloseable {
         LockSupport.parkNanos(2_000_000);
       }
     }
+  }
+
+  private boolean servesCommands() {
+    return sharding.layout().shards().stream()
+        .anyMatch(shard -> shard.commandsPerSecond() >= BUSY_COMMANDS);
   }
 
   /// Closes the data shards. The coordinator's storage must have ended, which stops a move.

@@ -13,6 +13,7 @@ import dev.varve.sql.shard.ShardLink;
 import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.SqlException;
+import java.time.Instant;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -59,6 +60,11 @@ public final class RowMover {
   /// Returns whether the cluster has, or has had, distributed tables.
   public boolean isNeeded() {
     return coordinator.slots != SlotMap.INITIAL || !tables(coordinator.store.schema()).isEmpty();
+  }
+
+  /// Returns whether a SQL session has worked within the last second.
+  public boolean hasClients() {
+    return !coordinator.store.activities().isIdleSince(Instant.now().minusSeconds(1));
   }
 
   private static List<Table> tables(Schema schema) {

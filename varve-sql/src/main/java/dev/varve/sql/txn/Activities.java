@@ -30,6 +30,7 @@ public final class Activities {
       new AtomicLong(Math.max(2, started.toEpochMilli() - EPOCH_MILLIS) * 1000);
 
   private final Map<Integer, Totals> closed = new HashMap<>();
+  private Instant lastClosed = Instant.EPOCH;
 
   /// Creates an empty list.
   public Activities(LockWaits waits) {
@@ -44,6 +45,7 @@ public final class Activities {
   /// Removes a session.
   public synchronized void remove(LockOwner session) {
     if (open.remove(session.activity().pid()) != null) {
+      lastClosed = Instant.now();
       int database = session.activity().database();
       closed.put(database, plus(closed.getOrDefault(database, NONE), session.activity()));
     }
@@ -64,6 +66,15 @@ public final class Activities {
       sum = each.database() == database ? plus(sum, each) : sum;
     }
     return sum;
+  }
+
+  /// Returns whether no session has worked or had a transaction open since a time.
+  public synchronized boolean isIdleSince(Instant time) {
+    return lastClosed.isBefore(time)
+        && all().stream()
+            .noneMatch(
+                each ->
+                    each.isActive() || each.inTransaction() || !each.stateChange().isBefore(time));
   }
 
   /// Returns when the store's tables were opened.
