@@ -3,6 +3,7 @@ package dev.varve.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.storage.Disk;
@@ -137,12 +138,15 @@ final class MigrationBenchmark {
     }
     Waits.pause(Duration.ofSeconds(4));
     double[] seconds = DoubleStream.generate(this::moveRows).limit(MOVES).sorted().toArray();
+    String count = sql("SELECT 'rows: ' || count(*) FROM moving");
+    assertTrue(count.contains("rows: " + bytes / (Long.BYTES + valueBytes)), count);
     print("rows", 0, valueBytes, bytes, seconds, " | ");
   }
 
-  private void sql(String statement) {
-    String reply = Nodes.call(cluster.port(0), "SQL", statement);
+  private String sql(String statement) {
+    String reply = Nodes.call(cluster.port(0), "SQL", "RUN", statement);
     assertFalse(reply.startsWith("-"), reply);
+    return reply;
   }
 
   /// Rows follow the layout after the keys.
