@@ -38,6 +38,16 @@ final class PackedRuns {
     }
   }
 
+  /// Skips some values, at least one, if a run repeats `value` for all of them.
+  boolean skipRun(int value, int count) {
+    if (left == 0) {
+      startRun();
+    }
+    boolean covers = !packed && repeated == value && left >= count;
+    left -= covers ? count : 0;
+    return covers;
+  }
+
   private void startRun() {
     int header = 0;
     for (int shift = 0, next = -1; next < 0; shift += 7) {

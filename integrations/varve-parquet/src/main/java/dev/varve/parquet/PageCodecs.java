@@ -36,6 +36,14 @@ final class PageCodecs implements CompressionCodecFactory {
   @Override
   public void release() {}
 
+  /// Returns a buffer with an array, which is the input's own if it has one.
+  static ByteBuffer buffer(BytesInput input) throws IOException {
+    ByteBuffer buffer = input.toInputStream().slice(Math.toIntExact(input.size()));
+    return buffer.hasArray()
+        ? buffer.slice()
+        : ByteBuffer.allocate(buffer.remaining()).put(buffer).flip();
+  }
+
   private static byte[] bytes(BytesInput input) throws IOException {
     byte[] bytes = new byte[Math.toIntExact(input.size())];
     input.toInputStream().readNBytes(bytes, 0, bytes.length);
@@ -73,7 +81,7 @@ final class PageCodecs implements CompressionCodecFactory {
     public BytesInput decompress(BytesInput input, int size) throws IOException {
       return codec == CompressionCodecName.UNCOMPRESSED
           ? input
-          : BytesInput.from(decode(bytes(input), size));
+          : BytesInput.from(decode(input, size));
     }
 
     @Override
@@ -82,7 +90,7 @@ final class PageCodecs implements CompressionCodecFactory {
       output.put(bytes(decompress(BytesInput.from(input.slice(input.position(), length)), size)));
     }
 
-    private byte[] decode(byte[] source, int size) throws IOException {
+    private byte[] decode(BytesInput source, int size) throws IOException {
       ParquetRows.checkMemory("a page", size);
       byte[] target = new byte[size];
       if (size > 0 && decode(source, target) != size) {
@@ -91,9 +99,13 @@ final class PageCodecs implements CompressionCodecFactory {
       return target;
     }
 
-    private int decode(byte[] source, byte[] target) throws IOException {
+    private int decode(BytesInput input, byte[] target) throws IOException {
+      if (codec == CompressionCodecName.SNAPPY) {
+        ByteBuffer in = buffer(input);
+        return Snappy.decode(in.array(), in.arrayOffset(), in.arrayOffset() + in.limit(), target);
+      }
+      byte[] source = bytes(input);
       return switch (codec) {
-        case SNAPPY -> Snappy.decode(source, target);
         case ZSTD -> zstd(source, target);
         case LZ4_RAW -> Lz4Pages.raw(source, target);
         case LZ4 -> Lz4Pages.legacy(source, target);

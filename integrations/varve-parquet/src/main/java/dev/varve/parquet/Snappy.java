@@ -19,13 +19,13 @@ final class Snappy {
   private Snappy() {}
 
   /// Returns the number of bytes written to `target`. A corrupt block may throw any exception.
-  static int decode(byte[] source, byte[] target) throws IOException {
-    int at = 0;
+  static int decode(byte[] source, int from, int to, byte[] target) throws IOException {
+    int at = from;
     while (source[at++] < 0) {
       // The block starts with its length as a varint, which the page header repeats.
     }
     int done = 0;
-    while (at < source.length) {
+    while (at < to) {
       int tag = source[at++] & 0xFF;
       int high = tag >>> 2;
       int length = 1 + high;
@@ -47,6 +47,9 @@ final class Snappy {
         at += 4;
       }
       done += length;
+    }
+    if (at != to) {
+      throw new IOException("a Snappy block is incomplete");
     }
     return done;
   }

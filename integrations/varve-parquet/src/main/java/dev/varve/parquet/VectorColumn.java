@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.apache.parquet.bytes.ByteBufferInputStream;
 import org.apache.parquet.bytes.BytesInput;
 import org.apache.parquet.bytes.BytesUtils;
@@ -120,7 +121,8 @@ final class VectorColumn {
           type.equals(SqlType.SMALLINT)
               ? Short.MAX_VALUE
               : type.equals(SqlType.INTEGER) ? Integer.MAX_VALUE : Long.MAX_VALUE;
-      return new Range(unsigned ? 0 : -max - 1, max, 1);
+      boolean whole = type.equals(SqlType.BIGINT) || (logical == null && max == Integer.MAX_VALUE);
+      return whole && !unsigned ? Range.ALL : new Range(unsigned ? 0 : -max - 1, max, 1);
     }
     if (type.kind() == SqlType.Kind.DECIMAL) {
       long max = Math.powExact(10L, type.precision()) - 1;
@@ -153,8 +155,7 @@ final class VectorColumn {
   }
 
   private static ByteBuffer buffer(BytesInput bytes) throws IOException {
-    ByteBuffer buffer = bytes.toInputStream().slice(Math.toIntExact(bytes.size()));
-    return buffer.slice().order(LITTLE_ENDIAN);
+    return PageCodecs.buffer(bytes).order(LITTLE_ENDIAN);
   }
 
   /// Returns how many rows the next [#read] may take.
@@ -262,25 +263,45 @@ final class VectorColumn {
     long[] values = present == count && into.layout == SqlType.Layout.LONG ? into.longs : dense;
     if (codes == null) {
       readNumbers(values, present);
-    }
-    for (int i = 0; codes != null && i < present; i++) {
-      values[i] = numbers[integers[i]];
+    } else {
+      lookUp(values, present);
     }
     if (into.layout == SqlType.Layout.DOUBLE) {
-      for (int row = 0, at = 0; row < count; row++) {
-        into.doubles[row] = into.nulls[row] ? 0 : Double.longBitsToDouble(values[at++]);
-      }
+      storeDoubles(into, count);
       return;
     }
-    convert(values, present, into.type);
-    for (int row = 0, at = 0; present < count && row < count; row++) {
-      into.longs[row] = into.nulls[row] ? 0 : values[at++];
+    if (range != Range.ALL) {
+      convert(values, present, into.type);
+    }
+    if (present < count) {
+      storeLongs(into, count);
+    }
+  }
+
+  private void lookUp(long[] out, int count) {
+    for (int i = 0; i < count; i++) {
+      out[i] = numbers[integers[i]];
+    }
+  }
+
+  private void storeDoubles(ColumnVector into, int count) {
+    for (int row = 0, at = 0; row < count; row++) {
+      into.doubles[row] = into.nulls[row] ? 0 : Double.longBitsToDouble(dense[at++]);
+    }
+  }
+
+  private void storeLongs(ColumnVector into, int count) {
+    for (int row = 0, at = 0; row < count; row++) {
+      into.longs[row] = into.nulls[row] ? 0 : dense[at++];
     }
   }
 
   /// Returns the number of rows that are not null.
   private int readNulls(ColumnVector into, int count) {
     if (levels != null) {
+      if (levels.skipRun(1, count)) {
+        return count;
+      }
       levels.read(integers, count);
     } else if (otherLevels == null) {
       return count;
@@ -365,39 +386,53 @@ final class VectorColumn {
 
   private Dictionary readTexts(int count) {
     int[] offsets = new int[count + 1];
-    byte[] bytes;
-    if (other == null) {
-      int start = plain.position();
-      for (int i = 0; i < count; i++) {
-        int length = plain.getInt();
-        plain.position(plain.position() + length);
-        offsets[i + 1] = offsets[i] + length;
-      }
-      bytes = new byte[offsets[count]];
-      for (int i = 0; i < count; i++) {
-        int from = start + offsets[i] + Integer.BYTES * (i + 1);
-        plain.get(from, bytes, offsets[i], offsets[i + 1] - offsets[i]);
-      }
-    } else {
-      bytes = new byte[16 * count];
-      for (int i = 0; i < count; i++) {
-        ByteBuffer text = other.readBytes().toByteBuffer();
-        offsets[i + 1] = Math.addExact(offsets[i], text.remaining());
-        bytes = offsets[i + 1] > bytes.length ? Arrays.copyOf(bytes, 2 * offsets[i + 1]) : bytes;
-        text.get(bytes, offsets[i], text.remaining());
-      }
-    }
+    byte[] bytes = other == null ? joinTexts(offsets, count) : collectTexts(other, offsets, count);
     checkUtf8(bytes, offsets, count);
     return Dictionary.ofUtf8(bytes, offsets, count);
+  }
+
+  /// Removes the lengths between the next texts, within the page. No other byte of it changes.
+  private byte[] joinTexts(int[] offsets, int count) {
+    byte[] page = plain.array();
+    int at = plain.arrayOffset() + plain.position();
+    int limit = plain.arrayOffset() + plain.limit();
+    int end = at;
+    offsets[0] = end;
+    for (int i = 1; i <= count; i++) {
+      int length =
+          (page[at] & 0xff)
+              | (page[at + 1] & 0xff) << 8
+              | (page[at + 2] & 0xff) << 16
+              | page[at + 3] << 24;
+      at = Objects.checkFromIndexSize(at + Integer.BYTES, length, limit);
+      System.arraycopy(page, at, page, end, length);
+      at += length;
+      end += length;
+      offsets[i] = end;
+    }
+    plain.position(at - plain.arrayOffset());
+    return page;
+  }
+
+  private static byte[] collectTexts(ValuesReader source, int[] offsets, int count) {
+    byte[] bytes = new byte[16 * count];
+    for (int i = 0; i < count; i++) {
+      ByteBuffer text = source.readBytes().toByteBuffer();
+      offsets[i + 1] = Math.addExact(offsets[i], text.remaining());
+      bytes = offsets[i + 1] > bytes.length ? Arrays.copyOf(bytes, 2 * offsets[i + 1]) : bytes;
+      text.get(bytes, offsets[i], text.remaining());
+    }
+    return bytes;
   }
 
   private void checkUtf8(byte[] bytes, int[] offsets, int count) {
     ByteBuffer all = ByteBuffer.wrap(bytes).order(LITTLE_ENDIAN);
     long seen = 0;
-    for (int at = 0; at + Long.BYTES <= bytes.length; at += Long.BYTES) {
+    int at = offsets[0];
+    for (int last = offsets[count] - Long.BYTES; at <= last; at += Long.BYTES) {
       seen |= all.getLong(at);
     }
-    for (int at = bytes.length & -Long.BYTES; at < bytes.length; at++) {
+    for (; at < offsets[count]; at++) {
       seen |= bytes[at];
     }
     boolean ascii = (seen & 0x8080_8080_8080_8080L) == 0;

@@ -46,6 +46,7 @@ final class BatchInsert {
             insert.values().stream()
                 .map(value -> batch.columns[layout.indexOf(value)])
                 .toArray(ColumnVector[]::new),
-            batch.size);
+            batch.size,
+            0);
   }
 }

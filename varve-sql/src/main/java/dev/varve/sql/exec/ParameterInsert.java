@@ -11,9 +11,11 @@ import dev.varve.sql.storage.TableWriter;
 import dev.varve.sql.storage.VectorInsert;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.time.LocalDateTime;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +95,7 @@ final class ParameterInsert implements Prepared.RowInserter {
   }
 
   @Override
-  public boolean insertByColumn(List<Object[]> rows) {
+  public boolean insertByColumn(List<Object[]> rows, int following) {
     if (vectors.length == 0 || vectors[0].capacity() < rows.size()) {
       List<Column> columns = insert.target().table().columns();
       vectors =
@@ -110,20 +112,44 @@ final class ParameterInsert implements Prepared.RowInserter {
     } catch (SqlException _) {
       return false;
     }
-    return bytes <= VECTOR_BYTES_MAX && requireNonNull(target).insert(vectors, all.length);
+    return bytes <= VECTOR_BYTES_MAX
+        && requireNonNull(target).insert(vectors, all.length, following);
   }
 
   /// Returns the size of the values, and stops early if that is too large.
   private long fill(ColumnVector vector, int column, Object[][] rows) {
     vector.clear();
     int source = sources[column];
+    int start = 0;
+    if (source >= 0 && vector.type.equals(SqlType.DOUBLE)) {
+      start = copyDoubles(rows, source, vector.doubles);
+    } else if (source >= 0 && vector.type.equals(SqlType.TIMESTAMP)) {
+      start = copyTimes(rows, source, vector.longs);
+    }
     long bytes = 0;
-    for (int row = 0; row < rows.length && bytes <= VECTOR_BYTES_MAX; row++) {
+    for (int row = start; row < rows.length && bytes <= VECTOR_BYTES_MAX; row++) {
       Object given = source < 0 ? template[column] : rows[row][source];
       Object value = Casts.assign(given, vector.type, context);
       vector.set(row, value);
       bytes += vector.layout == SqlType.Layout.OBJECT ? Values.size(value) : 0;
     }
     return bytes;
+  }
+
+  /// Copies values until one is null or needs a cast, and returns their number.
+  private static int copyDoubles(Object[][] rows, int source, double[] out) {
+    int row = 0;
+    while (row < rows.length && rows[row][source] instanceof Double value) {
+      out[row++] = value;
+    }
+    return row;
+  }
+
+  private static int copyTimes(Object[][] rows, int source, long[] out) {
+    int row = 0;
+    while (row < rows.length && rows[row][source] instanceof LocalDateTime value) {
+      out[row++] = DateTimes.micros(value);
+    }
+    return row;
   }
 }

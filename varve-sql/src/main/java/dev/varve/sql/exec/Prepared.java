@@ -55,7 +55,9 @@ public final class Prepared {
     void insert(@Nullable Object[] parameters);
 
     /// Inserts many rows by column. If it returns false, it has changed nothing.
-    boolean insertByColumn(List<Object[]> rows);
+    ///
+    /// @param following how many more rows are likely to come
+    boolean insertByColumn(List<Object[]> rows, int following);
 
     /// Returns whether [#insertByColumn] may succeed, and pays for this many rows.
     boolean prefersColumns(int rows);

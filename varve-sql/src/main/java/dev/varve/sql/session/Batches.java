@@ -67,9 +67,7 @@ final class Batches {
         }
         throw e;
       }
-      for (int i = from; i < next; i++) {
-        counts.accept(1);
-      }
+      countOnes(counts, next - from);
       if (failure != null) {
         throw failure;
       }
@@ -78,6 +76,12 @@ final class Batches {
       }
     }
     return next;
+  }
+
+  private static void countOnes(LongConsumer counts, int rows) {
+    for (int i = 0; i < rows; i++) {
+      counts.accept(1);
+    }
   }
 
   /// Inserts rows while they fit the plan of the first, and returns the position after the last.
@@ -105,13 +109,11 @@ final class Batches {
   /// Inserts rows in chunks while they fit and succeed, and returns the position after the last.
   private int insertByColumn(StatementContext context, Prepared.RowInserter inserter, int from) {
     for (int next = from, end = from + 1; ; next = end) {
-      while (end < rows.size() && end - next < CHUNK_ROWS && command.fits(rows.get(end))) {
-        end++;
-      }
+      end = firstUnfit(end, Math.min(rows.size(), next + CHUNK_ROWS));
       SqlTransaction.Mark before = context.transaction().mark();
       try {
         context.checkCancelled();
-        if (end == next || !inserter.insertByColumn(rows.subList(next, end))) {
+        if (end == next || !inserter.insertByColumn(rows.subList(next, end), rows.size() - end)) {
           return next;
         }
         session.lastInsertId = context.generatedId();
@@ -124,6 +126,14 @@ final class Batches {
         return next;
       }
     }
+  }
+
+  private int firstUnfit(int from, int to) {
+    int row = from;
+    while (row < to && command.fits(rows.get(row))) {
+      row++;
+    }
+    return row;
   }
 
   private boolean insertRow(

@@ -100,7 +100,9 @@ final class AppendedRows implements Appended {
   }
 
   /// Adds rows from a vector for each column. Those of a time series must be accepted and in order.
-  void add(Table table, ColumnVector[] columns, int rows) {
+  ///
+  /// @param following how many more rows are likely to come
+  void add(Table table, ColumnVector[] columns, int rows, int following) {
     boolean series = table.series() != null;
     for (int from = 0, taken; from < rows; from += taken) {
       if (!series) {
@@ -114,6 +116,7 @@ final class AppendedRows implements Appended {
       long firstId = series ? state.lastRowId.getAndAdd(taken) + 1 : nextId;
       nextId += series ? 0 : taken;
       try {
+        writer.reserve(Math.min(writer.free(), taken + following));
         writer.add(columns, from, taken, firstId);
       } finally {
         added();

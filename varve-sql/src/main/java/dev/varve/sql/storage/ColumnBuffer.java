@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The values of one column of a [SegmentWriter], before they are compressed.
 final class ColumnBuffer {
+  private static final int RECENT_TEXTS = 256;
+  private static final int RECENT_LENGTH_MAX = 64;
+
   final SqlType type;
 
   /// For each row an integer, the bits of a double, or the number of a word.
@@ -27,6 +30,8 @@ final class ColumnBuffer {
   private @Nullable Object origin;
 
   private int[] known = {};
+  private @Nullable String[] recent = {};
+  private int[] recentNumbers = {};
 
   ColumnBuffer(SqlType type) {
     this.type = type;
@@ -61,6 +66,13 @@ final class ColumnBuffer {
 
   /// Copies rows of a segment, and refers to its large values. A null source has only nulls.
   void set(int row, @Nullable ColumnReader source, int from, int count) {
+    if (source != null && source.chunk.nulls == null) {
+      source.readNumbers(from, count, values, row);
+      if (words != null) {
+        renumber(source.chunk.words, row, row + count);
+      }
+      return;
+    }
     for (int i = 0; i < count; i++) {
       if (source == null || source.isNull(from + i)) {
         nulls()[row + i] = true;
@@ -70,6 +82,16 @@ final class ColumnBuffer {
                 ? source.number(from + i)
                 : word(source.chunk.words, source.code(from + i));
       }
+    }
+  }
+
+  /// Replaces the numbers of a segment's words by the own.
+  private void renumber(ColumnChunk.Words source, int from, int to) {
+    int[] numbers = numbers(source, source.count());
+    for (int row = from; row < to; row++) {
+      long code = values[row];
+      ByteInput.require(code >= 0 && code < source.count());
+      values[row] = numbers[(int) code] > 0 ? numbers[(int) code] - 1 : word(source, (int) code);
     }
   }
 
@@ -103,12 +125,14 @@ final class ColumnBuffer {
     }
     switch (source.layout) {
       case LONG -> System.arraycopy(source.longs, from, values, row, count);
-      case DOUBLE -> {
-        for (int i = 0; i < count; i++) {
-          values[row + i] = Double.doubleToLongBits(source.doubles[from + i]);
-        }
-      }
+      case DOUBLE -> setDoubles(row, source.doubles, from, count);
       case OBJECT -> setWords(row, source, from, count);
+    }
+  }
+
+  private void setDoubles(int row, double[] source, int from, int count) {
+    for (int i = 0; i < count; i++) {
+      values[row + i] = Double.doubleToLongBits(source[from + i]);
     }
   }
 
@@ -120,7 +144,7 @@ final class ColumnBuffer {
         continue;
       }
       if (entries == null) {
-        values[row + i] = word(source.object(from + i));
+        values[row + i] = recentWord(source.object(from + i));
       } else {
         int code = source.codes[from + i];
         if (numbers[code] == 0) {
@@ -129,6 +153,25 @@ final class ColumnBuffer {
         values[row + i] = numbers[code] - 1L;
       }
     }
+  }
+
+  /// Skips encoding a string that has occurred recently, while there are few words.
+  private int recentWord(Object value) {
+    if (!(value instanceof String text)
+        || text.length() > RECENT_LENGTH_MAX
+        || requireNonNull(words).count > RECENT_TEXTS) {
+      return word(value);
+    }
+    if (recent.length == 0) {
+      recent = new String[RECENT_TEXTS];
+      recentNumbers = new int[RECENT_TEXTS];
+    }
+    int slot = text.hashCode() & (RECENT_TEXTS - 1);
+    if (!text.equals(recent[slot])) {
+      recentNumbers[slot] = word(text);
+      recent[slot] = text;
+    }
+    return recentNumbers[slot];
   }
 
   private int word(Dictionary entries, int code) {
@@ -155,6 +198,7 @@ final class ColumnBuffer {
       Arrays.fill(nulls, rows, nulls.length, false);
     }
     origin = null;
+    Arrays.fill(recent, null);
     if (words != null && rows == 0) {
       words.clear();
     } else if (words != null) {

@@ -49,6 +49,25 @@ final class ColumnReader {
             + (corrections == null ? 0 : corrections.get(row));
   }
 
+  /// Stores the [numbers][#number] of consecutive rows from `out[at]` on.
+  void readNumbers(int from, int count, long[] out, int at) {
+    values.read(from, count, out, at);
+    if (chunk.divisors != null) {
+      long[] more = new long[count];
+      if (corrections != null) {
+        corrections.read(from, count, more);
+      }
+      toBits(out, at, chunk.divisors, from, more);
+    }
+  }
+
+  private static void toBits(long[] digits, int at, double[] divisors, int row, long[] more) {
+    for (int i = 0; i < more.length; i++) {
+      double divisor = divisors[(row + i) >>> IntegerList.BLOCK_BITS];
+      digits[at + i] = Double.doubleToRawLongBits(digits[at + i] / divisor) + more[i];
+    }
+  }
+
   /// Returns the number of a row's word.
   int code(int row) {
     long code = values.get(row);
@@ -166,18 +185,10 @@ final class ColumnReader {
 
   private void readWords(RowSelection rows, ColumnVector into, boolean encode) {
     long[] codes = rows.decode(values);
-    long last = words.count() - 1L;
-    long outside = 0;
-    for (int i = 0; i < rows.count; i++) {
-      outside |= codes[i] | (last - codes[i]);
-    }
-    ByteInput.require(outside >= 0);
+    ByteInput.require(areCodes(codes, rows.count));
     Dictionary entries = encode ? dictionary(into.type) : null;
     if (entries != null) {
-      int[] out = into.encode(entries);
-      for (int i = 0; i < rows.count; i++) {
-        out[i] = (int) codes[i];
-      }
+      narrow(codes, rows.count, into.encode(entries));
       return;
     }
     if (objects == null
@@ -187,6 +198,21 @@ final class ColumnReader {
     }
     for (int i = 0; i < rows.count; i++) {
       into.objects[i] = into.nulls[i] ? null : word(into.type, (int) codes[i]);
+    }
+  }
+
+  private boolean areCodes(long[] codes, int count) {
+    long last = words.count() - 1L;
+    long outside = 0;
+    for (int i = 0; i < count; i++) {
+      outside |= codes[i] | (last - codes[i]);
+    }
+    return outside >= 0;
+  }
+
+  private static void narrow(long[] codes, int count, int[] out) {
+    for (int i = 0; i < count; i++) {
+      out[i] = (int) codes[i];
     }
   }
 

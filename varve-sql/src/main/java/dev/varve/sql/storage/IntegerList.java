@@ -245,10 +245,15 @@ final class IntegerList {
 
     /// Stores consecutive values at the start of `out`.
     void read(int from, int length, long[] out) {
+      read(from, length, out, 0);
+    }
+
+    /// Stores consecutive values from `out[at]` on.
+    void read(int from, int length, long[] out, int at) {
       if (heads.length == 0) {
         long value = base + factor * from;
         for (int i = 0; i < length; i++, value += factor) {
-          out[i] = value;
+          out[at + i] = value;
         }
         return;
       }
@@ -257,9 +262,9 @@ final class IntegerList {
         int skipped = (from + done) & (BLOCK - 1);
         int taken = Math.min(size(block) - skipped, length - done);
         if (taken == size(block)) {
-          decode(block, out, done);
+          decode(block, out, at + done);
         } else {
-          System.arraycopy(load(block), skipped, out, done, taken);
+          System.arraycopy(load(block), skipped, out, at + done, taken);
         }
         done += taken;
       }

@@ -75,6 +75,12 @@ final class Segment implements SortedRows {
     return part(IDS).number(row);
   }
 
+  /// Stores the keys of consecutive rows from position `at` on.
+  void readKeys(int from, int count, long[] times, long[] ids, int at) {
+    part(TIMES).readNumbers(from, count, times, at);
+    part(IDS).readNumbers(from, count, ids, at);
+  }
+
   @Override
   public int rank(SeriesKey key) {
     if (key.isAfter(last)) {

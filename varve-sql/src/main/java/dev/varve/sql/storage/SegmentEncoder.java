@@ -168,13 +168,9 @@ final class SegmentEncoder {
   }
 
   private void writeDoubles(int part, long[] bits) {
-    long min = Long.MAX_VALUE;
-    long max = Long.MIN_VALUE;
-    for (int row = 0; row < rows; row++) {
-      min = Math.min(min, ordered(bits[row]));
-      max = Math.max(max, ordered(bits[row]));
-    }
-    parts.put(ColumnChunk.DOUBLES).number(ordered(min)).number(ordered(max) - ordered(min));
+    long min = extreme(bits, 0);
+    long max = extreme(bits, -1);
+    parts.put(ColumnChunk.DOUBLES).number(min).number(max - min);
     int start = chunk.size;
     writeDigits(bits);
     int end = chunk.size;
@@ -193,6 +189,15 @@ final class SegmentEncoder {
     place(part);
   }
 
+  /// Returns the bits of the least double, or of the greatest if `flip` is -1.
+  private long extreme(long[] bits, long flip) {
+    long least = Long.MAX_VALUE;
+    for (int row = 0; row < rows; row++) {
+      least = Math.min(least, ordered(bits[row]) ^ flip);
+    }
+    return ordered(least ^ flip);
+  }
+
   /// Converts between a double's bits and a long that sorts like the double.
   private static long ordered(long bits) {
     return bits ^ ((bits >> 63) >>> 1);
@@ -207,21 +212,23 @@ final class SegmentEncoder {
       int from = block * BLOCK;
       int to = Math.min(from + BLOCK, rows);
       scales[block] = PackedDoubles.scale(bits, from, to);
-      double power = POWERS[(int) scales[block]];
-      for (int i = from; i < to; i++) {
-        scratch[i] = (long) Math.rint(Double.longBitsToDouble(bits[i]) * power);
-        corrections[i] = bits[i] - Double.doubleToRawLongBits(scratch[i] / power);
-      }
+      split(bits, from, to, POWERS[(int) scales[block]], corrections);
     }
     lists.write(scratch, rows);
     lists.write(scales, scales.length);
     lists.write(corrections, rows);
   }
 
-  private void writeWords(int part, WordBuffer words, SqlType type) {
-    for (int code = 0; code < words.count; code++) {
-      scratch[code] = (long) words.offsets[code + 1] - words.offsets[code];
+  private void split(long[] bits, int from, int to, double power, long[] corrections) {
+    for (int i = from; i < to; i++) {
+      long digits = (long) Math.rint(Double.longBitsToDouble(bits[i]) * power);
+      scratch[i] = digits;
+      corrections[i] = bits[i] - Double.doubleToRawLongBits(digits / power);
     }
+  }
+
+  private void writeWords(int part, WordBuffer words, SqlType type) {
+    findLengths(words);
     words.large.keySet().forEach(code -> scratch[code] = -1);
     chunk.number(words.count);
     lists.write(scratch, words.count);
@@ -246,6 +253,12 @@ final class SegmentEncoder {
     }
     parts.put(words.large.isEmpty() ? ColumnChunk.WORDS : ColumnChunk.LARGE_WORDS);
     place(part);
+  }
+
+  private void findLengths(WordBuffer words) {
+    for (int code = 0; code < words.count; code++) {
+      scratch[code] = (long) words.offsets[code + 1] - words.offsets[code];
+    }
   }
 
   /// The store's own compression decodes faster, but does not help a table's size limit or its log.

@@ -10,6 +10,7 @@ record SegmentLimits(int rows, long bytes) {
   /// Retention rewrites the segments that it deletes from, so they stay small.
   private static final int RETAINED_ROWS = 4096;
 
+  private static final int SMALL_ROWS = 8192;
   private static final long BYTES_MIN = 192 << 10;
   private static final long BYTES_MAX = 16 << 20;
 
@@ -24,8 +25,9 @@ record SegmentLimits(int rows, long bytes) {
         Math.max(BYTES_MIN, bytes));
   }
 
-  /// Returns whether a segment is worth merging with its neighbours.
+  /// Returns whether a segment is worth merging with its neighbours. A merge writes every row
+  /// again, and scans gain little from it beyond some thousand rows.
   boolean isSmall(SegmentHeader header) {
-    return header.rows < rows / 4 && header.weight < bytes / 4;
+    return header.rows < Math.min(rows / 4, SMALL_ROWS) && header.weight < bytes / 4;
   }
 }

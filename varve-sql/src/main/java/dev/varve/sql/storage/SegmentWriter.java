@@ -81,7 +81,8 @@ final class SegmentWriter implements SortedRows {
         Math.ceilDiv(limits.bytes() - weight(), rowWeight()), 0, limits.rows() - rows);
   }
 
-  private void reserve(int more) {
+  /// Makes space for more rows.
+  void reserve(int more) {
     if (rows + more > ids.length) {
       int capacity = Math.max(rows + more, Math.min(4 * rows + 16, rows + free()));
       times = Arrays.copyOf(times, capacity);
@@ -122,10 +123,8 @@ final class SegmentWriter implements SortedRows {
       }
     }
     addMissing(source.slots(), count);
-    for (int i = from; i < from + count; i++) {
-      times[rows] = source.time(i);
-      ids[rows++] = source.id(i);
-    }
+    source.readKeys(from, count, times, ids, rows);
+    rows += count;
   }
 
   /// Adds rows from a vector for each column, with consecutive ids.
@@ -145,10 +144,14 @@ final class SegmentWriter implements SortedRows {
       truncate(rows);
       throw e;
     }
+    number(count, firstId);
+    rows += count;
+  }
+
+  private void number(int count, long firstId) {
     for (int i = 0; i < count; i++) {
       ids[rows + i] = firstId + i;
     }
-    rows += count;
   }
 
   private void addMissing(int firstSlot, int count) {

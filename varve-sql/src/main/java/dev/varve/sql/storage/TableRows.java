@@ -115,24 +115,27 @@ final class TableRows {
   }
 
   /// Adds valid rows to a table without indexes, unless they are out of order.
-  boolean append(ColumnVector[] columns, int count) {
+  boolean append(ColumnVector[] columns, int count, int following) {
     AppendedRows rows = transaction.tables.appending(writes, timeColumn >= 0);
     appended = rows;
     if (times != null) {
       long[] micros = columns[timeColumn].longs;
-      for (int row = 1; row < count; row++) {
-        if (micros[row] < micros[row - 1]) {
-          return false;
-        }
-      }
-      if (!rows.accepts(new SeriesKey(micros[0], writes.space.lastRowId.get() + 1))) {
+      if (!isSorted(micros, count)
+          || !rows.accepts(new SeriesKey(micros[0], writes.space.lastRowId.get() + 1))) {
         return false;
       }
-      for (int row = 0; row < count; row++) {
-        times.written.add(micros[row], micros[row]);
+      times.written.addSorted(micros, count);
+    }
+    rows.add(table, columns, count, following);
+    return true;
+  }
+
+  private static boolean isSorted(long[] values, int count) {
+    for (int i = 1; i < count; i++) {
+      if (values[i] < values[i - 1]) {
+        return false;
       }
     }
-    rows.add(table, columns, count);
     return true;
   }
 

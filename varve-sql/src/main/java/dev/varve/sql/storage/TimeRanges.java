@@ -77,6 +77,22 @@ public final class TimeRanges {
     }
   }
 
+  /// Adds the first `count` of some ascending times.
+  void addSorted(long[] times, int count) {
+    for (int from = 0, to; from < count; from = to) {
+      to = firstAfterGap(times, from, count);
+      add(times[from], times[to - 1]);
+    }
+  }
+
+  private int firstAfterGap(long[] times, int from, int count) {
+    int at = from + 1;
+    while (at < count && Long.compareUnsigned(times[at] - times[at - 1], closedGap) <= 0) {
+      at++;
+    }
+    return at;
+  }
+
   private long gapAfter(int range) {
     return low(range + 1) - high(range);
   }

@@ -74,7 +74,9 @@ public final class VectorInsert {
 
   /// Inserts the first rows of the vectors. Returns false, and changes nothing, if they must be
   /// inserted one by one: one of them is invalid, or they are not in order of time.
-  public boolean insert(ColumnVector[] given, int count) {
+  ///
+  /// @param following how many more rows are likely to come
+  public boolean insert(ColumnVector[] given, int count, int following) {
     ColumnVector[] columns = new ColumnVector[sources.length];
     try {
       for (int i = 0; i < columns.length; i++) {
@@ -89,7 +91,7 @@ public final class VectorInsert {
     if (ZoneLags.apply(table)) {
       context.transaction.interrupts.zoneLags.note(table, context.zone());
     }
-    return rows.append(columns, count);
+    return rows.append(columns, count, following);
   }
 
   private static boolean hasNull(ColumnVector vector, int count) {
@@ -155,17 +157,21 @@ public final class VectorInsert {
   }
 
   private boolean extremesFit(ColumnVector given, int count, SqlType type) {
-    long min = 0;
-    long max = 0;
-    for (int row = 0; row < count; row++) {
-      long value = given.hasNulls && given.nulls[row] ? 0 : given.longs[row];
-      min = Math.min(min, value);
-      max = Math.max(max, value);
-    }
+    long min = extreme(given, count, 0);
+    long max = extreme(given, count, -1);
     var _ = Casts.assign(type.fromLong(min), type, context);
     var _ = Casts.assign(type.fromLong(max), type, context);
     // A NaN would hide the greatest number.
     return max != Decimals.UNBOXED_NAN;
+  }
+
+  /// Returns the least of the numbers and zero, or the greatest if `flip` is -1.
+  private static long extreme(ColumnVector given, int count, long flip) {
+    long least = flip;
+    for (int row = 0; row < count; row++) {
+      least = Math.min(least, (given.hasNulls && given.nulls[row] ? 0 : given.longs[row]) ^ flip);
+    }
+    return least ^ flip;
   }
 
   private static boolean isShort(ColumnVector given, int count, int length) {

@@ -48,22 +48,24 @@ class BatchInsertTest {
 
   /// Long batches go to the column store by column. Every other round has an odd value.
   @ParameterizedTest
-  @ValueSource(strings = {"WITH (engine = columnar)", "TIMESERIES(a)"})
+  @ValueSource(
+      strings = {
+        "a timestamp(3) NOT NULL, b numeric(4, 1)) WITH (engine = columnar)",
+        "a timestamp NOT NULL, b float8) TIMESERIES(a)"
+      })
   void a_long_batch_equals_its_statements(String layout) throws SQLException {
     List<Object[]> odd =
         List.of(
-            new Object[] {null, 1},
+            new Object[] {null, 1.0},
             new Object[] {"2020-01-01", 1},
-            new Object[] {LocalDateTime.of(2020, 1, 1, 0, 0), 1},
-            new Object[] {LocalDateTime.of(2030, 1, 1, 0, 0), 1000},
+            new Object[] {LocalDateTime.of(2020, 1, 1, 0, 0), 1.0},
+            new Object[] {LocalDateTime.of(2030, 1, 1, 0, 0), 1000.0},
             new Object[] {LocalDateTime.MAX, null});
     try (Connection batched = DriverManager.getConnection("jdbc:varve:mem:");
         Connection single = DriverManager.getConnection("jdbc:varve:mem:")) {
       for (Connection db : List.of(batched, single)) {
         try (Statement statement = db.createStatement()) {
-          statement.execute(
-              "CREATE TABLE t (id int, c char(9), a timestamp(3) NOT NULL, b numeric(4, 1)) "
-                  + layout);
+          statement.execute("CREATE TABLE t (id int, c varchar(9), " + layout);
         }
         db.setAutoCommit(false);
       }
@@ -72,7 +74,7 @@ class BatchInsertTest {
         List<Object[]> rows = new ArrayList<>();
         for (int i = 0; i < 1200; i++) {
           time = time.plusNanos(700_400);
-          rows.add(new Object[] {time, i % 11 == 3 ? null : i % 900});
+          rows.add(new Object[] {time, i % 411 == 300 ? null : i % 900 / 4.0});
         }
         if (round >= 0) {
           rows.set(round % 2 == 0 ? 1100 : 300, odd.get(round));

@@ -63,38 +63,48 @@ public final class GroupFinder {
     ready = (ready && locate(batch)) || (credit > 0 && setUp(batch) && locate(batch));
     if (!ready) {
       table.find(batch, numbers, true);
-      return;
-    }
-    int[] known = cells;
-    int[] at = positions;
-    int any = 0;
-    for (int row = 0; row < batch.size; row++) {
-      numbers[row] = known[at[row]] - 1;
-      any |= numbers[row];
-    }
-    if (any < 0) {
-      learn(batch, numbers);
+    } else if (!lookUp(batch.size, numbers)) {
+      learn(batch);
+      var _ = lookUp(batch.size, numbers);
     }
   }
 
+  /// Returns whether all the rows' cells are known.
+  private boolean lookUp(int size, int[] numbers) {
+    int[] known = cells;
+    int[] at = positions;
+    int any = 0;
+    for (int row = 0; row < size; row++) {
+      numbers[row] = known[at[row]] - 1;
+      any |= numbers[row];
+    }
+    return any >= 0;
+  }
+
   /// Looks up one row for each unknown cell.
-  private void learn(Batch batch, int[] numbers) {
+  private void learn(Batch batch) {
     missingRows = Batch.fit(missingRows, batch.size);
     missingNumbers = Batch.fit(missingNumbers, batch.size);
+    int count = findMissing(batch.size);
+    missing = missing != null ? missing : new Batch(types);
+    table.find(missing.select(batch, missingRows, count), missingNumbers, true);
+    remember(count);
+  }
+
+  private int findMissing(int size) {
     int count = 0;
-    for (int row = 0; row < batch.size; row++) {
+    for (int row = 0; row < size; row++) {
       if (cells[positions[row]] == 0) {
         cells[positions[row]] = -1;
         missingRows[count++] = row;
       }
     }
-    missing = missing != null ? missing : new Batch(types);
-    table.find(missing.select(batch, missingRows, count), missingNumbers, true);
+    return count;
+  }
+
+  private void remember(int count) {
     for (int i = 0; i < count; i++) {
       cells[positions[missingRows[i]]] = missingNumbers[i] + 1;
-    }
-    for (int row = 0; row < batch.size; row++) {
-      numbers[row] = cells[positions[row]] - 1;
     }
   }
 

@@ -73,6 +73,10 @@ final class PerValue extends Evaluator {
     for (int i = 0; i < hits; i++) {
       state[code[missing[i]]] = SELECTED;
     }
+    return keepSelected(state, code, rows, count, selected);
+  }
+
+  private static int keepSelected(byte[] state, int[] code, int[] rows, int count, int[] selected) {
     int found = 0;
     for (int i = 0; i < count; i++) {
       int row = rows[i];

@@ -96,12 +96,21 @@ final class TimeBucket extends Evaluator {
     ColumnVector times = time.vector(batch, rows, count);
     ColumnVector out = result(batch);
     int size = rows[count - 1] + 1;
-    if (!times.hasNulls
-        && Math.abs(start / 2) <= NEAR_MAX
-        && isWithin(times.longs, size, start, micros)) {
+    if (!times.hasNulls && isNear(start) && isWithin(times.longs, size, start, micros)) {
       Arrays.fill(out.longs, 0, size, start);
       return out;
     }
+    return fill(times, rows, count, start, micros, out) ? out : super.vector(batch, rows, count);
+  }
+
+  private static boolean isNear(long time) {
+    return Math.abs(time / 2) <= NEAR_MAX;
+  }
+
+  /// Returns false if a time is too far for this arithmetic.
+  private static boolean fill(
+      ColumnVector times, int[] rows, int count, long first, long width, ColumnVector out) {
+    long start = first;
     for (int i = 0; i < count; i++) {
       int row = rows[i];
       long offset = times.longs[row] - start;
@@ -109,15 +118,15 @@ final class TimeBucket extends Evaluator {
         out.set(row, null);
         continue;
       }
-      if (offset < 0 || offset >= micros) {
-        if (Math.abs(times.longs[row] / 2) > NEAR_MAX || Math.abs(start / 2) > NEAR_MAX) {
-          return super.vector(batch, rows, count);
+      if (offset < 0 || offset >= width) {
+        if (!isNear(times.longs[row]) || !isNear(start)) {
+          return false;
         }
-        start += offset - Math.floorMod(offset, micros);
+        start += offset - Math.floorMod(offset, width);
       }
       out.longs[row] = start;
     }
-    return out;
+    return true;
   }
 
   private static boolean isWithin(long[] times, int size, long start, long width) {
