@@ -11,4 +11,18 @@ public record Space(int id, EngineKind engine, boolean columnar) {
   public Space(int id, EngineKind engine) {
     this(id, engine, false);
   }
+
+  // Every write looks its space up. A record's own methods are slow until they are compiled.
+  @Override
+  public int hashCode() {
+    return id;
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Space space
+        && id == space.id
+        && engine == space.engine
+        && columnar == space.columnar;
+  }
 }

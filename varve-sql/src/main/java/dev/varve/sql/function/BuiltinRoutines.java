@@ -10,7 +10,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -50,9 +50,9 @@ public final class BuiltinRoutines {
       BY_OID.put(
           each.oid(), new Routine(each.oid(), each.name(), each.parameters(), each.result(), null));
     }
-    for (Map.Entry<String, List<ScalarFunction>> named : new TreeMap<>(Builtins.ALL).entrySet()) {
-      for (ScalarFunction function : named.getValue()) {
-        add(named.getKey(), function);
+    for (String name : new TreeSet<>(BuiltinIndex.names())) {
+      for (ScalarFunction function : BuiltinIndex.overloads(name)) {
+        add(name, function);
       }
     }
     // The executor has the comparisons and the arithmetic of numbers, so they have no body.

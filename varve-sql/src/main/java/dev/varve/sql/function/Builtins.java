@@ -24,59 +24,18 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The table of built-in functions, loaded when a statement first calls one.
+/// Collects the built-in functions of one [FunctionGroup].
 final class Builtins {
-  static final Map<String, List<ScalarFunction>> ALL = new Builtins().load();
+  final Map<String, List<ScalarFunction>> table = new HashMap<>();
 
-  private final Map<String, List<ScalarFunction>> table = new HashMap<>();
+  /// Whether the functions get [ScalarFunction.Trait#SESSION] unless they are deterministic.
+  private final boolean ofSession;
 
-  /// Set for the groups whose functions get [ScalarFunction.Trait#SESSION] unless they are
-  /// deterministic.
-  private boolean ofSession;
+  Builtins(boolean ofSession) {
+    this.ofSession = ofSession;
+  }
 
-  private Map<String, List<ScalarFunction>> load() {
-    TextFunctions.addTo(this);
-    NumberFunctions.addTo(this);
-    TimeFunctions.addTo(this);
-    JsonFunctions.addTo(this);
-    ofSession = true;
-    CatalogFunctions.addTo(this);
-    SchemaFunctions.addTo(this);
-    TypeFunctions.addTo(this);
-    RelationFunctions.addTo(this);
-    ObjectFunctions.addTo(this);
-    TypeModifierFunctions.addTo(this);
-    SizeFunctions.addTo(this);
-    PinFunctions.addTo(this);
-    SequenceFunctions.addTo(this);
-    SessionFunctions.addTo(this);
-    ActivityFunctions.addTo(this);
-    PrivilegeFunctions.addTo(this);
-    LargeObjectFunctions.addTo(this);
-    ofSession = false;
-    Aggregates.addTo(this);
-    OperatorFunctions.addTo(this);
-    VectorFunctions.addTo(this);
-    ShapeFunctions.addTo(this);
-    GeometryFunctions.addTo(this);
-    ArrayFunctions.addTo(this);
-    ValueFunctions.addTo(this);
-    UuidFunctions.addTo(this);
-    CryptoFunctions.addTo(this);
-    CitextFunctions.addTo(this);
-    SeriesFunctions.addTo(this);
-    Sampling.addTo(this);
-    BitFunctions.addTo(this);
-    NetworkFunctions.addTo(this);
-    MoneyFunctions.addTo(this);
-    TextSearchFunctions.addTo(this);
-    TsValueFunctions.addTo(this);
-    TsQueryingFunctions.addTo(this);
-    TrigramFunctions.addTo(this);
-
-    RangeFunctions.addTo(this);
-    ListTextFunctions.addTo(this);
-    ShapeFunctions.addOverlap(this);
+  void addGeneral() {
     add("nullif(any, any) any", Builtins::nullIf, ACCEPTS_NULL);
     add(
         "greatest(any) any",
@@ -95,7 +54,6 @@ final class Builtins {
         "current_database current_catalog() text",
         a -> a.context().schema().database().name(),
         SESSION);
-    return table;
   }
 
   /// Adds a function declared as `name alias(type, optional?) result`. A type may also be `any`,

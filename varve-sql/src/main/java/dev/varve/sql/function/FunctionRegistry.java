@@ -179,7 +179,7 @@ public final class FunctionRegistry {
 
   /// Returns the sorted names of all functions, without operators.
   public Set<String> names() {
-    Set<String> names = new TreeSet<>(Builtins.ALL.keySet());
+    Set<String> names = new TreeSet<>(BuiltinIndex.names());
     names.addAll(provided.keySet());
     names.addAll(added.keySet());
     names.removeIf(name -> !isWord(name));
@@ -206,12 +206,12 @@ public final class FunctionRegistry {
 
   private List<ScalarFunction> builtIn(String name) {
     List<ScalarFunction> ofModule = provided.get(name);
-    return ofModule != null ? ofModule : Builtins.ALL.getOrDefault(name, List.of());
+    return ofModule != null ? ofModule : BuiltinIndex.overloads(name);
   }
 
   private Stream<ScalarFunction> reserved(String name) {
     if (!ReservedFunctions.isScalar(name) && !ReservedFunctions.isAggregate(name)) {
-      // Loading the built-in functions takes a thousand classes, which opening must not wait for.
+      // Opening must not wait for built-in functions to load.
       return Stream.empty();
     }
     return builtIn(name).stream().filter(f -> ReservedFunctions.contains(name, f.parameters()));
@@ -219,7 +219,7 @@ public final class FunctionRegistry {
 
   /// Returns the name of a built-in aggregate or window function, or null.
   public @Nullable String nameOf(AggregateFunction function) {
-    return Builtins.ALL.keySet().stream()
+    return Stream.concat(BuiltinIndex.usedNames().stream(), BuiltinIndex.names().stream())
         .filter(name -> overloads(name).stream().anyMatch(f -> f.body().equals(function)))
         .findFirst()
         .orElse(null);

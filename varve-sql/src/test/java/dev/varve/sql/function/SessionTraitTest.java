@@ -58,12 +58,12 @@ final class SessionTraitTest {
   @Test
   void other_functions_neither_read_the_session_nor_change_it() {
     int answered = 0;
-    for (Map.Entry<String, List<ScalarFunction>> entry : Builtins.ALL.entrySet()) {
-      for (ScalarFunction function : entry.getValue()) {
+    for (String name : BuiltinIndex.names()) {
+      for (ScalarFunction function : BuiltinIndex.overloads(name)) {
         if (!function.traits().contains(Trait.SESSION)
             && !(function.body() instanceof AggregateFunction)
             && function.parameters().stream().noneMatch(ObjectIdType::isIn)) {
-          running = entry.getKey() + function.parameters();
+          running = name + function.parameters();
           answered += call(function) ? 1 : 0;
           if (!settings.changed().isEmpty()) {
             misuses.put(running, "a setting");
