@@ -9,6 +9,8 @@ import dev.varve.server.cluster.SiteStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,6 +88,59 @@ final class ShardedSitesTest {
       east.catchUp();
       Nodes.await(() -> bank.balances(east), () -> bank.balances(west).equals(bank.balances(east)));
       assertTrue(layout(east).slots().size() > 1);
+    }
+  }
+
+  private static String sql(TestSite site, String statement) {
+    return site.call("SQL", "RUN", statement);
+  }
+
+  /// Repeats a statement until its reply has some text. A shard may not have a leader yet.
+  private static void awaitReply(TestSite site, String statement, String part) {
+    Nodes.await(() -> sql(site, statement), () -> sql(site, statement).contains(part));
+  }
+
+  @Test
+  void a_failover_under_transfers_keeps_distributed_tables_whole() throws IOException {
+    ClusterKey key = ClusterKey.generate();
+    String transfer =
+        "UPDATE accounts SET balance = balance + CASE WHEN id > 20 THEN 1 ELSE -1 END";
+    String state =
+        "SELECT sum(balance) || ' in ' || count(*) || ', ' || (min(balance) < 100) FROM accounts";
+    try (SlowLink link = new SlowLink();
+        TestSite east = new TestSite(root.resolve("east"), link, key, 1, 4096);
+        TestSite west = new TestSite(root.resolve("west"), link, key, 1, 4096)) {
+      east.call("CLUSTER REBALANCE SHARDS 2 REPLICAS 1");
+      Nodes.await(() -> layout(east).toString(), () -> layout(east).slots().size() == 2);
+      awaitMigrations(east);
+      west.site("FOLLOW " + east.peer());
+      awaitReply(
+          east,
+          "CREATE TABLE IF NOT EXISTS accounts DISTRIBUTE BY (id) AS SELECT g AS id, 100 AS balance"
+              + " FROM generate_series(1, 40) g; SELECT count(*) FROM accounts",
+          "[[40]]");
+      AtomicBoolean stopped = new AtomicBoolean();
+      CompletableFuture<Void> transfers =
+          CompletableFuture.runAsync(
+              () -> {
+                while (!stopped.get()) {
+                  sql(east, transfer);
+                }
+              });
+      try {
+        awaitReply(east, state, "4000 in 40, true");
+        west.catchUp();
+        awaitReply(west, state, "25006");
+        link.cutAfter(5_000);
+        Nodes.await(() -> "no traffic", link::isCut);
+      } finally {
+        stopped.set(true);
+        transfers.join();
+      }
+      west.site("FAILOVER FORCE");
+      west.awaitRole("primary");
+      awaitReply(west, state, "4000 in 40, true");
+      awaitReply(west, "UPDATE accounts SET balance = 100; " + state, "4000 in 40, false");
     }
   }
 }

@@ -89,7 +89,7 @@ public final class Fragments {
         return plan;
       }
     }
-    FragmentReader reader = new FragmentReader(fragment, context, functions);
+    FragmentReader reader = FragmentReader.read(fragment, context, functions);
     Optimizer optimizer = new Optimizer(context, functions);
     Command command = optimizer.optimize(reader.command());
     return new Plan(

@@ -38,6 +38,9 @@ final class Branch {
     @Nullable RuntimeException failure;
     boolean confirmed;
 
+    /// The transaction's last statement number when another counterpart took over.
+    int pausedAt;
+
     Counterpart(StatementContext context, long firstWrite) {
       this.context = context;
       this.firstWrite = firstWrite;
@@ -69,6 +72,9 @@ final class Branch {
 
   /// The counterpart that the running message has called.
   private @Nullable Counterpart called;
+
+  /// The counterpart that was opened or called last.
+  private @Nullable Counterpart current;
 
   private byte[] constraints = ShardMessage.EMPTY;
   private boolean confirmed;
@@ -278,6 +284,7 @@ final class Branch {
     forgetPoints(in.number(), in.number());
     boolean nested = in.flag();
     close(number);
+    pause();
     if (!transaction.hasFixedSnapshot()) {
       awaitIntent();
     }
@@ -291,7 +298,26 @@ final class Branch {
     if (routine != null) {
       transaction.nesting.leave(routine);
     }
-    counterparts.put(number, new Counterpart(context, mark.writes()));
+    current = new Counterpart(context, mark.writes());
+    counterparts.put(number, current);
+  }
+
+  private void pause() {
+    if (current != null) {
+      current.pausedAt = transaction.lastStatement();
+    }
+  }
+
+  /// The statements since a counterpart's last call were those of its routines, whose changes it
+  /// must tell from its own.
+  private void switchTo(Counterpart counterpart) {
+    pause();
+    current = counterpart;
+    StatementContext context = counterpart.context;
+    context.suspendedAt = Math.max(counterpart.pausedAt, context.statement);
+    if (transaction.lastStatement() > context.suspendedAt) {
+      context.resume(true);
+    }
   }
 
   /// Between the last savepoint and the running statement, only the first point is still needed.
@@ -311,6 +337,7 @@ final class Branch {
     }
     session.check();
     if (!transaction.isEnded()) {
+      switchTo(counterpart);
       SqlTransaction.Mark mark = transaction.mark();
       if (!points.isEmpty() && points.getLast().mark.equals(mark)) {
         points.removeLast();
@@ -333,7 +360,7 @@ final class Branch {
       if (counterpart.handler == null) {
         counterpart.handler = requireNonNull(host.store.handlers).apply(context);
       }
-      byte[] result = counterpart.handler.handle(request);
+      byte[] result = StatementShards.requireSendable(counterpart.handler.handle(request));
       if (last && !transaction.isEnded()) {
         context.settle(false);
       }

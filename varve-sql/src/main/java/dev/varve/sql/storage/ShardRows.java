@@ -3,6 +3,7 @@ package dev.varve.sql.storage;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Check;
+import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableCodec;
 import dev.varve.sql.catalog.Validity;
@@ -163,6 +164,10 @@ public final class ShardRows {
   /// The coordinator holds the row's lock. A referential action may already have deleted the row.
   private void change(TableWriter writer, byte[] key, @Nullable Object @Nullable [] row) {
     WriteSet.Node node = writer.rows.lock(context, writer.rows.writes, key);
+    if (!Distribution.isReference(writer.table)) {
+      // A `BEFORE` trigger has run since the claim.
+      writer.requireUnchangedByRoutines(node);
+    }
     Object[] old = writer.read(node);
     if (old != null) {
       var _ = row == null ? writer.remove(node, old) : writer.change(node, old, row);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// A statement on one data shard takes its snapshot there with its first call. That agrees with the
 /// local snapshot unless a later commit has changed both; it then runs again on a cut.
 final class StatementShards implements ShardAccess {
-  private static final int REQUEST_BYTES_MAX = 48 << 20;
+  private static final int MESSAGE_BYTES_MAX = 48 << 20;
   private static final BitSet ALL_SLOTS = new BitSet();
 
   static {
@@ -227,11 +227,18 @@ final class StatementShards implements ShardAccess {
     return CompletableFuture.completedFuture(local.handle(request));
   }
 
-  private CompletableFuture<byte[]> callRemote(int shard, byte[] request, boolean last) {
-    if (request.length > REQUEST_BYTES_MAX) {
+  /// Returns a request or a reply, or throws if the transport would drop it.
+  static byte[] requireSendable(byte[] message) {
+    if (message.length > MESSAGE_BYTES_MAX) {
       throw new SqlException(
-          SqlState.PROGRAM_LIMIT_EXCEEDED, "a message to a shard may have at most 48 MiB");
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "a row that is sent to or from a shard may have at most 48 MiB");
     }
+    return message;
+  }
+
+  private CompletableFuture<byte[]> callRemote(int shard, byte[] request, boolean last) {
+    requireSendable(request);
     RemoteBranch branch = open(shard);
     branch
         .step(ShardMessage.CALL)

@@ -336,11 +336,17 @@ public final class TableWriter {
         context.stale
             || (!context.transaction.hasFixedSnapshot() && TableRows.changed(context, node));
     skipped = false;
-    WriteSet.Version version = node.version();
-    if (!context.stale && version != null && context.ran(version.statement())) {
-      throw changedByRoutine();
+    if (!context.stale) {
+      requireUnchangedByRoutines(node);
     }
     return context.stale || isWritten(node) ? null : node;
+  }
+
+  void requireUnchangedByRoutines(Node node) {
+    WriteSet.Version version = node.version();
+    if (version != null && context.ran(version.statement())) {
+      throw changedByRoutine();
+    }
   }
 
   private boolean isWritten(Node node) {

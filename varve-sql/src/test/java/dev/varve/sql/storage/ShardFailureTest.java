@@ -16,9 +16,11 @@ import dev.varve.Varve;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.StoreOptions;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.SqlException;
 import dev.varve.testing.Samples;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +31,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -196,6 +199,67 @@ class ShardFailureTest {
     }
     assertEquals(10_000, total(shards.session()));
     assertEquals(100, shards.rows(0) + shards.rows(1) + shards.rows(2));
+  }
+
+  /// Spark reads like this: each range of slots in a transaction of its own, a page at a time.
+  @Test
+  void reads_by_slot_range_see_each_row_once_while_slots_move() {
+    Session session = shards.session();
+    run(session, "CREATE TABLE notes (id int PRIMARY KEY, body text) DISTRIBUTE BY (id)");
+    run(session, "INSERT INTO notes SELECT g, repeat('x', 8000) FROM generate_series(1, 400) g");
+    Random random = new Random(1);
+    for (int job = 0; job < Samples.size(2, 100); job++) {
+      List<Long> ids = new ArrayList<>();
+      for (long low = 0; low < HashSlots.COUNT; low += HashSlots.COUNT / 2) {
+        int first = random.nextInt(HashSlots.COUNT - 3000);
+        int target = random.nextInt(3);
+        var moving = CompletableFuture.runAsync(() -> shards.move(first, first + 2999, target));
+        session.begin();
+        try (SqlResult rows =
+            session.execute(
+                "SELECT id, body FROM notes WHERE varve_slot(id) >= ? AND varve_slot(id) < ?",
+                low,
+                low + HashSlots.COUNT / 2)) {
+          for (Object[] row = rows.next(); row != null; row = rows.next()) {
+            ids.add((Long) row[0]);
+            if (ids.size() % 150 == 1) {
+              // The end of the range has yet to be fetched.
+              moving.join();
+              int last = (int) low + HashSlots.COUNT / 2 - 1;
+              shards.move(last - 2000, last, (shards.shardOf(last) + 1) % 3);
+            }
+          }
+        }
+        session.commit();
+        moving.join();
+      }
+      assertEquals(LongStream.rangeClosed(1, 400).boxed().toList(), ids.stream().sorted().toList());
+    }
+  }
+
+  @Test
+  void each_shard_enforces_retention_after_a_move_and_a_change_of_leader() {
+    Session session = shards.session();
+    run(
+        session,
+        "CREATE TABLE heat (k int, at timestamptz NOT NULL) TIMESERIES (at) TTL 30d DISTRIBUTE BY"
+            + " (k)");
+    run(
+        session,
+        "INSERT INTO heat SELECT k, now() - d * interval '9 days' FROM generate_series(1, 40) k,"
+            + " generate_series(0, 5) d");
+    awaitRows(session, 160);
+    shards.move(0, 8000, 2);
+    shards.elect(2);
+    run(session, "ALTER TABLE heat SET (ttl = '10 days')");
+    awaitRows(session, 80);
+  }
+
+  private static void awaitRows(Session session, long count) {
+    while (number(session, "SELECT count(*) FROM heat") > count) {
+      LockSupport.parkNanos(10_000_000);
+    }
+    assertEquals(count, number(session, "SELECT count(*) FROM heat"));
   }
 
   private void transfer(Random random, AtomicBoolean stopped) {

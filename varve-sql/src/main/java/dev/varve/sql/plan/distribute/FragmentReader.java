@@ -56,7 +56,12 @@ public final class FragmentReader {
   private boolean locks;
 
   /// Decodes a fragment for the statement's schema.
-  public FragmentReader(byte[] bytes, StatementContext context, FunctionRegistry functions) {
+  public static FragmentReader read(
+      byte[] bytes, StatementContext context, FunctionRegistry functions) {
+    return MessageReader.decoding(() -> new FragmentReader(bytes, context, functions));
+  }
+
+  private FragmentReader(byte[] bytes, StatementContext context, FunctionRegistry functions) {
     in = new MessageReader(bytes, context.schema().catalog());
     this.context = context;
     this.functions = functions;
