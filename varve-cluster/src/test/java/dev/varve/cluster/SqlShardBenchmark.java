@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /// on an undistributed table, and what a transaction costs each node as nodes are added.
 final class SqlShardBenchmark {
   private static final int ROWS = Integer.getInteger("rows", 5000);
-  private static final int WARMUP_SECONDS = Integer.getInteger("warmup", 35);
+  private static final int WARMUP_SECONDS = Integer.getInteger("warmup", 45);
   private static final int SECONDS = Integer.getInteger("seconds", 10);
   private static final int TRANSACTIONS = Integer.getInteger("transactions", 8000);
   private static final int CLIENTS = 8;
