@@ -17,20 +17,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Measures distributed tables: the latency of work on one distribution value against the same work
-/// on an undistributed table, and what a transaction costs each node as nodes are added.
+/// Compares the latency of work on one distribution value with that on an undistributed table.
 final class SqlShardBenchmark {
   private static final int ROWS = Integer.getInteger("rows", 5000);
   private static final int WARMUP_SECONDS = Integer.getInteger("warmup", 45);
   private static final int SECONDS = Integer.getInteger("seconds", 10);
-  private static final int TRANSACTIONS = Integer.getInteger("transactions", 8000);
-  private static final int CLIENTS = 8;
   private static final String SELECT = "SELECT balance FROM %s WHERE id = ?";
   private static final String UPDATE = "UPDATE %s SET balance = balance + 1 WHERE id = ?";
   private static final String INSERT = "INSERT INTO %s_history VALUES (?, 1)";
@@ -56,7 +52,6 @@ final class SqlShardBenchmark {
   }
 
   public static void main(String[] arguments) throws IOException, SQLException {
-    List<String> parts = List.of(System.getProperty("parts", "latency,spread").split(",", -1));
     List<Integer> ports = Stream.generate(Nodes::freePort).limit(ProcessCluster.CAPACITY).toList();
     Path root = Files.createTempDirectory("varve-sql-shards");
     try (ProcessCluster cluster = new ProcessCluster(root, ProcessCluster.TUNED, null, ports)) {
@@ -64,12 +59,7 @@ final class SqlShardBenchmark {
       SqlShardBenchmark benchmark = new SqlShardBenchmark(cluster, ports);
       benchmark.create("plain", "");
       benchmark.create("spread", "DISTRIBUTE BY (id)");
-      if (parts.contains("latency")) {
-        benchmark.latency();
-      }
-      if (parts.contains("spread")) {
-        benchmark.spread();
-      }
+      benchmark.latency();
     } finally {
       Disk.delete(root);
     }
@@ -171,125 +161,6 @@ final class SqlShardBenchmark {
           millis[1] / millis[0],
           millis[2],
           millis[2] / millis[0]);
-    }
-    System.out.println();
-  }
-
-  private void spread() throws IOException {
-    System.out.println(
-        "| nodes and data shards | share of the rows on a node | written by the coordinator | by"
-            + " another node | CPU time of the coordinator | of another node |\n"
-            + "|--:|--:|--:|--:|--:|--:|");
-    for (int nodes = cluster.members.size(); nodes <= ProcessCluster.CAPACITY; nodes++) {
-      if (nodes > cluster.members.size()) {
-        cluster.add(nodes - 1);
-        cluster.rebalance("SHARDS " + nodes);
-      }
-      load();
-      int coordinator = cluster.awaitHealthy();
-      long[][] before = usage();
-      load();
-      long[][] after = usage();
-      double[] own = new double[2];
-      double[] others = new double[2];
-      for (int node = 0; node < nodes; node++) {
-        for (int kind = 0; kind < 2; kind++) {
-          double each = (double) (after[node][kind] - before[node][kind]) / TRANSACTIONS;
-          own[kind] += node == coordinator ? each : 0;
-          others[kind] += node == coordinator ? 0 : each / (nodes - 1);
-        }
-      }
-      System.out.printf(
-          Locale.ROOT,
-          "| %d | %.0f%% | %.0f B | %.0f B | %.0f µs | %.0f µs |%n",
-          nodes,
-          100 * largestShare(),
-          own[0],
-          others[0],
-          own[1] / 1000,
-          others[1] / 1000);
-    }
-  }
-
-  /// Returns the largest share of the distributed table's rows that one node stores.
-  private double largestShare() {
-    List<LayoutStatus.Range> ranges = cluster.awaitBalanced().slots();
-    Map<Integer, Long> rows = new HashMap<>();
-    for (LayoutStatus.Range range : ranges) {
-      String found =
-          SqlBank.repeat(
-              ports,
-              "SELECT count(*) FROM spread WHERE varve_slot(id) BETWEEN %d AND %d"
-                  .formatted(range.first(), range.last()));
-      rows.merge(range.shard(), Long.valueOf(found), Long::sum);
-    }
-    return cluster.members.stream()
-        .mapToDouble(
-            node ->
-                cluster.view(node).stream()
-                    .filter(ReplicaStatus::self)
-                    .mapToDouble(replica -> rows.getOrDefault(replica.shard(), 0L) / (double) ROWS)
-                    .sum())
-        .max()
-        .orElseThrow();
-  }
-
-  /// Returns for each node the bytes that it has written to files and sockets, and its CPU time.
-  private long[][] usage() throws IOException {
-    long[][] usage = new long[cluster.members.size()][];
-    for (int node : cluster.members) {
-      ProcessHandle process = cluster.process(node);
-      String written =
-          Files.readAllLines(Path.of("/proc", "" + process.pid(), "io")).stream()
-              .filter(line -> line.startsWith("wchar"))
-              .findFirst()
-              .orElseThrow();
-      usage[node] =
-          new long[] {
-            Long.parseLong(written.replaceAll("\\D", "")),
-            process.info().totalCpuDuration().orElseThrow().toNanos() - compilerNanos(process)
-          };
-    }
-    return usage;
-  }
-
-  /// A node that has just joined compiles far more than the others.
-  private static long compilerNanos(ProcessHandle process) {
-    long nanos = 0;
-    for (Path thread : Disk.list(Path.of("/proc", "" + process.pid(), "task"))) {
-      try {
-        if (Files.readString(thread.resolve("comm")).contains("CompilerThre")) {
-          nanos += Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", -1)[0]);
-        }
-      } catch (IOException _) {
-        // The thread has ended.
-      }
-    }
-    return nanos;
-  }
-
-  private void load() {
-    List<CompletableFuture<Void>> clients = new ArrayList<>();
-    for (int client = 0; client < CLIENTS; client++) {
-      Random random = new Random(client);
-      clients.add(CompletableFuture.runAsync(() -> update(random), Thread.ofPlatform()::start));
-    }
-    clients.forEach(CompletableFuture::join);
-  }
-
-  private void update(Random random) {
-    try (Connection connection = SqlBank.connect(ports)) {
-      for (int i = 0; i < TRANSACTIONS / CLIENTS; i++) {
-        try {
-          run(connection, CASES.get(1), "spread", 1 + random.nextInt(ROWS));
-        } catch (SQLException e) {
-          if (!e.getSQLState().equals("40001")) {
-            throw e;
-          }
-        }
-      }
-    } catch (SQLException e) {
-      throw new IllegalStateException(e);
     }
   }
 }
