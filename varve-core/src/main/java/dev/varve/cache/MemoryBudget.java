@@ -21,6 +21,7 @@ public final class MemoryBudget {
   private final AtomicLong used;
   private final AtomicLong kept;
   private final Reclaimers reclaimers;
+  private final Reclaimers keepers;
 
   // This account's part of them.
   private final AtomicLong ownUsed = new AtomicLong();
@@ -30,19 +31,21 @@ public final class MemoryBudget {
 
   /// A budget of `bytesMax` bytes.
   public MemoryBudget(long bytesMax) {
-    this(bytesMax, new AtomicLong(), new AtomicLong(), new Reclaimers());
+    this(bytesMax, new AtomicLong(), new AtomicLong(), new Reclaimers(), new Reclaimers());
   }
 
-  private MemoryBudget(long bytesMax, AtomicLong used, AtomicLong kept, Reclaimers reclaimers) {
+  private MemoryBudget(
+      long bytesMax, AtomicLong used, AtomicLong kept, Reclaimers reclaimers, Reclaimers keepers) {
     this.bytesMax = bytesMax;
     this.used = used;
     this.kept = kept;
     this.reclaimers = reclaimers;
+    this.keepers = keepers;
   }
 
   /// Returns another account on the same budget, for one of the stores that share it.
   public MemoryBudget newAccount() {
-    return new MemoryBudget(bytesMax, used, kept, reclaimers);
+    return new MemoryBudget(bytesMax, used, kept, reclaimers, keepers);
   }
 
   /// Returns everything that this account holds, now or later. A cursor or transaction that
@@ -126,9 +129,24 @@ public final class MemoryBudget {
     ownReclaimers.add(reclaimer);
   }
 
+  /// Registers [kept][#keep] memory that only [#shed] reclaims.
+  public void registerKept(MemoryReclaimer keeper) {
+    keepers.add(keeper);
+    ownReclaimers.add(keeper);
+  }
+
+  /// Frees up to about `bytes` of kept memory, whose owners then read from their files instead.
+  public void shed(long bytes) {
+    if (bytes > 0) {
+      keepers.reclaim(bytes);
+    }
+  }
+
   /// Has `reclaimer` asked no more.
   public void unregister(MemoryReclaimer reclaimer) {
     reclaimers.remove(reclaimer);
+    keepers.remove(reclaimer);
+
     ownReclaimers.remove(reclaimer);
   }
 

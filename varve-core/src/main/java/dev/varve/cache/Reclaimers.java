@@ -26,8 +26,9 @@ final class Reclaimers {
   }
 
   synchronized void remove(MemoryReclaimer reclaimer) {
-    members.remove(reclaimer);
-    snapshot = null;
+    if (members.remove(reclaimer)) {
+      snapshot = null;
+    }
   }
 
   List<MemoryReclaimer> all() {

@@ -11,6 +11,7 @@ import dev.varve.kv.ByteSize;
 import dev.varve.kv.Change;
 import dev.varve.kv.Codecs;
 import dev.varve.kv.LimitException;
+import dev.varve.kv.MemoryReservation;
 import dev.varve.kv.StoreOptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -58,6 +59,23 @@ final class LargeEntryTest {
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     int code = process.onExit().join().exitValue();
     assertEquals(0, code, Files.readString(log));
+  }
+
+  @Test
+  void an_entry_may_exceed_a_budget_that_statements_hold_but_not_by_much(@TempDir Path root) {
+    int budget = 4 << 20;
+    StoreOptions options = StoreOptions.defaults().withMemory(ByteSize.ofBytes(budget));
+    try (ShardStore data = new ShardStore(Disk.of(OsFileSystem.INSTANCE, options), root);
+        MemoryReservation statements = data.store().memoryReservation()) {
+      data.apply(1, puts(LongStream.of(0)));
+      statements.reserve(budget);
+      for (long index = 2; index < 30; index++) {
+        data.apply(index, puts(LongStream.range(100 * index, 100 * index + 100)));
+      }
+      statements.reserve(budget / 2);
+      assertThrows(LimitException.class, () -> data.apply(30, puts(LongStream.of(1))));
+      assertEquals(29, data.storedIndex());
+    }
   }
 
   private static List<Change> puts(LongStream keys) {

@@ -113,7 +113,10 @@ public final class WriteBuffers {
       return false;
     }
     List<Buffer> buffers = buffers();
-    if (!budget.fitsSoon(bytes - total(buffers) - drainingBytes())) {
+    long flushable = total(buffers) + drainingBytes();
+    // Filters leave memory if writes would have less than an eighth of it.
+    budget.shed(missing(budget.bytesMax() / 8) - flushable);
+    if (!budget.fitsSoon(bytes - flushable)) {
       return false;
     }
     flushLargest(buffers, missing(bytes));

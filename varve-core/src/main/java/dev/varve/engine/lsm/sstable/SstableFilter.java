@@ -20,7 +20,9 @@ final class SstableFilter {
   private final long begin;
   private final int lines;
   private final int probes;
-  private final byte @Nullable [] resident;
+
+  /// Readers may see [#page] late, which is harmless.
+  private byte @Nullable [] resident;
 
   private SstableFilter(
       BlockStore blocks,
@@ -83,6 +85,13 @@ final class SstableFilter {
   private static long pageSize(BlockStore blocks, int page, int lines) {
     return (long) Math.min(PAGE_LINES, lines - page * PAGE_LINES) * FilterShape.LINE_BYTES
         + blocks.source().trailerBytes();
+  }
+
+  /// Reads the filter page by page from now on, and returns the memory that this frees.
+  synchronized long page() {
+    long freed = memoryBytes();
+    resident = null;
+    return freed;
   }
 
   long memoryBytes() {

@@ -1,6 +1,7 @@
 package dev.varve.engine.lsm.sstable;
 
 import dev.varve.base.Bytes;
+import dev.varve.cache.MemoryReclaimer;
 import dev.varve.format.Envelope;
 import dev.varve.format.FileKind;
 import dev.varve.fs.OpenMode;
@@ -40,6 +41,9 @@ public final class SstableReader {
   private final @Nullable SstableIndex index;
   private final @Nullable SstableFilter filter;
   private final RangeTombstones tombstones;
+  private final MemoryReclaimer pager = _ -> pageFilter();
+
+  /// The memory apart from the filter.
   private final long memoryBytes;
 
   /** Whether no key has several revisions. */
@@ -67,9 +71,16 @@ public final class SstableReader {
     this.ingestedAt = ingestedAt;
     this.memoryBytes =
         (index == null ? 0 : index.memoryBytes() + blocks.numberData(index))
-            + (filter == null ? 0 : filter.memoryBytes())
             + tombstones.memoryBytes();
-    environment.budget().keep(memoryBytes);
+    environment.budget().keep(memoryBytes());
+    environment.budget().registerKept(pager);
+  }
+
+  private long pageFilter() {
+    environment.budget().unregister(pager);
+    long freed = filter == null ? 0 : filter.page();
+    environment.budget().keep(-freed);
+    return freed;
   }
 
   /** What is kept of an open file. */
@@ -232,7 +243,7 @@ public final class SstableReader {
 
   /// What its index and filter take in memory.
   public long memoryBytes() {
-    return memoryBytes;
+    return memoryBytes + (filter == null ? 0 : filter.memoryBytes());
   }
 
   /// Its range tombstones.
@@ -275,6 +286,7 @@ public final class SstableReader {
       throw new IllegalStateException("released more often than acquired");
     }
     if (before == 1) {
+      long _ = pageFilter();
       environment.budget().keep(-memoryBytes);
       blocks.close();
     }
