@@ -146,7 +146,6 @@ public final class MemoryBudget {
   public void unregister(MemoryReclaimer reclaimer) {
     reclaimers.remove(reclaimer);
     keepers.remove(reclaimer);
-
     ownReclaimers.remove(reclaimer);
   }
 

@@ -2,6 +2,7 @@ package dev.varve.engine;
 
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.LimitException;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Set;
@@ -25,15 +26,43 @@ public final class CommitMemory {
   private int parts;
   private long bytes;
 
+  // The keys of the part that several changes in a row have fallen in.
+  private @Nullable Object engine;
+  private byte[] low = {};
+  private byte @Nullable [] high;
+  private @Nullable Object lastPart;
+
   /// Starts at zero. The limit is the larger of the memory budget and half of the JVM heap.
   public CommitMemory(long storeBytes) {
     this.bytesMax = Math.max(storeBytes, JVM_SHARE_BYTES);
+  }
+
+  /// Returns whether a part is the one that was added last.
+  public boolean isLast(Object part) {
+    return part == lastPart;
+  }
+
+  /// Notes the keys of an added part, from `from` on and before `to`, so that a sorted commit need
+  /// not look it up for each of them.
+  public void cover(Object owner, byte[] from, byte @Nullable [] to) {
+    engine = owner;
+    low = from;
+    high = to;
+  }
+
+  /// Returns whether a key is among those [noted][#cover] last.
+  public boolean covers(Object owner, byte[] key, int offset, int length) {
+    return owner == engine
+        && (high == null
+            || Arrays.compareUnsigned(key, offset, offset + length, high, 0, high.length) < 0)
+        && Arrays.compareUnsigned(key, offset, offset + length, low, 0, low.length) >= 0;
   }
 
   /// Adds a part of an engine that the commit changes. After the first few parts, each counts once.
   ///
   /// @throws LimitException if the limit is exceeded
   public void add(Object part, long partBytes) {
+    lastPart = part;
     if (parts == FEW) {
       known = Collections.newSetFromMap(new IdentityHashMap<>());
     }

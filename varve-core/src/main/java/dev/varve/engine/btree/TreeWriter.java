@@ -106,7 +106,16 @@ final class TreeWriter {
   /// Reads the leaf of a put or a delete, and counts what it is likely to keep in memory. Any
   /// thread.
   void prepare(MutationReader m, CommitMemory memory) {
+    if (memory.covers(this, m.array(), m.keyOffset(), m.keyLength())) {
+      return;
+    }
     Leaf leaf = tree.find(m.array(), m.keyOffset(), m.keyLength());
+    if (memory.isLast(leaf)) {
+      Tree.Place place = new Tree.Place();
+      tree.place(m.key(), place);
+      memory.cover(this, place.low(), place.high());
+      return;
+    }
     LeafEntries resident = leaf.entries();
     LeafEntries in = resident == null ? loader.entries(leaf) : resident;
     if (leaf.isCovered() || in.find(m.array(), m.keyOffset(), m.keyLength()) != 0) {

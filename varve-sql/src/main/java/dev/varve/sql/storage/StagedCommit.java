@@ -27,12 +27,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Readers lay the staged writes over the stored ones. Each step moves some of them to their place
 /// in one batch, and a later writer of a key deletes its staged entry. Every state of the store
-/// therefore shows the whole transaction.
+/// therefore shows the whole transaction, and moving an entry again changes nothing.
 ///
 /// @threads safe
 final class StagedCommit {
   private static final int FORMAT = 1;
   private static final int STEP_KEYS_MAX = 16_384;
+
+  /// Moved entries are deleted together, because each deletion has the files at its end rewritten.
+  private static final int BATCHES_PER_DELETION = 32;
 
   final StagedWrites writes;
   final Keyspace staging;
@@ -42,6 +45,7 @@ final class StagedCommit {
   // Guarded by this.
   private int finishedSpaces;
   private byte @Nullable [] lastKey;
+  private long undeletedBytes;
   private int stepKeys = 1024;
   private int stepKeysMax = STEP_KEYS_MAX;
 
@@ -168,15 +172,16 @@ final class StagedCommit {
     private final SpaceState state;
     private final WriteBatch batch = new WriteBatch();
     private boolean grows;
+    private long undeleted = undeletedBytes;
     private @Nullable WriteSet series;
     private byte @Nullable [] last;
 
     Step(SpaceState state) {
-
       this.state = state;
       KeyRange all = Keys.all(state.space);
       KeyRange rest = lastKey == null ? all : all.intersect(KeyRange.greaterThan(lastKey));
-      long bytes = StagedCommits.batchBytes(store);
+      long batchBytes = StagedCommits.batchBytes(store);
+      long bytes = batchBytes;
       try (WriteScan scan = writes.scan(staging, rest, false, Integer.MAX_VALUE)) {
         for (int keys = 0; keys < stepKeys; keys++) {
           byte[] key = scan.next();
@@ -196,8 +201,15 @@ final class StagedCommit {
           last = key;
         }
       }
-      if (last != null) {
-        batch.deleteRange(staging, writes.entries(rest.intersect(KeyRange.atMost(last))));
+      undeleted += last == null ? 0 : batchBytes - bytes;
+      long kept =
+          Math.min(
+              BATCHES_PER_DELETION * batchBytes,
+              store.storage.store().diskSpace().availableBytes() / 16);
+      if (undeleted > 0 && (last == null || state.space.columnar() || undeleted >= kept)) {
+        batch.deleteRange(
+            staging, writes.entries(last == null ? all : all.intersect(KeyRange.atMost(last))));
+        undeleted = 0;
       }
     }
 
@@ -223,8 +235,11 @@ final class StagedCommit {
           var _ = new SeriesCommit(store, table, series, batch).write(List.of());
         }
         state.raiseCeiling(last);
+      }
+      if (!batch.isEmpty()) {
         store.commitAside(grows ? batch : batch.markFreesSpace());
       }
+      undeletedBytes = undeleted;
       return last;
     }
   }

@@ -106,11 +106,11 @@ class LargeTransactionTest {
       List<String> names = batch.keyspaces().stream().map(Keyspace::name).toList();
       boolean stages = names.stream().anyMatch(name -> name.endsWith(":staging"));
       boolean applies =
-          stages
-              && names.size() > 1
-              && names.stream().noneMatch(name -> name.endsWith(":catalog"))
-              && batch.changes().stream()
-                  .anyMatch(change -> change instanceof dev.varve.kv.Change.DeleteRange);
+          StackWalker.getInstance()
+              .walk(
+                  frames ->
+                      frames.anyMatch(
+                          frame -> frame.getClassName().equals(StagedCommit.class.getName())));
       if (batch.size() > batchKeysMax && !(stages && names.size() == 1)) {
         throw new LimitException("too many leaves");
       }
