@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /// Three nodes with the PostgreSQL protocol, and a schema with every kind of index.
@@ -37,10 +38,18 @@ final class SqlNodes {
   /// Runs a node until its input ends. The property `election` is its timeout in seconds.
   static void main(String[] arguments) throws IOException {
     Duration election = Duration.ofSeconds(Long.getLong("election", 2));
-    try (ClusterNode _ =
+    try (ClusterNode node =
         start(Path.of(arguments[0]), Integer.parseInt(arguments[1]), "off", election)) {
+      Thread.ofPlatform().daemon().start(() -> printFailure(node));
       System.in.transferTo(OutputStream.nullOutputStream());
     }
+  }
+
+  private static void printFailure(ClusterNode node) {
+    while (node.failure().isEmpty()) {
+      LockSupport.parkNanos(50_000_000);
+    }
+    node.failure().orElseThrow().printStackTrace();
   }
 
   static ClusterNode start(Path node, int port) {

@@ -2,6 +2,7 @@ package dev.varve.cache;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// How much memory all parts of a store use together, and may use. Parts that can do with less,
@@ -23,6 +24,9 @@ public final class MemoryBudget {
   private final Reclaimers reclaimers;
   private final Reclaimers keepers;
 
+  /// Set by [#shed], until a quarter of the budget is free or cached again.
+  private final AtomicBoolean scarce;
+
   // This account's part of them.
   private final AtomicLong ownUsed = new AtomicLong();
   private final AtomicLong ownKept = new AtomicLong();
@@ -31,21 +35,33 @@ public final class MemoryBudget {
 
   /// A budget of `bytesMax` bytes.
   public MemoryBudget(long bytesMax) {
-    this(bytesMax, new AtomicLong(), new AtomicLong(), new Reclaimers(), new Reclaimers());
+    this(
+        bytesMax,
+        new AtomicLong(),
+        new AtomicLong(),
+        new Reclaimers(),
+        new Reclaimers(),
+        new AtomicBoolean());
   }
 
   private MemoryBudget(
-      long bytesMax, AtomicLong used, AtomicLong kept, Reclaimers reclaimers, Reclaimers keepers) {
+      long bytesMax,
+      AtomicLong used,
+      AtomicLong kept,
+      Reclaimers reclaimers,
+      Reclaimers keepers,
+      AtomicBoolean scarce) {
     this.bytesMax = bytesMax;
     this.used = used;
     this.kept = kept;
     this.reclaimers = reclaimers;
     this.keepers = keepers;
+    this.scarce = scarce;
   }
 
   /// Returns another account on the same budget, for one of the stores that share it.
   public MemoryBudget newAccount() {
-    return new MemoryBudget(bytesMax, used, kept, reclaimers, keepers);
+    return new MemoryBudget(bytesMax, used, kept, reclaimers, keepers, scarce);
   }
 
   /// Returns everything that this account holds, now or later. A cursor or transaction that
@@ -78,6 +94,15 @@ public final class MemoryBudget {
   /// three eighths of the budget.
   public boolean mayKeep(long bytes) {
     return bytes <= (bytesMax >> KEPT_SHIFT) * KEPT_SHARE - kept.get();
+  }
+
+  /// Returns whether memory has been short since the last [#shed], so that files should keep none.
+  public boolean isScarce() {
+    if (scarce.get()) {
+      long cached = reclaimers.all().stream().mapToLong(MemoryReclaimer::cachedBytes).sum();
+      scarce.set(used.get() - cached > bytesMax / 4 * 3);
+    }
+    return scarce.get();
   }
 
   /// As [#use], for memory of which [#mayKeep] was asked.
@@ -138,6 +163,7 @@ public final class MemoryBudget {
   /// Frees up to about `bytes` of kept memory, whose owners then read from their files instead.
   public void shed(long bytes) {
     if (bytes > 0) {
+      scarce.set(true);
       keepers.reclaim(bytes);
     }
   }

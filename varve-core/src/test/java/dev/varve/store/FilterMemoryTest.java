@@ -8,9 +8,11 @@ import dev.varve.Varve;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.Codecs;
 import dev.varve.kv.Durability;
+import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.LimitException;
 import dev.varve.kv.MemoryReservation;
+import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.WriteBatch;
@@ -55,6 +57,16 @@ class FilterMemoryTest {
       for (long key = 0; key < 2L * (KEYS + 5000); key += 97) {
         assertEquals(key % 2 == 0, keys.get(Codecs.LONG.encode(key)) != null);
       }
+
+      store.compact(keys, KeyRange.all(), ProgressListener.NONE);
+      put(store, 0, KEYS / 2);
+      store.flush();
+      assertTrue(keys.stats().memoryBytes() < KEYS / 4, "new files are paged too");
+
+      layer.release(layer.bytes());
+      put(store, 0, KEYS / 2);
+      store.flush();
+      assertTrue(keys.stats().memoryBytes() > KEYS / 2, "new files are in memory again");
     }
   }
 }

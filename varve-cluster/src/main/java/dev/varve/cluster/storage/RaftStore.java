@@ -80,7 +80,7 @@ public final class RaftStore implements AutoCloseable {
   boolean write(WriteBatch batch) {
     return guarded(
         () -> {
-          store.write(batch);
+          Overdraft.write(store, batch, Durability.GROUP);
           return true;
         });
   }

@@ -11,10 +11,8 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.KeyspaceView;
-import dev.varve.kv.LimitException;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.Store;
-import dev.varve.kv.StoreStats;
 import dev.varve.kv.WriteBatch;
 import dev.varve.server.cluster.Cluster;
 import dev.varve.sql.storage.Storage;
@@ -214,20 +212,11 @@ public final class ShardStore implements AutoCloseable {
     applied = index;
   }
 
-  /// A committed entry cannot be rejected, so it may use the store's reserve on disk. It may also
-  /// exceed the memory budget by a quarter, since a statement that holds the memory may be waiting
-  /// for this entry.
+  /// A committed entry cannot be rejected, so it may use the store's reserve.
   private void write(WriteBatch batch) {
     try {
-      store.write(nearlyFull ? batch.markFreesSpace() : batch, Durability.NONE);
+      Overdraft.write(store, nearlyFull ? batch.markFreesSpace() : batch, Durability.NONE);
     } catch (DiskFullException e) {
-      store.write(batch.markFreesSpace(), Durability.NONE);
-    } catch (LimitException e) {
-      StoreStats stats = store.stats();
-      long budget = stats.memoryBytesMax();
-      if (stats.memoryBytes() + batch.byteSize() > budget + budget / 4) {
-        throw e;
-      }
       store.write(batch.markFreesSpace(), Durability.NONE);
     }
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.varve.cluster.storage.Disk;
 import dev.varve.cluster.storage.EntryCodec;
+import dev.varve.cluster.storage.RaftStore;
 import dev.varve.cluster.storage.ShardStore;
 import dev.varve.fs.OsFileSystem;
 import dev.varve.kv.ByteSize;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -62,17 +64,22 @@ final class LargeEntryTest {
   }
 
   @Test
-  void an_entry_may_exceed_a_budget_that_statements_hold_but_not_by_much(@TempDir Path root) {
+  void entries_and_the_log_may_exceed_a_budget_that_statements_hold_but_not_by_much(
+      @TempDir Path root) {
     int budget = 4 << 20;
     StoreOptions options = StoreOptions.defaults().withMemory(ByteSize.ofBytes(budget));
-    try (ShardStore data = new ShardStore(Disk.of(OsFileSystem.INSTANCE, options), root);
+    Disk disk = Disk.of(OsFileSystem.INSTANCE, options);
+    try (ShardStore data = new ShardStore(disk, root);
+        RaftStore raft = new RaftStore(disk, root.resolve("raft"), _ -> {});
         MemoryReservation statements = data.store().memoryReservation()) {
       data.apply(1, puts(LongStream.of(0)));
       statements.reserve(budget);
       for (long index = 2; index < 30; index++) {
         data.apply(index, puts(LongStream.range(100 * index, 100 * index + 100)));
       }
-      statements.reserve(budget / 2);
+      raft.saveSeat(1, 7);
+      assertEquals(Map.of(1, 7), raft.seats());
+      statements.reserve(budget);
       assertThrows(LimitException.class, () -> data.apply(30, puts(LongStream.of(1))));
       assertEquals(29, data.storedIndex());
     }

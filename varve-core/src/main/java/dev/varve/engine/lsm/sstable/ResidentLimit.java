@@ -14,6 +14,6 @@ record ResidentLimit(int bytesMax, MemoryBudget budget) {
 
   /// Whether what has so many bytes in the file may stay in memory as a whole.
   boolean allows(long bytes) {
-    return bytes <= bytesMax && budget.mayKeep(GROWTH * bytes);
+    return bytes <= bytesMax && budget.mayKeep(GROWTH * bytes) && !budget.isScarce();
   }
 }
