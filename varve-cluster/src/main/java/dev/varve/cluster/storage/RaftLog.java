@@ -27,6 +27,7 @@ public final class RaftLog implements LogStorage {
   private final RaftStore store;
   private final int group;
   private final byte[] firstKey;
+  private final LargeEntries large = new LargeEntries();
 
   /// JRaft reads the last entry for every heartbeat and linearizable read.
   private volatile @Nullable LogEntry newest;
@@ -74,10 +75,18 @@ public final class RaftLog implements LogStorage {
     if (cached != null && cached.getId().getIndex() == index) {
       return cached;
     }
-    return store
-        .guarded(() -> Optional.ofNullable(store.entries.get(RaftStore.key(ENTRY, group, index))))
-        .map(V2Decoder.INSTANCE::decode)
-        .orElse(null);
+    LogEntry header = large.header(index);
+    if (header != null) {
+      return header;
+    }
+    long version = large.version();
+    Optional<LogEntry> entry =
+        store
+            .guarded(
+                () -> Optional.ofNullable(store.entries.get(RaftStore.key(ENTRY, group, index))))
+            .map(V2Decoder.INSTANCE::decode);
+    entry.ifPresent(found -> large.add(found, version));
+    return entry.orElse(null);
   }
 
   @Override
@@ -103,7 +112,9 @@ public final class RaftLog implements LogStorage {
         batch.put(store.state, RaftStore.key(CONFIGURATION, group, index), encoded);
       }
     }
+    long version = large.version();
     store.write(batch);
+    entries.forEach(entry -> large.add(entry, version));
     newest = entries.isEmpty() ? null : entries.getLast();
     return entries.size();
   }
@@ -125,11 +136,13 @@ public final class RaftLog implements LogStorage {
 
   private boolean delete(long from, long to, long first) {
     newest = null;
-    return store.write(
+    store.write(
         new WriteBatch()
             .deleteRange(store.entries, range(ENTRY, from, to))
             .deleteRange(store.state, range(CONFIGURATION, from, to))
             .put(store.state, firstKey, Disk.bytes(first)));
+    large.remove(from, to);
+    return true;
   }
 
   /// Frees the disk space of truncated entries.

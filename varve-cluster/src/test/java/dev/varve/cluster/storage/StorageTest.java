@@ -8,6 +8,8 @@ import com.alipay.sofa.jraft.entity.EnumOutter;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
 import com.google.protobuf.ByteString;
 import dev.varve.fs.CrashImage;
 import dev.varve.fs.MemoryFileSystem;
@@ -15,6 +17,9 @@ import dev.varve.kv.Change;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.UsageException;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -67,6 +72,36 @@ final class StorageTest {
         assertTrue(new Votes(after, 0).getVotedFor().isEmpty());
       }
     }
+  }
+
+  @Test
+  void the_term_of_a_large_entry_is_found_without_reading_it() throws ReflectiveOperationException {
+    try (RaftStore store = open(new MemoryFileSystem())) {
+      RaftLog log = new RaftLog(store, 0);
+      LogManagerImpl manager = new LogManagerImpl();
+      Field storage = LogManagerImpl.class.getDeclaredField("logStorage");
+      Field options = LogManagerImpl.class.getDeclaredField("raftOptions");
+      Method term = LogManagerImpl.class.getDeclaredMethod("getTermFromLogStorage", long.class);
+      AccessibleObject.setAccessible(new AccessibleObject[] {storage, options, term}, true);
+      storage.set(manager, log);
+      options.set(manager, new RaftOptions());
+
+      log.appendEntries(List.of(large(1, 1), large(2, 1), entry(3)));
+      log.truncateSuffix(1);
+      assertEquals(0L, term.invoke(manager, 2));
+      log.appendEntries(List.of(large(2, 5), entry(3)));
+      assertEquals(1 << 20, log.getEntry(2).getData().remaining());
+
+      store.entries.put(RaftStore.key('e', 0, 2), new byte[] {0});
+      assertEquals(5L, term.invoke(manager, 2));
+    }
+  }
+
+  private static LogEntry large(long index, long term) {
+    LogEntry entry = new LogEntry(EnumOutter.EntryType.ENTRY_TYPE_DATA);
+    entry.setId(new LogId(index, term));
+    entry.setData(ByteBuffer.allocate(1 << 20));
+    return entry;
   }
 
   private static RaftStore open(MemoryFileSystem files) {
