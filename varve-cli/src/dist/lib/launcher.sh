@@ -206,6 +206,11 @@ launch() {
     cluster)
       gc=-XX:+UseG1GC kind=server && tune_server
       tuning="$tuning --sun-misc-unsafe-memory-access=allow"
+      # Copying a larger young generation during a load can take as long as the election timeout.
+      case "$options|$tuning" in
+        *NewSize*'|'* | *NewRatio*'|'*) ;;
+        *'|'*' -Xms160m'*) tuning="$tuning -XX:MaxNewSize=96m" ;;
+      esac
       ;;
     # These end before most just-in-time compilation pays off.
     get | put | delete | drop | consumers | help | version | completion)

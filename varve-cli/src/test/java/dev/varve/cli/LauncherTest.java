@@ -79,6 +79,19 @@ class LauncherTest {
     assertFalse(Files.exists(base.resolve("cache")));
   }
 
+  @Test
+  void only_a_node_with_the_default_heap_gets_a_small_young_generation() throws Exception {
+    String script = "memory_below() { false; }; find_subcommand %s; launch echo";
+    String limit = "-XX:MaxNewSize=96m";
+    assertTrue(run(script.formatted("cluster"), Map.of("VARVE_AOT", "off")).contains(limit));
+    assertFalse(run(script.formatted("serve"), Map.of("VARVE_AOT", "off")).contains(limit));
+    for (String option : List.of("-Xmx64m", "-XX:NewSize=200m", "-XX:NewRatio=1")) {
+      assertFalse(
+          run(script.formatted("cluster"), Map.of("VARVE_AOT", "off", "VARVE_OPTS", option))
+              .contains(limit));
+    }
+  }
+
   private String run(String script, Map<String, String> environment) throws Exception {
     ProcessBuilder builder = new ProcessBuilder("sh", "-c", SETUP + script);
     builder.environment().keySet().removeIf(name -> name.matches("VARVE_.*|.*JAVA.*_OPTIONS"));
