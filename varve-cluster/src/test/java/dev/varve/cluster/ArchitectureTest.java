@@ -2,16 +2,21 @@ package dev.varve.cluster;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// Holds the direction of imports.
+/// Holds the direction of imports, and where tasks run.
 final class ArchitectureTest {
   private static final String ROOT = "dev.varve.cluster";
   private static final List<String> ORDER =
@@ -25,6 +30,7 @@ final class ArchitectureTest {
           ROOT);
   private static final String OUTSIDE =
       "(?!dev.varve).*|dev.varve(|.kv|.fs|.sql.storage|.sql.session|.server.*)";
+  private static final Pattern TEST_CODE = Pattern.compile(".*(/test-classes/|-tests[.]jar).*");
   private static final Logger LOG = Logger.getLogger("com.tngtech");
 
   @Test
@@ -48,5 +54,25 @@ final class ArchitectureTest {
                           || type.getPackageName().matches(OUTSIDE)))
           .check(types);
     }
+  }
+
+  /// With two cores that pool has one thread, which the application or a plugin may occupy.
+  @Test
+  void no_step_of_a_node_waits_for_the_common_pool() {
+    LOG.setLevel(Level.WARNING);
+    noClasses()
+        .should()
+        .callMethodWhere(
+            describe(
+                "the call schedules a task without an executor",
+                (JavaMethodCall call) ->
+                    call.getTargetOwner().isAssignableTo(CompletionStage.class)
+                        && call.getName().matches(".*Async|delayedExecutor")
+                        && call.getTarget().getRawParameterTypes().stream()
+                            .noneMatch(type -> type.isEquivalentTo(Executor.class))))
+        .check(
+            new ClassFileImporter()
+                .withImportOption(place -> !place.matches(TEST_CODE))
+                .importPackages(ROOT, "dev.varve.server", "dev.varve.sql.storage"));
   }
 }

@@ -34,7 +34,7 @@ import java.util.function.Supplier;
 public final class Coordinator implements AutoCloseable {
   private static final int PUBLISH_ATTEMPTS = 100;
   private static final Executor PUBLISH_RETRY =
-      CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+      CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, Runnable::run);
   private static final int RUNNING_MAX = 128;
   private static final int WAITING_MAX = 1024;
   private static final long HEARTBEAT_MILLIS = 400;

@@ -207,7 +207,7 @@ final class RemoteBranch {
           || System.nanoTime() - lastHeard > PATIENCE_NANOS) {
         giveUp();
       } else {
-        CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS)
+        CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
             .execute(() -> transmit(message));
       }
     }

@@ -195,7 +195,8 @@ public final class ShardCoordinator {
     all.set(1, 1 << 16);
     long token = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     holds.put(token, order.take(ShardOrder.Kind.CUT, all, new Interrupts()));
-    CompletableFuture.delayedExecutor(HOLD_SECONDS, TimeUnit.SECONDS).execute(() -> release(token));
+    CompletableFuture.delayedExecutor(HOLD_SECONDS, TimeUnit.SECONDS, Runnable::run)
+        .execute(() -> release(token));
     return token;
   }
 

@@ -26,7 +26,9 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -91,6 +93,26 @@ class ShardFailureTest {
     assertEquals(
         1,
         IntStream.range(0, 3).map(i -> shards.database(i).verify().indexes()).distinct().count());
+  }
+
+  @Test
+  void a_message_is_repeated_while_the_application_occupies_the_common_pool() {
+    Session session = shards.session();
+    createAccounts(session);
+    Semaphore finished = new Semaphore(0);
+    int threads = ForkJoinPool.getCommonPoolParallelism();
+    for (int i = 0; i < threads; i++) {
+      ForkJoinPool.commonPool().execute(finished::acquireUninterruptibly);
+    }
+    try {
+      AtomicInteger replies = new AtomicInteger();
+      shards.losesReply = _ -> replies.incrementAndGet() == 1;
+      run(session, "SET statement_timeout = '20s'");
+      run(session, "INSERT INTO accounts SELECT g, 1 FROM generate_series(1001, 1100) g");
+    } finally {
+      finished.release(threads);
+    }
+    assertEquals(10_100, total(session));
   }
 
   @Test
@@ -256,7 +278,9 @@ class ShardFailureTest {
   }
 
   private static void awaitRows(Session session, long count) {
-    while (number(session, "SELECT count(*) FROM heat") > count) {
+    for (int polls = 0;
+        polls < 6000 && number(session, "SELECT count(*) FROM heat") > count;
+        polls++) {
       LockSupport.parkNanos(10_000_000);
     }
     assertEquals(count, number(session, "SELECT count(*) FROM heat"));
