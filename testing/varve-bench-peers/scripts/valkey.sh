@@ -1,6 +1,6 @@
 #!/bin/bash
 # Server benchmarks; docs/benchmarks/server.md describes them.
-# Usage: valkey.sh speed|collections|capacity|scripts, with valkey-server, -cli and -benchmark on the PATH.
+# Usage: valkey.sh speed|readers|collections|capacity|scripts, with valkey-server, -cli and -benchmark on the PATH.
 set -euo pipefail
 
 varve=${VARVE:-$(dirname "$0")/../../../varve}
@@ -128,6 +128,41 @@ fill() {
   done | cli --pipe >/dev/null
 }
 
+# reads PORT: appends a rate and a 99th percentile for each kind of read to its file.
+reads() {
+  local requests=${REQUESTS:-20000} scripts
+  measure "$1" -c 16 -n $((requests / 10)) sintercard 2 s1000 s2000 >>"$work/$2-sintercard"
+  measure "$1" -c 16 -n $((20 * requests)) -P 16 -r 1000 hget h1000 __rand_int__ >>"$work/$2-hget"
+  valkey-benchmark -p "$1" -c 2 -l eval 'for i = 1, 200 do redis.call("hget", "h1000", i) end' 0 >/dev/null &
+  scripts=$!
+  measure "$1" -c 16 -n "$requests" -r 1000 hget h1000 __rand_int__ >>"$work/$2-scripts"
+  kill "$scripts"
+  wait "$scripts" || true
+}
+
+# The server has one event loop for two cores, so it is told of four to get a second.
+readers() {
+  for server in 2 4 valkey; do
+    if [ $server = valkey ]; then
+      port=$peer_port && start_valkey
+    else
+      VARVE_OPTS="-XX:ActiveProcessorCount=$server ${VARVE_OPTS:-}" start_varve
+    fi
+    local pid=$!
+    fill 1000
+    fill 2000
+    for round in $(seq -2 "${ROUNDS:-3}"); do reads "$port" "$((round > 0))-$server"; done
+    kill "$pid"
+    wait "$pid" || true
+    rm -rf "$work/varve"
+  done
+  printf '| Reads per second (p99 in ms) | One event loop | Two | Valkey |\n|---|--:|--:|--:|\n'
+  for kind in sintercard hget scripts; do
+    for server in 2 4 valkey; do median "$work/1-$server-$kind"; done |
+      awk -v kind=$kind '{ row = row sprintf(" %d (%.1f) |", $1, $2) } END { print "| " kind " |" row }'
+  done
+}
+
 collections() {
   start_varve 2g
   fill 1000
@@ -189,6 +224,6 @@ scripts() {
 }
 
 case ${1:-} in
-  speed | collections | capacity | scripts) "$1" ;;
-  *) echo "usage: $0 speed|collections|capacity|scripts" >&2 && exit 2 ;;
+  speed | readers | collections | capacity | scripts) "$1" ;;
+  *) echo "usage: $0 speed|readers|collections|capacity|scripts" >&2 && exit 2 ;;
 esac

@@ -210,9 +210,13 @@ class SlowWorkTest {
 
   private Object slow(Keyspace keyspace) {
     keyspaces.put(keyspace.name(), keyspace);
+    return slow(keyspace, Keyspace.class);
+  }
+
+  private Object slow(Object keyspace, Class<?> type) {
     return Proxy.newProxyInstance(
-        Keyspace.class.getClassLoader(),
-        new Class<?>[] {Keyspace.class},
+        type.getClassLoader(),
+        new Class<?>[] {type},
         (_, method, arguments) -> {
           if (method.getName().equals("get") && arguments[0] instanceof byte[] bytes) {
             String key = new String(bytes, ISO_8859_1);
@@ -225,7 +229,8 @@ class SlowWorkTest {
               disk.join();
             }
           }
-          return invoke(keyspace, method, arguments);
+          Object result = invoke(keyspace, method, arguments);
+          return method.getName().equals("at") ? slow(result, method.getReturnType()) : result;
         });
   }
 

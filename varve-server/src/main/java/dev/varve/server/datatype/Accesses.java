@@ -26,7 +26,7 @@ public final class Accesses {
 
   private final int capacity;
   private EvictionPolicy policy = EvictionPolicy.NOEVICTION;
-  private long[] entries = OFF;
+  private volatile long[] entries = OFF;
   private long origin;
 
   /// @param bytesMax the heap that the table may take while a policy needs it

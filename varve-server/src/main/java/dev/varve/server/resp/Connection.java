@@ -54,6 +54,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
   private boolean endOfStream;
   private boolean ignoresInput;
 
+  /// Whether the current call of [#parse()] has answered requests without the evaluator.
+  private boolean answeredReads;
+
   Connection(
       Service service, DuplexChannel channel, InetSocketAddress remote, InetSocketAddress local) {
     this.channel = channel;
@@ -101,6 +104,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
       ignoreInput();
       return;
     }
+    answeredReads = false;
     try {
       while (hasInput() && session.acceptsInput()) {
         if (unparsed.isEmpty()) {
@@ -131,7 +135,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
     if (endOfStream && !hasInput()) {
       session.endInput(List.of());
     } else {
-      round.afterTurn(session.evaluate());
+      round.afterTurn(!(answeredReads && session.isIdle()) && session.evaluate());
     }
   }
 
@@ -156,6 +160,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
       bytes.skipBytes(input.position());
       if (!requests.isEmpty()) {
         session.buffered(0);
+        answeredReads |= round.answerReads(session, requests);
+      }
+      if (!requests.isEmpty()) {
         session.enqueue(requests);
       }
     }

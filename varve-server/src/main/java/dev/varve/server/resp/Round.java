@@ -1,8 +1,12 @@
 package dev.varve.server.resp;
 
+import dev.varve.server.command.Args;
+import dev.varve.server.session.ParallelReader;
 import dev.varve.server.session.Service;
+import dev.varve.server.session.Session;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.FastThreadLocal;
+import java.util.Deque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,6 +21,7 @@ final class Round {
   /// Holds input while it is parsed, and output while it is encoded.
   final byte[] scratch = new byte[16 << 10];
 
+  private final ParallelReader reader;
   private final Service service;
   private final EventLoop loop;
   private final Queue<Connection> unflushed = new ConcurrentLinkedQueue<>();
@@ -27,6 +32,7 @@ final class Round {
   private Round(Service service, EventLoop loop) {
     this.service = service;
     this.loop = loop;
+    reader = new ParallelReader(service);
   }
 
   /// Returns the instance of `loop`, which must be the calling thread.
@@ -37,6 +43,15 @@ final class Round {
       CURRENT.set(round);
     }
     return round;
+  }
+
+  /// See [ParallelReader#answer].
+  boolean answerReads(Session session, Deque<Args> requests) {
+    boolean answered = reader.answer(session, requests);
+    if (answered) {
+      scheduleEnd();
+    }
+    return answered;
   }
 
   /// Notes that a session has had its turn, and sends the replies that are ready.
@@ -64,6 +79,7 @@ final class Round {
 
   private void end() {
     try {
+      reader.release();
       if (evaluated) {
         evaluated = false;
         service.endRound();

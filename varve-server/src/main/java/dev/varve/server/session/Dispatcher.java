@@ -32,7 +32,7 @@ final class Dispatcher {
   private final Set<Session> paused = new HashSet<>();
   private long clockReadAt;
   private long clockMillis;
-  private long pausedUntil;
+  private volatile long pausedUntil;
   private boolean pausesReads;
   private @Nullable Session running;
 
@@ -328,14 +328,20 @@ final class Dispatcher {
       return reply;
     }
     if (call.blockOn == null) {
-      call.entry.stats().record(nanos, reply instanceof Reply.Failure);
-      service.slowLog.offer(call, nanos);
-      if (nanos >= MILLISECOND_NANOS) {
-        service.latency.offer(command.has(Flag.FAST) ? "fast-command" : "command", nanos);
-      }
+      account(call, nanos, reply instanceof Reply.Failure);
     }
     audit(call, reply);
     return reply;
+  }
+
+  /// Adds a command that has ended to the statistics and the logs of slow commands.
+  void account(Call call, long nanos, boolean failed) {
+    call.entry.stats().record(nanos, failed);
+    service.slowLog.offer(call, nanos);
+    if (nanos >= MILLISECOND_NANOS) {
+      service.latency.offer(
+          call.entry.command().has(Flag.FAST) ? "fast-command" : "command", nanos);
+    }
   }
 
   private void show(Call call) {
@@ -403,6 +409,11 @@ final class Dispatcher {
     pausesReads = false;
     paused.clear();
     service.sessions.values().forEach(Session::schedule);
+  }
+
+  /// Returns whether `CLIENT PAUSE` is in effect. Any thread may ask.
+  boolean hasPause() {
+    return pausedUntil != 0;
   }
 
   /// Ends a pause whose time is up, and returns whether one is still in effect.

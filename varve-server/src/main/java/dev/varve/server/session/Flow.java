@@ -107,6 +107,11 @@ final class Flow {
     return !outputStalled;
   }
 
+  /// Returns whether the client's unread output is still small with `bytes` more.
+  boolean hasRoomAfter(long bytes) {
+    return output.get() + bytes < OUTPUT_WINDOW;
+  }
+
   boolean isStalled() {
     return outputStalled;
   }

@@ -77,6 +77,7 @@ final class Housekeeping implements AutoCloseable {
       service.routing.tick();
       var _ = service.dispatcher.checkPause();
     }
+    service.readTallies.record();
     service.blocking.expire();
     tableBytes = service.tracking.heapBytes() + service.accesses.heapBytes() + journalBytes();
     if (++ticks % TICKS_PER_SECOND == 0) {

@@ -142,6 +142,7 @@ final class Info {
     service.stats().reset();
     service.lookups.hits = 0;
     service.lookups.misses = 0;
+    service.readTallies.reads = 0;
     service.ownDatabases().forEach(Databases::resetStatistics);
     peakBytes = 0;
   }
@@ -275,6 +276,7 @@ final class Info {
             .put("evicted_clients", stats.evictedClients)
             .put("keyspace_hits", service.lookups.hits)
             .put("keyspace_misses", service.lookups.misses)
+            .put("parallel_reads", service.readTallies.reads)
             .put("cleanup_backlog", total(Databases::cleanupBacklog))
             .put("pubsub_channels", service.pubSub.index(PubSub.Kind.CHANNEL).keys().size())
             .put("pubsub_patterns", service.pubSub.index(PubSub.Kind.PATTERN).keys().size())

@@ -7,6 +7,7 @@ import dev.varve.server.datatype.Accesses;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.datatype.Entry;
 import dev.varve.server.datatype.EventClass;
+import java.util.List;
 
 /// Counts the hits and misses of reads, and records the use of keys for eviction.
 final class Lookups {
@@ -30,14 +31,28 @@ final class Lookups {
   ///
   /// @param touches false after `CLIENT NO-TOUCH`
   void observe(Databases databases, Command<?> command, boolean touches) {
-    boolean records =
-        accesses.isOn()
-            && !command.rules().inspects()
-            && (touches || command.name().equals("touch"));
+    boolean records = recordsUse(command, touches);
     if (command.has(Flag.READONLY)) {
       databases.reportAccess(records ? reading : inspecting);
     } else if (records && command.has(Flag.WRITE)) {
       databases.reportAccess(writing);
+    }
+  }
+
+  /// Returns whether a command counts as a use of its keys. Any thread may ask.
+  boolean recordsUse(Command<?> command, boolean touches) {
+    return accesses.isOn()
+        && !command.rules().inspects()
+        && (touches || command.name().equals("touch"));
+  }
+
+  /// Adds the lookups of another thread.
+  void add(long moreHits, long moreMisses, List<byte[]> usedKeys) {
+    hits += moreHits;
+    misses += moreMisses;
+    if (accesses.isOn()) {
+      long now = System.currentTimeMillis();
+      usedKeys.forEach(key -> accesses.touch(key, true, now));
     }
   }
 

@@ -8,16 +8,16 @@ import dev.varve.server.command.Flag;
 import dev.varve.server.reply.Reply;
 import java.time.Instant;
 import java.util.HexFormat;
-import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 
 /// The sessions that have sent `MONITOR`.
 final class Monitors {
   /// A longer argument is cut, so that one large value does not disconnect the monitors.
   private static final int ARGUMENT_BYTES_MAX = 64 << 10;
 
-  private final Set<Session> sessions = new LinkedHashSet<>();
+  private final Set<Session> sessions = new CopyOnWriteArraySet<>();
 
   static void addTo(CommandTable table) {
     table.add(

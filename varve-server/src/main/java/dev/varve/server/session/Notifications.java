@@ -13,7 +13,7 @@ import java.util.Set;
 /// Publishes keyspace events, as `notify-keyspace-events` selects.
 final class Notifications {
   private final Service service;
-  private Set<EventClass> classes = EnumSet.noneOf(EventClass.class);
+  private volatile Set<EventClass> classes = EnumSet.noneOf(EventClass.class);
   private boolean byKey;
   private boolean byEvent;
 
@@ -25,8 +25,9 @@ final class Notifications {
     byKey = letters.contains("K");
     byEvent = letters.contains("E");
     String expanded = byKey || byEvent ? letters.replace("A", Setting.COMMON_EVENTS) : "";
-    classes = EnumSet.allOf(EventClass.class);
-    classes.removeIf(each -> expanded.indexOf(each.letter()) < 0);
+    Set<EventClass> selected = EnumSet.allOf(EventClass.class);
+    selected.removeIf(each -> expanded.indexOf(each.letter()) < 0);
+    classes = selected;
   }
 
   boolean wants(EventClass type) {

@@ -5,12 +5,14 @@ import dev.varve.server.shard.CommitFailure;
 import dev.varve.server.shard.Shard;
 import dev.varve.server.wire.ReplyEncoder;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /// A session's replies that wait for their commits. They reach the transport in order.
 ///
-/// @threads the shard's thread, except [#deliver]
+/// @threads the shard's thread, except [#deliver] and [#sendWhen]
 final class Outbox {
   /// Output is added to the shared counters in steps of this size, and at the end of a turn.
   private static final int UNCOUNTED_BYTES_MAX = 16 << 10;
@@ -66,6 +68,20 @@ final class Outbox {
   void reserve(Output place) {
     unsent.add(place);
     output = null;
+  }
+
+  /// Adds an output that depends on no batch, and delivers it once its data is durable.
+  void sendWhen(CompletableFuture<?> durable, Output complete, long since) {
+    session.flow.addOutput(complete.bytes);
+    unsent.add(complete);
+    if (durable.state() == Future.State.SUCCESS) {
+      deliver(complete, since, null);
+    } else {
+      var _ =
+          durable.whenComplete(
+              (_, error) ->
+                  deliver(complete, since, error == null ? null : new CommitFailure(error, true)));
+    }
   }
 
   /// Returns the output that takes such a reply.

@@ -68,6 +68,7 @@ public final class Service implements AutoCloseable {
   final Disconnections disconnections = new Disconnections();
   final CommandTable commands = new CommandTable();
   final Dispatcher dispatcher = new Dispatcher(this);
+  final ReadTallies readTallies = new ReadTallies(this);
   final Lookahead lookahead = new Lookahead(this);
   final Transactions transactions = new Transactions();
   final Blocking blocking = new Blocking(this);

@@ -46,6 +46,7 @@ public final class Session {
   final InetSocketAddress local;
   final Buffers.Account account;
   final Flow flow;
+  final Outbox outbox;
   final long createdAt = System.nanoTime();
 
   String user = User.DEFAULT;
@@ -107,11 +108,16 @@ public final class Session {
   /// Whether to close after the current command's reply.
   boolean quitting;
 
+  /// How many pipelines [ParallelReader] leaves alone. Only the transport's thread uses it.
+  int ordinaryPipelines;
+
+  /// Whether the last turn has left nothing that changes how a read runs or replies.
+  private volatile boolean plain;
+
   private final Transport transport;
   private final Queue<Pipeline> pipelines = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean scheduled = new AtomicBoolean();
 
-  private final Outbox outbox;
   private final Runnable turn = this::runQueuedTurn;
   private final Runnable shortTurn = this::runShortTurn;
 
@@ -295,6 +301,7 @@ public final class Session {
   private void evaluateRequests(boolean onEventLoop) {
     List<Reply> lastReplies = farewell;
     continueStream();
+    service.readTallies.record();
     long began = System.nanoTime();
     long now = began;
     int announced = 0;
@@ -309,6 +316,9 @@ public final class Session {
         schedule();
         break;
       }
+      if (isSlow) {
+        service.readTallies.record();
+      }
       if (--announced <= 0 && pipeline.requests.size() > 2) {
         announced = service.lookahead.announce(this, pipeline.requests);
       }
@@ -317,6 +327,14 @@ public final class Session {
       now = service.dispatcher.dispatch(this, entry, pipeline.requests.remove(), now);
     }
     outbox.count();
+    plain =
+        isIdle()
+            && !ended
+            && multi == null
+            && tracker == null
+            && subscriptions == 0
+            && repliesToSkip == 0
+            && silencedBatch != service.shard.batchNumber();
     if (lastReplies != null && (blocked != null || isIdle())) {
       lastReplies.forEach(reply -> send(reply, Output.OnFailure.KEEP));
       end();
@@ -391,19 +409,20 @@ public final class Session {
     return !ended && !account.isClosed();
   }
 
-  boolean isIdle() {
+  /// Returns whether no request is queued or running.
+  public boolean isIdle() {
     return pipelines.isEmpty();
+  }
+
+  /// Returns whether all requests are answered and the transport's thread may answer a read itself.
+  boolean isBetweenPlainCommands() {
+    // A turn clears the flag before it removes its last request.
+    return isIdle() && plain && loggedIn && outbox.isEmpty();
   }
 
   /// Returns whether the client has closed its side. Any thread may ask.
   boolean hasLeft() {
     return farewell != null || account.isClosed();
-  }
-
-  void watch(DatabaseKey key, long stamp) {
-    if (isOpen() && stamps.putIfAbsent(key, stamp) == null) {
-      account.add(key.heapBytes());
-    }
   }
 
   void reply(Reply reply, Output.OnFailure onFailure) {
@@ -430,6 +449,7 @@ public final class Session {
 
   private void releaseRequest() {
     if (current != null && current.requests.isEmpty()) {
+      plain = false;
       pipelines.poll();
       flow.addInput(-current.bytes);
     }
@@ -551,6 +571,7 @@ public final class Session {
 
   private void release() {
     ended = true;
+    plain = false;
     pipelines.clear();
     service.transactions.discard(this);
     service.blocking.cancel(this);

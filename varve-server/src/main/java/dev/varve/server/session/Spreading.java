@@ -46,7 +46,7 @@ final class Spreading {
               coordinator.submit(
                   session.priority, () -> coordinator.stamps(database, args.from(1))),
               stamps -> {
-                stamps.forEach(session::watch);
+                stamps.forEach((key, stamp) -> Transactions.stamp(session, key, stamp));
                 return Reply.OK;
               });
       case "publish", "spublish" -> call.await(coordinator.publish(args), reply -> reply);

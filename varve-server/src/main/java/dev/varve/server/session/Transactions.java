@@ -136,7 +136,7 @@ final class Transactions {
     if (call.route instanceof Route.Local local) {
       for (byte[] name : args.from(1)) {
         DatabaseKey key = new DatabaseKey(session.database, name);
-        session.watch(key, local.partition().stamps().of(key, call.databases()));
+        stamp(session, key, local.partition().stamps().of(key, call.databases()));
       }
       return Reply.OK;
     }
@@ -255,5 +255,12 @@ final class Transactions {
             invalidated.add(session);
           }
         });
+  }
+
+  /// Notes the version of a key that a client of a cluster watches.
+  static void stamp(Session session, DatabaseKey key, long stamp) {
+    if (session.isOpen() && session.stamps.putIfAbsent(key, stamp) == null) {
+      session.account.add(key.heapBytes());
+    }
   }
 }

@@ -59,6 +59,11 @@ final class Evaluator {
     return closing;
   }
 
+  /// Returns whether a task would have to wait.
+  boolean isBusy() {
+    return lock.isLocked() || !tasks.isEmpty();
+  }
+
   boolean hasCrashed() {
     return crashed;
   }

@@ -16,12 +16,14 @@ import org.jspecify.annotations.Nullable;
 /// @lifetime must be closed
 public final class FrozenView implements View, AutoCloseable {
   private final Store store;
+  private final StoreReads reads;
   private final Snapshot snapshot;
   private final Map<Integer, List<Overlay>> overlays;
 
   /// @param overlays by keyspace id, newest first
-  FrozenView(Store store, Map<Integer, List<Overlay>> overlays) {
+  FrozenView(Store store, Map<Integer, List<Overlay>> overlays, StoreReads reads) {
     this.store = store;
+    this.reads = reads;
     this.overlays = overlays;
     snapshot = store.snapshot();
   }
@@ -29,10 +31,17 @@ public final class FrozenView implements View, AutoCloseable {
   @Override
   public Table table(String name, KeyspaceOptions options) {
     Keyspace keyspace = store.layerKeyspace(PendingView.LAYER, name, options);
-    return new FrozenTable(keyspace.at(snapshot), overlays.getOrDefault(keyspace.id(), List.of()));
+    return new FrozenTable(
+        keyspace.at(snapshot), overlays.getOrDefault(keyspace.id(), List.of()), reads);
   }
 
-  private record FrozenTable(KeyspaceView stored, List<Overlay> overlays) implements Table {
+  /// Returns whether the store has applied nothing since.
+  public boolean isCurrent() {
+    return snapshot.sequenceNumber() == store.lastSequence();
+  }
+
+  private record FrozenTable(KeyspaceView stored, List<Overlay> overlays, StoreReads reads)
+      implements Table {
     @Override
     public byte @Nullable [] get(byte[] key) {
       for (Overlay overlay : overlays) {
@@ -41,7 +50,7 @@ public final class FrozenView implements View, AutoCloseable {
           return value == Overlay.ABSENT ? null : value;
         }
       }
-      return stored.get(key);
+      return reads.get(stored, key);
     }
 
     @Override

@@ -12,7 +12,7 @@ public final class LocalCommitter implements Committer {
 
   private final Store store;
   private final boolean waitsForSync;
-  private CompletableFuture<?> lastCommit = DONE;
+  private volatile CompletableFuture<?> lastCommit = DONE;
 
   public LocalCommitter(Store store) {
     this.store = store;

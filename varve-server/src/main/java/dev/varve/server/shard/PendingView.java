@@ -49,7 +49,7 @@ public final class PendingView implements View {
 
   private final Store store;
   private final ReadCache cache;
-  private final StoreReads reads = new StoreReads();
+  final StoreReads reads = new StoreReads();
   private @Nullable Set<CacheMiss.Key> fetched;
   private final long bytesMax;
   private final Map<Integer, PendingTable> tables = new HashMap<>();
@@ -257,7 +257,11 @@ public final class PendingView implements View {
   public FrozenView freeze() {
     Map<Integer, List<Overlay>> overlays = new HashMap<>();
     tables.forEach((id, table) -> overlays.put(id, table.submitted()));
-    return new FrozenView(store, overlays);
+    return freeze(overlays);
+  }
+
+  FrozenView freeze(Map<Integer, List<Overlay>> overlays) {
+    return new FrozenView(store, overlays, reads);
   }
 
   void recordTable(PendingTable table) {

@@ -5,6 +5,7 @@ import dev.varve.kv.WriteBatch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -21,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// or it is full. The next one is evaluated while the [Committer] makes it durable. The shards of a
 /// cluster's node share the first one's evaluator.
 ///
-/// @threads [#execute], [#tryRun], [#endRound], [#call], [#lastRejection], [#hasCrashed] and
-///   [#close] are safe; the rest is for tasks
+/// @threads [#execute], [#tryRun], [#endRound], [#call], [#lastRejection], [#hasCrashed],
+///   [#close] and the methods for [#applied] are safe; the rest is for tasks
 public final class Shard implements Executor, AutoCloseable {
 
   private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(true);
@@ -129,6 +130,27 @@ public final class Shard implements Executor, AutoCloseable {
   /// Commits what the tasks of [#tryRun] have written.
   public void endRound() {
     evaluator.endRound();
+  }
+
+  /// Returns whether a task would have to wait for others. Any thread may ask.
+  public boolean isBusy() {
+    return evaluator.isBusy();
+  }
+
+  /// Returns whether [#applied] has every acknowledged write, and can be read without waiting for
+  /// the disk. Any thread may ask.
+  public boolean canReadApplied() {
+    return committer.appliesImmediately() && !view.reads.areSlow() && !evaluator.isClosing();
+  }
+
+  /// Returns what the store has applied, which may not be durable yet. Any thread may ask.
+  public FrozenView applied() {
+    return view.freeze(Map.of());
+  }
+
+  /// Returns a future that completes when all earlier results of [#applied] are durable.
+  public CompletableFuture<?> whenAppliedIsDurable() {
+    return committer.readBarrier(committer.term(), true);
   }
 
   /// Runs `work` atomically on the shard's thread and returns its result once it is durable.

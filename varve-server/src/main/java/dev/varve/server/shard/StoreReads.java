@@ -1,6 +1,6 @@
 package dev.varve.server.shard;
 
-import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceView;
 import org.jspecify.annotations.Nullable;
 
 /// Times the reads that reach the store, to tell whether the next may wait for the disk. A read
@@ -25,7 +25,7 @@ final class StoreReads {
     return score >= THRESHOLD;
   }
 
-  byte @Nullable [] get(Keyspace keyspace, byte[] key) {
+  byte @Nullable [] get(KeyspaceView keyspace, byte[] key) {
     long began = System.nanoTime();
     byte[] value = keyspace.get(key);
     long waited = System.nanoTime() - began - (value == null ? 0 : NANOS_PER_BYTE * value.length);
