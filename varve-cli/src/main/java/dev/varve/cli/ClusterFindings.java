@@ -1,11 +1,9 @@
 package dev.varve.cli;
 
-import dev.varve.cli.text.Amounts;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /// What an operator should know or do about a cluster, for `cluster status` and `doctor`.
 final class ClusterFindings {
@@ -70,16 +68,6 @@ final class ClusterFindings {
       lines.add("the nodes run different releases; see 'varve cluster status'");
     }
     return lines;
-  }
-
-  /// Explains what the option `disk` bounds on the node that answered, if it is set.
-  static Optional<String> onDiskBound(List<ReplicaStatus> replicas, long boundBytes) {
-    long stores = replicas.stream().filter(ReplicaStatus::self).count();
-    return boundBytes == 0
-        ? Optional.empty()
-        : Optional.of(
-            "store.disk bounds each shard, not the node: with %s, this node's data can take %s, plus the Raft log and snapshots; to bound the node, give it a volume of its own"
-                .formatted(Amounts.count(stores, "shard"), Amounts.bytes(stores * boundBytes)));
   }
 
   private static int supported(LayoutStatus.Node node) {

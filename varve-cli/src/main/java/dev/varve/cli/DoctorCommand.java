@@ -9,11 +9,9 @@ import dev.varve.cluster.NodeDirectory;
 import dev.varve.kv.Advice;
 import dev.varve.kv.KeyspaceStats;
 import dev.varve.kv.LsmStats;
-import dev.varve.kv.Store;
 import dev.varve.kv.StoreStats;
 import dev.varve.kv.UsageException;
 import dev.varve.server.client.RemoteCluster;
-import dev.varve.server.cluster.ReplicaStatus;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +20,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
@@ -55,7 +52,7 @@ final class DoctorCommand implements Callable<Integer> {
       StoreStats stats = lease.store().stats();
       List<Advice> advice = lease.store().advice();
       DiskWrites writes = DiskWrites.of(lease.store());
-      List<String> cluster = server == null ? List.of() : clusterFindings(server, lease.store());
+      List<String> cluster = server == null ? List.of() : clusterFindings(server);
       if (console.isJson()) {
         JsonLine summary =
             new JsonLine()
@@ -101,13 +98,9 @@ final class DoctorCommand implements Callable<Integer> {
         : root.server().address();
   }
 
-  private List<String> clusterFindings(String address, Store store) {
+  private List<String> clusterFindings(String address) {
     try (RemoteCluster node = root.server().cluster(root.console(), address)) {
-      List<ReplicaStatus> replicas = node.replicas();
-      return Stream.concat(
-              ClusterFindings.withAdvice(replicas, node.layout()).stream(),
-              ClusterFindings.onDiskBound(replicas, store.options().disk().bytes()).stream())
-          .toList();
+      return ClusterFindings.withAdvice(node.replicas(), node.layout());
     } catch (UsageException e) {
       return List.of(); // The server is standalone, or this user may not see its cluster.
     }

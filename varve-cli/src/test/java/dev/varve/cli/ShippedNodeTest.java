@@ -108,7 +108,6 @@ final class ShippedNodeTest {
       assertFalse(exit.isDone(), () -> output.toString(UTF_8));
       Ran doctor = Ran.varve("-d", root.resolve("data").toString(), "doctor");
       assertTrue(doctor.text().contains("cannot lose a node"), doctor::toString);
-      assertTrue(doctor.text().contains("not the node: with 1 shard,"), doctor::toString);
       return Ran.varve(status).text();
     } finally {
       interruption.ask();

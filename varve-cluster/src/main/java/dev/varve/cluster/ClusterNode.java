@@ -11,6 +11,7 @@ import dev.varve.cluster.net.Network;
 import dev.varve.cluster.net.TimeLimits;
 import dev.varve.cluster.storage.Disk;
 import dev.varve.cluster.storage.Member;
+import dev.varve.cluster.storage.Quota;
 import dev.varve.cluster.storage.RaftStore;
 import dev.varve.cluster.storage.ShardStore;
 import dev.varve.kv.ByteSize;
@@ -194,10 +195,11 @@ public final class ClusterNode implements AutoCloseable {
 
   /// Leaves more heap outside the budget than a standalone server does, for entries in transit.
   static StoreOptions storeOptions(ServerConfig config) {
+    StoreOptions defaults =
+        StoreOptions.defaults()
+            .withMemory(ByteSize.ofBytes(Runtime.getRuntime().maxMemory() / 8 * 3));
     StoreOptions options =
-        config.storeOptions(
-            StoreOptions.defaults()
-                .withMemory(ByteSize.ofBytes(Runtime.getRuntime().maxMemory() / 8 * 3)));
+        config.storeOptions(Quota.withSmallLog(defaults, config.storeOptions(defaults).disk()));
     if (options.durability() != Durability.GROUP
         || config.number(Setting.RESET_DEFAULT_USER) == 1) {
       throw new UsageException("store.durability and reset-default-user do not apply to a cluster");
@@ -270,11 +272,18 @@ public final class ClusterNode implements AutoCloseable {
     replicas.forEachOpen(
         replica -> {
           membership(replica).tick(first.layout(), first.members(), status.formation().version());
+          if (status.formation().version() > 1) {
+            replica.stopSavingCheckpoints();
+          }
           replica.tick(
               replica.leads()
                   && peers.recent().stream()
                       .flatMap(report -> report.group(replica.shard()).stream())
-                      .anyMatch(group -> !group.fresh()));
+                      .anyMatch(group -> !group.fresh()),
+              peers.recent().stream()
+                  .filter(report -> report.group(replica.shard()).isPresent())
+                  .map(Report::quota)
+                  .toList());
         });
   }
 
@@ -290,7 +299,8 @@ public final class ClusterNode implements AutoCloseable {
               replicas.space.isLow(),
               stopping,
               Report.RELEASE,
-              keys.key().trustedIds()),
+              keys.key().trustedIds(),
+              replicas.space.quota()),
           Stream.concat(settings.peers().stream(), seeds.stream()).toList());
     }
   }

@@ -11,6 +11,7 @@ import dev.varve.cluster.net.Identity;
 import dev.varve.cluster.net.Lane;
 import dev.varve.cluster.net.Network;
 import dev.varve.cluster.storage.Member;
+import dev.varve.cluster.storage.Quota;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -66,7 +67,15 @@ final class Peers {
     this.network = network;
     note(
         new Report(
-            self, "", List.of(), Identity.SUPPORTED, false, false, Report.RELEASE, List.of()));
+            self,
+            "",
+            List.of(),
+            Identity.SUPPORTED,
+            false,
+            false,
+            Report.RELEASE,
+            List.of(),
+            Quota.NONE));
   }
 
   /// Reports to `known` and to every node heard of, which leads a joining node to the leader. The

@@ -1,6 +1,7 @@
 package dev.varve.cluster;
 
 import dev.varve.cluster.storage.Member;
+import dev.varve.cluster.storage.Quota;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.partition.Partition;
 import dev.varve.server.reply.Packet;
@@ -24,7 +25,8 @@ record Report(
     boolean diskLow,
     boolean stopping,
     String release,
-    List<String> keys) {
+    List<String> keys,
+    Quota quota) {
   /// The version of this software.
   static final String RELEASE =
       Objects.requireNonNullElse(
@@ -86,8 +88,9 @@ record Report(
             in.flag(),
             in.flag(),
             in.text(),
-            in.list(in::text))
-        : new Report(member, leader, groups, 1, false, false, "0.1", List.of());
+            in.list(in::text),
+            in.hasMore() ? new Quota(in.number(), in.number()) : Quota.NONE)
+        : new Report(member, leader, groups, 1, false, false, "0.1", List.of(), Quota.NONE);
   }
 
   private static Lead readLead(Packet.Reader in) {
@@ -112,6 +115,8 @@ record Report(
         .flag(stopping)
         .text(release)
         .list(keys, out::text)
+        .number(quota.boundBytes())
+        .number(quota.usedBytes())
         .toBytes();
   }
 

@@ -246,7 +246,7 @@ final class ClusterBackupTest {
                       Reply reply = client.at(port).read();
                       if (reply instanceof Reply.Failure
                           && Nodes.text(reply)
-                              .matches("-(MOVED|TRYAGAIN|CLUSTERDOWN|UNCERTAIN) .*")) {
+                              .matches("-(MOVED|TRYAGAIN|CLUSTERDOWN|UNCERTAIN|NOSPACE) .*")) {
                         open.computeIfAbsent(
                                 Nodes.movedTo(Nodes.text(reply), port), _ -> new ArrayList<>())
                             .add(key);
@@ -276,19 +276,11 @@ final class ClusterBackupTest {
         (reply, _) -> assertEquals("OK", Nodes.text(reply)));
   }
 
-  /// Returns the size of all shards' stores on a node.
-  private static long stored(TestCluster cluster, int node) {
-    return Disk.list(cluster.directory(node).state()).stream()
-        .flatMap(shard -> Disk.list(shard.resolve("data")).stream())
-        .mapToLong(file -> file.toFile().length())
-        .sum();
-  }
-
   @Test
   @Tag("acceptance")
   void five_nodes_with_three_times_their_disk_are_backed_up_under_load_and_restored_onto_four()
       throws IOException {
-    int disk = 8 << 20;
+    int disk = 24 << 20;
     int valueBytes = 8 << 10;
     int keys = 3 * disk / valueBytes;
     Tuning tuning =
@@ -299,7 +291,7 @@ final class ClusterBackupTest {
       old.disk = next.disk = Integer.toString(disk);
       IntStream.range(0, 5).forEach(node -> old.add(node, false));
       old.awaitHealthy(5);
-      old.rebalance("SHARDS 8 REPLICAS 1");
+      old.rebalance("SHARDS 20 REPLICAS 1");
       fill(old, keys, valueBytes);
 
       AtomicLong transfers = new AtomicLong();
@@ -324,8 +316,8 @@ final class ClusterBackupTest {
       assertTrue(second.addedBytes() < full.bytes() / 100, second::toString);
 
       for (int node = 0; node < 5; node++) {
+        assertTrue(old.usedBytes(node) <= disk, node + " stores " + old.usedBytes(node));
         old.stop(node);
-        assertTrue(stored(old, node) <= disk, node + " stores " + stored(old, node));
         assertTrue(
             Disk.list(old.backups(node).resolve("nightly")).stream()
                     .mapToLong(file -> file.toFile().length())
@@ -344,10 +336,9 @@ final class ClusterBackupTest {
       assertEquals(0, Bank.total(next.call(0, Bank.readAll())));
       long restored = Long.parseLong(next.call(0, "GET transfers"));
       assertTrue(before <= restored && restored < transfers.get(), before + " " + restored);
-      assertEquals(9, next.node(0).layout().shards().size());
+      assertEquals(21, next.node(0).layout().shards().size());
       for (int node = 0; node < 4; node++) {
-        next.stop(node);
-        assertTrue(stored(next, node) <= disk, node + " stores " + stored(next, node));
+        assertTrue(next.usedBytes(node) <= disk, node + " stores " + next.usedBytes(node));
       }
     }
   }

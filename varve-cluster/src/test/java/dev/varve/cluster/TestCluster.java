@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.cluster.group.Tuning;
 import dev.varve.cluster.net.Address;
+import dev.varve.cluster.storage.Quota;
 import dev.varve.fs.OsFileSystem;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.KeyProvider;
@@ -89,6 +90,11 @@ final class TestCluster implements AutoCloseable {
     start(node);
   }
 
+  /// Returns the size of all files of a node.
+  long usedBytes(int node) {
+    return Quota.measure(path(node), 0).usedBytes();
+  }
+
   Path backups(int node) {
     return root.resolve("backups-" + node);
   }
@@ -101,7 +107,7 @@ final class TestCluster implements AutoCloseable {
         .with("password-iterations", "1")
         .with("store.memory", memory)
         .with("store.disk", disk)
-        .with("store.segment", "1MiB")
+        .with("store.segment", disk.equals("0") ? "1MiB" : "64KiB")
         .with("backup-dir", backups(node).toString());
   }
 

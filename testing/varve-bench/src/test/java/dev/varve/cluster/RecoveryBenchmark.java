@@ -100,10 +100,10 @@ final class RecoveryBenchmark {
     }
     NodeDirectory leader = new NodeDirectory(cluster.path(cluster.awaitHealthy()));
     System.out.printf(
-        "loaded in %.0f s; Raft log %d MB, snapshot %d MB%n",
+        "loaded in %.0f s; Raft log %d MB, data %d MB%n",
         (System.nanoTime() - began) / 1e9,
         size(leader.raft()) / 1_000_000,
-        size(Disk.list(leader.shard(0).resolve("snapshots")).getFirst()) / 1_000_000);
+        size(leader.shard(0).resolve("data")) / 1_000_000);
   }
 
   private static long size(Path directory) {

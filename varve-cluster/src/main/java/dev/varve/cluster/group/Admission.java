@@ -74,7 +74,8 @@ final class Admission {
     }
     long needed = 2 * bytes;
     if (available.getAndUpdate(left -> left > needed ? left - needed : left) <= needed) {
-      throw full("the leader's store is full; delete data, free disk space or raise 'store.disk'");
+      throw full(
+          "a node of this shard is full; delete data, add nodes, free disk space or raise 'store.disk'");
     }
   }
 

@@ -15,6 +15,7 @@ import dev.varve.cluster.net.RaftRpc;
 import dev.varve.cluster.storage.Disk;
 import dev.varve.cluster.storage.EntryCodec;
 import dev.varve.cluster.storage.Member;
+import dev.varve.cluster.storage.Quota;
 import dev.varve.cluster.storage.RaftLog;
 import dev.varve.cluster.storage.RaftStore;
 import dev.varve.cluster.storage.ShardStore;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 public final class Replica implements AutoCloseable {
-  /// While a peer catches up, the log may grow to this multiple of its usual size.
+  /// While a peer catches up, the log may grow to this multiple of its usual size, or to the size of the snapshot.
   private static final int CATCH_UP_FACTOR = 16;
 
   private static final Duration RECLAIM_INTERVAL = Duration.ofSeconds(5);
@@ -50,9 +51,11 @@ public final class Replica implements AutoCloseable {
   private final RaftLog log;
   private final Votes votes;
   private final Snapshots snapshots;
+  private final FreeSpace space;
   private final Admission admission;
   private final Proposer proposer;
   private final ShardMachine machine;
+  private final SnapshotCopies copies;
   private final NodeImpl node;
   private volatile boolean handingOver;
   private final AtomicLong freshUntil = new AtomicLong(System.nanoTime());
@@ -74,6 +77,7 @@ public final class Replica implements AutoCloseable {
     this.shard = shard;
     this.self = self;
     this.tuning = tuning;
+    this.space = space;
     this.listener = listener;
     log = new RaftLog(raft, shard);
     votes = new Votes(raft, shard);
@@ -90,12 +94,13 @@ public final class Replica implements AutoCloseable {
             proposer,
             listener,
             node::getLastAppliedLogIndex);
+    copies = new SnapshotCopies(snapshots, machine, self.peerId().getEndpoint());
   }
 
   /// Reports the store to the listener and joins the group.
   public void start(Network network) {
     listener.opened(machine.data.store(), proposer);
-    NodeOptions options = new RaftRpc.Options(network, machine.snapshotReceived::addAndGet);
+    NodeOptions options = new RaftRpc.Options(network, machine.snapshotReceived::addAndGet, copies);
     options.setFsm(machine);
     machine.addresses = network::addressOf;
     new RaftSettings(log, votes, snapshots).configure(options, tuning);
@@ -105,6 +110,7 @@ public final class Replica implements AutoCloseable {
       throw new CorruptionException(
           snapshots.directory(), 0, "a valid snapshot that the Raft log continues", "none");
     }
+    machine.started = true;
   }
 
   /// Connects the proposer to JRaft.
@@ -162,12 +168,14 @@ public final class Replica implements AutoCloseable {
 
   /// Does the periodic work, on one thread. Truncating the log while a peer is catching up could
   /// force it to install one snapshot after another.
-  public void tick(boolean peerIsCatchingUp) {
+  ///
+  /// @param quotas those of the other nodes that have a replica of this shard
+  public void tick(boolean peerIsCatchingUp, List<Quota> quotas) {
     proposer.advance();
     probeFreshness();
-    measureSpace();
-    long limit = Math.max(tuning.snapshotAfter().bytes(), machine.snapshotCost);
-    if (machine.bytesSinceSnapshot.get() / (peerIsCatchingUp ? CATCH_UP_FACTOR : 1) > limit) {
+    boolean reclaims = measureSpace(quotas);
+    copies.sweep(false);
+    if (isSnapshotDue(peerIsCatchingUp) || (reclaims && !peerIsCatchingUp)) {
       node.snapshot(_ -> {});
     }
     if (compaction.isDone() && compactedBelow != log.getFirstLogIndex()) {
@@ -176,17 +184,44 @@ public final class Replica implements AutoCloseable {
     }
   }
 
-  /// A full store reclaims space only when it is written to, which no client can then do.
-  private void measureSpace() {
-    try {
-      admission.recordAvailable(data().measureSpace());
-    } catch (StoreClosedException e) {
-      return; // A snapshot is replacing the store.
+  /// Lets snapshots go without a checkpoint, once no earlier release can join or open them.
+  public void stopSavingCheckpoints() {
+    machine.savesCheckpoints = false;
+  }
+
+  private boolean isSnapshotDue(boolean peerIsCatchingUp) {
+    long logged = machine.bytesSinceSnapshot.get();
+    long limit =
+        Math.max(
+            Math.min(tuning.snapshotAfter().bytes(), space.logBytesMax()), machine.snapshotCost);
+    if (peerIsCatchingUp) {
+      return logged / CATCH_UP_FACTOR > limit && logged > machine.snapshotBytes;
     }
-    if (data().isNearlyFull() && System.nanoTime() - nextReclaim > 0) {
+    // A snapshot without a checkpoint also releases the files of the previous one.
+    return logged + (machine.savesCheckpoints ? 0 : machine.checkpointBytes) > limit;
+  }
+
+  /// A full store reclaims space only when it is written to, which no client can then do. A
+  /// snapshot, which releases the log and the files of the previous one, also needs a new entry.
+  ///
+  /// @return whether to take a snapshot now
+  private boolean measureSpace(List<Quota> others) {
+    Quota own = space.quota();
+    try {
+      admission.recordAvailable(
+          others.stream()
+              .mapToLong(each -> each.availableBytes(shard))
+              .reduce(Math.min(own.availableBytes(shard), data().measureSpace()), Math::min));
+    } catch (StoreClosedException e) {
+      return false; // A snapshot is replacing the store.
+    }
+    if ((data().isNearlyFull() || own.isTight() || others.stream().anyMatch(Quota::isTight))
+        && System.nanoTime() - nextReclaim > 0) {
       nextReclaim = System.nanoTime() + RECLAIM_INTERVAL.toNanos();
       proposer.appendEntry();
+      return own.isTight();
     }
+    return false;
   }
 
   /// A successful probe proves that all writes acknowledged before its start are applied here.
@@ -315,7 +350,7 @@ public final class Replica implements AutoCloseable {
     return votes.getTerm();
   }
 
-  /// Returns the size of the local snapshot.
+  /// Returns the size of the snapshot that peers get.
   public long snapshotBytes() {
     return machine.snapshotBytes;
   }
@@ -343,5 +378,6 @@ public final class Replica implements AutoCloseable {
     listener.closing();
     machine.data.close();
     machine.workers.close();
+    copies.sweep(true);
   }
 }

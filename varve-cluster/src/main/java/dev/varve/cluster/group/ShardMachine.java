@@ -15,6 +15,7 @@ import dev.varve.cluster.storage.EntryCodec;
 import dev.varve.cluster.storage.ShardStore;
 import dev.varve.cluster.storage.Snapshots;
 import dev.varve.kv.Change;
+import dev.varve.kv.CheckpointReport;
 import dev.varve.kv.DiskFullException;
 import dev.varve.kv.LimitException;
 import java.nio.ByteBuffer;
@@ -49,6 +50,7 @@ final class ShardMachine extends StateMachineAdapter {
       Executors.newCachedThreadPool(
           Thread.ofPlatform().daemon().name("varve-snapshot-", 0).factory());
   volatile ShardStore data;
+  volatile boolean started;
   volatile @Nullable PeerId leader;
   volatile Function<PeerId, Address> addresses = peer -> Address.of(peer.getEndpoint());
   volatile long snapshotBytes;
@@ -56,6 +58,12 @@ final class ShardMachine extends StateMachineAdapter {
 
   /// The bytes of the last snapshot that could not be linked.
   volatile long snapshotCost;
+
+  /// The size of the current snapshot, if it was loaded rather than saved.
+  volatile long checkpointBytes;
+
+  /// Whether snapshots need a checkpoint, because an earlier release may open them.
+  volatile boolean savesCheckpoints = true;
 
   /// Begins every log message.
   private final String name;
@@ -144,14 +152,14 @@ final class ShardMachine extends StateMachineAdapter {
   @Override
   public void onSnapshotSave(SnapshotWriter writer, Closure done) {
     bytesSinceSnapshot.set(0);
+    checkpointBytes = 0;
     var _ =
         CompletableFuture.runAsync(this::recordIndex, Runnable::run)
-            .thenApplyAsync(_ -> snapshots.save(data, writer), workers)
+            .thenApplyAsync(_ -> save(writer), workers)
             .whenComplete(
-                (report, error) -> {
+                (cost, error) -> {
                   if (error == null) {
-                    snapshotBytes = report.bytes();
-                    snapshotCost = report.bytes() - report.linkedBytes();
+                    snapshotCost = cost;
                   } else {
                     LOG.log(
                         System.Logger.Level.WARNING,
@@ -160,6 +168,17 @@ final class ShardMachine extends StateMachineAdapter {
                   done.run(
                       error == null ? Status.OK() : new Status(RaftError.ECANCELED, "not saved"));
                 });
+  }
+
+  /// Returns the bytes that it had to copy.
+  private long save(SnapshotWriter writer) {
+    if (!savesCheckpoints) {
+      Snapshots.saveInPlace(data);
+      return 0;
+    }
+    CheckpointReport report = snapshots.save(data, writer);
+    snapshotBytes = report.bytes();
+    return report.bytes() - report.linkedBytes();
   }
 
   /// Accounts for configuration entries, which JRaft does not pass to [#onApply].
@@ -175,6 +194,7 @@ final class ShardMachine extends StateMachineAdapter {
           Disk.list(Path.of(snapshot.getPath())).stream()
               .mapToLong(file -> file.toFile().length())
               .sum();
+      checkpointBytes = snapshotBytes;
       if (data.applied() < index) {
         snapshots.install(
             snapshot,
@@ -185,6 +205,10 @@ final class ShardMachine extends StateMachineAdapter {
         data = opener.get();
         listener.opened(data.store(), proposer);
         LOG.log(System.Logger.Level.INFO, name + "installed the snapshot at index " + index);
+      }
+      if (started) {
+        // JRaft closes only the snapshot that it starts from, and never deletes an open one.
+        Disk.access(Path.of(snapshot.getPath()), snapshot::close);
       }
       snapshotReceived.set(0);
       return true;

@@ -26,13 +26,24 @@ import org.jspecify.annotations.Nullable;
 /// Makes JRaft send through a [Network]. JRaft loads this class as a service.
 @SPI(priority = 100)
 public final class RaftRpc implements RaftRpcFactory {
+  /// Provides the files of a snapshot that a peer is to install.
+  public interface SnapshotSource {
+    /// Returns the request with the place of the files, which must stay until `response` completes.
+    CompletableFuture<RpcRequests.InstallSnapshotRequest> complete(
+        RpcRequests.InstallSnapshotRequest request,
+        boolean reachable,
+        CompletableFuture<?> response);
+  }
+
   /// The options of a group, which carry the network to its client.
   public static final class Options extends NodeOptions {
     private final Network network;
     private final LongConsumer onSnapshotBytes;
+    private final SnapshotSource snapshots;
 
     /// Creates options; `onSnapshotBytes` receives the size of each downloaded part of a snapshot.
-    public Options(Network network, LongConsumer onSnapshotBytes) {
+    public Options(Network network, LongConsumer onSnapshotBytes, SnapshotSource snapshots) {
+      this.snapshots = snapshots;
       this.network = network;
       this.onSnapshotBytes = onSnapshotBytes;
     }
@@ -89,7 +100,21 @@ public final class RaftRpc implements RaftRpcFactory {
         Lane lane = Lane.of((Message) request);
         Duration limit =
             lane == Lane.CONTROL ? Duration.ofMillis(timeoutMillis) : network.limits().stall();
-        network.send(peer, lane, (Message) request, limit, response);
+        if (request instanceof RpcRequests.InstallSnapshotRequest install) {
+          var _ =
+              requireNonNull(options)
+                  .snapshots
+                  .complete(install, network.reaches(peer), response)
+                  .thenAccept(ready -> network.send(peer, lane, ready, limit, response))
+                  .whenComplete(
+                      (_, error) -> {
+                        if (error != null) {
+                          response.completeExceptionally(error);
+                        }
+                      });
+        } else {
+          network.send(peer, lane, (Message) request, limit, response);
+        }
       } catch (RejectedExecutionException e) {
         throw new RemotingException(e);
       }

@@ -98,11 +98,12 @@ public record NodeEncryption(Path state, Path raft, KeyProvider keys) {
     return Varve.builder(store).key(keys).rotateKey();
   }
 
-  /// Throws if a running node is writing or receiving a snapshot, which may have the old key.
+  /// Throws if a running node is writing, sending or receiving a snapshot, which may have the old key.
   public void requireNoSnapshotInProgress() {
     for (Path shard : Disk.list(state)) {
-      if (Files.exists(shard.resolve("snapshots").resolve("temp"))) {
-        throw new UsageException("a snapshot is being written; run rotate-key again");
+      if (Files.exists(shard.resolve("snapshots").resolve("temp"))
+          || !Disk.list(shard.resolve(Snapshots.COPIES)).isEmpty()) {
+        throw new UsageException("a snapshot is being written or sent; run rotate-key again");
       }
     }
   }

@@ -38,7 +38,8 @@ public final class RaftStore implements AutoCloseable {
   /// Opens or creates the store. `halt` is called after a storage error, before JRaft learns of it.
   public RaftStore(Disk disk, Path directory, Consumer<Throwable> halt) {
     this.halt = halt;
-    store = disk.store(directory).options(OPTIONS).open();
+    store =
+        disk.store(directory).options(Quota.withSmallLog(OPTIONS, disk.options().disk())).open();
     try {
       Disk.verify(store, directory);
       entries =

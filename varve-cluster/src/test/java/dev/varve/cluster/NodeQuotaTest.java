@@ -1,0 +1,111 @@
+package dev.varve.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.cluster.storage.Quota;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `store.disk` bounds all files of a node together.
+final class NodeQuotaTest {
+  private static final int BOUND = 16 << 20;
+  private static final int VALUE_BYTES = 40_000;
+
+  @TempDir Path root;
+  private final Random random = new Random(1);
+
+  private String noise() {
+    byte[] bytes = new byte[VALUE_BYTES / 4 * 3];
+    random.nextBytes(bytes);
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+
+  /// Writes until the cluster rejects it, and returns the number of accepted values. Half of the
+  /// bound must fit, although a burst is rejected until the logs have been released.
+  private static int fill(TestCluster cluster, int bounded, IntFunction<String> write) {
+    AtomicInteger count = new AtomicInteger();
+    Nodes.await(
+        () -> "only " + count + " values fit",
+        () -> {
+          for (String reply; !(reply = write.apply(count.get())).contains("store.disk"); ) {
+            assertTrue(reply.matches("OK|\\[.*"), reply);
+            count.incrementAndGet();
+            assertTrue(cluster.usedBytes(bounded) <= BOUND, "after " + count + " values");
+          }
+          return count.get() * VALUE_BYTES > BOUND / 2;
+        });
+    return count.get();
+  }
+
+  @Test
+  void a_file_with_several_names_counts_once() throws IOException {
+    Path file = Files.write(root.resolve("file"), new byte[1000]);
+    Files.createLink(Files.createDirectory(root.resolve("snapshot")).resolve("link"), file);
+    Files.write(root.resolve("snapshot/other"), new byte[100]);
+    assertEquals(new Quota(1600, 1100), Quota.measure(root, 1600));
+    assertEquals(100, new Quota(1600, 1100).availableBytes(1));
+    assertEquals(200, new Quota(1600, 1100).availableBytes(0));
+  }
+
+  @Test
+  @Tag("acceptance")
+  void the_bound_of_one_replica_stops_writes_to_all_of_its_shards_until_data_is_deleted() {
+    try (TestCluster cluster = new TestCluster(root)) {
+      cluster.memory = "48MiB";
+      cluster.add(0, false);
+      cluster.disk = Integer.toString(BOUND);
+      cluster.add(1, false);
+      cluster.awaitHealthy(2);
+      cluster.rebalance("SHARDS 3");
+      int keys = fill(cluster, 1, key -> Nodes.call(cluster.port(0), "SET", "k" + key, noise()));
+      assertEquals(VALUE_BYTES, cluster.call(0, "GET k" + (keys - 1)).length());
+
+      assertEquals("OK", cluster.call(0, "FLUSHALL"));
+      Nodes.await(() -> "" + cluster.usedBytes(1), () -> cluster.usedBytes(1) < BOUND / 3);
+      Nodes.await(() -> "writes do not resume", () -> cluster.call(0, "SET k v").equals("OK"));
+      assertEquals(Optional.empty(), cluster.node(1).failure());
+    }
+  }
+
+  @Test
+  @Tag("acceptance")
+  void a_full_node_gives_rows_to_a_new_one_and_then_accepts_more() {
+    try (TestCluster cluster = new TestCluster(root)) {
+      cluster.memory = "48MiB";
+      cluster.disk = Integer.toString(BOUND);
+      cluster.add(0, false);
+      cluster.awaitHealthy(1);
+      cluster.rebalance("SHARDS 1 REPLICAS 1");
+      sql(cluster, "CREATE TABLE notes (id int PRIMARY KEY, body text) DISTRIBUTE BY (id)");
+      IntFunction<String> insert =
+          id -> sql(cluster, "INSERT INTO notes VALUES (%d, '%s')".formatted(id, noise()));
+      int rows = fill(cluster, 0, insert);
+
+      cluster.add(1, false);
+      cluster.awaitHealthy(2);
+      cluster.rebalance("SHARDS 2 REPLICAS 1");
+      for (int id = rows; id < rows * 5 / 4; id++) {
+        int next = id;
+        Nodes.await(
+            () -> cluster.usedBytes(0) + " " + cluster.usedBytes(1),
+            () -> !insert.apply(next).contains("store.disk"));
+      }
+      String count = sql(cluster, "SELECT count(*) FROM notes");
+      assertTrue(count.contains("[[" + rows * 5 / 4 + "]]"), count);
+    }
+  }
+
+  private static String sql(TestCluster cluster, String statement) {
+    return Nodes.call(cluster.port(0), "SQL", "RUN", statement);
+  }
+}
