@@ -24,13 +24,16 @@ final class RemoteBranch {
 
   static final long RETRY_MILLIS = 50;
 
+  /// A branch that is older than this has all of its messages repeated.
+  private static final long LONG_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
   /// What a message does when the shard does not answer.
   enum Delivery {
     /// It is repeated.
     PATIENT,
-    /// It fails, because its sender holds up others.
+    /// It fails unless the branch is old, because its sender holds up others.
     ONCE,
-    /// It fails, and its outcome may be unknown.
+    /// Like [#ONCE], but its outcome may be unknown.
     COMMIT,
     /// It is repeated, but not sent to a shard that has no state of the transaction.
     CLEANUP
@@ -42,6 +45,7 @@ final class RemoteBranch {
   volatile List<Long> blockers = List.of();
 
   private final Branches owner;
+  private final long createdAt = System.nanoTime();
   private MessageWriter steps = new MessageWriter();
   private CompletableFuture<?> tail = CompletableFuture.completedFuture(true);
   private volatile int state;
@@ -200,11 +204,20 @@ final class RemoteBranch {
       return statement == null ? owner.isAbandoned() : statement.closed;
     }
 
+    /// Others wait while a commit is repeated, so it gets time in proportion to the work that its
+    /// failure would lose. Under the load of a large one, a node can briefly lose its route.
+    private long patienceNanos() {
+      if (delivery == Delivery.PATIENT || delivery == Delivery.CLEANUP) {
+        return PATIENCE_NANOS;
+      }
+      long worked = lastHeard - createdAt;
+      return begins || worked < LONG_WORK_NANOS ? -1 : Math.min(PATIENCE_NANOS, 4 * worked);
+    }
+
     private void retry() {
-      if ((delivery != Delivery.PATIENT && delivery != Delivery.CLEANUP)
-          || (begins && isCancelled())
+      if ((begins && isCancelled())
           || !owner.coordinator.link.isCurrent()
-          || System.nanoTime() - lastHeard > PATIENCE_NANOS) {
+          || System.nanoTime() - lastHeard > patienceNanos()) {
         giveUp();
       } else {
         CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)

@@ -115,6 +115,22 @@ class ShardFailureTest {
     assertEquals(10_100, total(session));
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, 10100", "id = 1, 10001"})
+  void the_commit_of_a_long_transaction_outlasts_a_moment_without_a_route(
+      String condition, long expected) {
+    Session session = shards.session();
+    shards.move(0, HashSlots.COUNT / 2, 1);
+    createAccounts(session);
+    session.begin();
+    run(session, "UPDATE accounts SET balance = balance + 1 WHERE " + condition);
+    run(session, "SELECT pg_sleep(0.6)");
+    AtomicInteger requests = new AtomicInteger();
+    shards.losesRoute = shard -> shard != 0 && requests.incrementAndGet() == 1;
+    session.commit();
+    assertEquals(expected, total(session));
+  }
+
   @Test
   void a_transaction_larger_than_memory_commits_through_a_change_of_leader() {
     shards.close();

@@ -47,6 +47,9 @@ public final class TestShards implements AutoCloseable {
   /// Decides, by shard, whether a reply is lost.
   public volatile IntPredicate losesReply = _ -> false;
 
+  /// Decides, by shard, whether a request finds no leader although there is one.
+  public volatile IntPredicate losesRoute = _ -> false;
+
   private final ExecutorService workers = Executors.newCachedThreadPool();
   private final List<Store> stores = new ArrayList<>();
   private final Map<Integer, Leader> leaders = new ConcurrentHashMap<>();
@@ -260,7 +263,7 @@ public final class TestShards implements AutoCloseable {
     @Override
     public CompletableFuture<byte[]> send(int to, byte[] request) {
       Leader other = leaders.get(to);
-      if (ended || other == null || other.ended) {
+      if (ended || other == null || other.ended || losesRoute.test(to)) {
         refusals.incrementAndGet();
         return CompletableFuture.completedFuture(new byte[0]);
       }
