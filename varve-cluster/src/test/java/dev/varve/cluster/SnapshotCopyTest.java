@@ -2,12 +2,17 @@ package dev.varve.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.storage.Disk;
 import dev.varve.cluster.storage.ShardStore;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,7 +47,9 @@ final class SnapshotCopyTest {
   }
 
   @Test
-  void a_node_that_the_majority_needs_gets_a_copy_and_one_without_data_is_rebuilt() {
+  @Tag("acceptance")
+  void a_node_that_the_majority_needs_gets_a_copy_and_one_without_data_is_rebuilt()
+      throws IOException {
     try (TestCluster cluster = new TestCluster(root)) {
       for (int node = 0; node < 3; node++) {
         cluster.add(node, false);
@@ -56,7 +63,12 @@ final class SnapshotCopyTest {
       awaitNoCopy(cluster, 1);
 
       cluster.stop(1);
+      // A file in the place of its directory makes the first copy fail.
+      Path obstacle = Files.createFile(cluster.directory(0).shard(0).resolve("outgoing"));
       cluster.start(2);
+      Nodes.await(() -> "no leader", () -> cluster.self(0).isLeader());
+      Waits.pause(Duration.ofSeconds(2));
+      Files.delete(obstacle);
       assertEquals("OK", cluster.call(0, "SET other value"));
       awaitNoCopy(cluster, 0);
 

@@ -377,7 +377,7 @@ public final class Replica implements AutoCloseable {
     }
     listener.closing();
     machine.data.close();
-    machine.workers.close();
     copies.sweep(true);
+    machine.workers.close();
   }
 }

@@ -27,6 +27,7 @@ final class SnapshotCopies implements RaftRpc.SnapshotSource {
     final CompletableFuture<Snapshots.Copy> copy;
     int users;
     long keptUntil;
+    boolean failed;
 
     Shared(long index, CompletableFuture<Snapshots.Copy> copy) {
       this.index = index;
@@ -88,7 +89,10 @@ final class SnapshotCopies implements RaftRpc.SnapshotSource {
 
   private synchronized void release(Shared shared, boolean installed) {
     shared.users--;
-    shared.keptUntil = System.nanoTime() + (installed ? 0 : KEPT_NANOS);
+    if (!shared.failed) {
+      shared.keptUntil = System.nanoTime() + (installed ? 0 : KEPT_NANOS);
+      shared.failed = shared.copy.isCompletedExceptionally();
+    }
   }
 
   /// Deletes the copies that are no longer needed, or all of them once the group has stopped.
@@ -96,7 +100,7 @@ final class SnapshotCopies implements RaftRpc.SnapshotSource {
     for (Shared shared : List.copyOf(copies)) {
       if (stopped || (shared.users == 0 && System.nanoTime() - shared.keptUntil >= 0)) {
         copies.remove(shared);
-        var _ = shared.copy.thenAccept(Snapshots.Copy::close);
+        var _ = shared.copy.thenAcceptAsync(Snapshots.Copy::close, machine.workers);
       }
     }
   }

@@ -3,6 +3,7 @@ package dev.varve.cluster.storage;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.StoreOptions;
 import java.io.IOException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,8 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// A node's `store.disk`, and how much of it the node's files take.
 ///
@@ -33,6 +36,8 @@ public record Quota(long boundBytes, long usedBytes) {
         () ->
             Files.walkFileTree(
                 directory,
+                Set.of(FileVisitOption.FOLLOW_LINKS),
+                Integer.MAX_VALUE,
                 new SimpleFileVisitor<>() {
                   @Override
                   public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
@@ -43,6 +48,12 @@ public record Quota(long boundBytes, long usedBytes) {
 
                   @Override
                   public FileVisitResult visitFileFailed(Path file, IOException deleted) {
+                    return FileVisitResult.CONTINUE;
+                  }
+
+                  @Override
+                  public FileVisitResult postVisitDirectory(
+                      Path visited, @Nullable IOException deleted) {
                     return FileVisitResult.CONTINUE;
                   }
                 }));
