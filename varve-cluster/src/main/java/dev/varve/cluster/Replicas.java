@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
+import dev.varve.cluster.group.Compactions;
 import dev.varve.cluster.group.FreeSpace;
 import dev.varve.cluster.group.Gate;
 import dev.varve.cluster.group.Replica;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// @threads one changes them; reads are safe
 final class Replicas implements AutoCloseable {
   final FreeSpace space = new FreeSpace();
+  private final Compactions compactions = new Compactions();
   private final NodeDirectory directory;
   private final Disk disk;
   private final RaftStore raft;
@@ -99,9 +101,12 @@ final class Replicas implements AutoCloseable {
     return get(shard) == null ? List.of() : voters.getOrDefault(shard, List.of());
   }
 
-  /// Updates the voters and the free space.
+  /// Updates the voters and the free space, and reclaims space if there is little.
   void refresh() {
     space.measure(disk, directory.state(), all());
+    synchronized (this) {
+      compactions.tick(space.quota(), all());
+    }
     all().forEach(replica -> voters.put(replica.shard(), ids(replica.configuration())));
   }
 

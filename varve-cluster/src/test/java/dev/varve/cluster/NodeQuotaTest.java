@@ -30,8 +30,8 @@ final class NodeQuotaTest {
     return Base64.getEncoder().encodeToString(bytes);
   }
 
-  /// Writes until the cluster rejects it, and returns the number of accepted values. Half of the
-  /// bound must fit, although a burst is rejected until the logs have been released.
+  /// Writes until the cluster rejects it, and returns the number of accepted values. They must
+  /// take most of the node's share, although a burst is rejected until the logs have been released.
   private static int fill(TestCluster cluster, int bounded, IntFunction<String> write) {
     AtomicInteger count = new AtomicInteger();
     Nodes.await(
@@ -42,7 +42,7 @@ final class NodeQuotaTest {
             count.incrementAndGet();
             assertTrue(cluster.usedBytes(bounded) <= BOUND, "after " + count + " values");
           }
-          return count.get() * VALUE_BYTES > BOUND / 2;
+          return count.get() * VALUE_BYTES > BOUND / 16 * 10;
         });
     return count.get();
   }
@@ -70,9 +70,14 @@ final class NodeQuotaTest {
       int keys = fill(cluster, 1, key -> Nodes.call(cluster.port(0), "SET", "k" + key, noise()));
       assertEquals(VALUE_BYTES, cluster.call(0, "GET k" + (keys - 1)).length());
 
-      assertEquals("OK", cluster.call(0, "FLUSHALL"));
-      Nodes.await(() -> "" + cluster.usedBytes(1), () -> cluster.usedBytes(1) < BOUND / 3);
-      Nodes.await(() -> "writes do not resume", () -> cluster.call(0, "SET k v").equals("OK"));
+      // The stores would not compact by themselves for so few deletions.
+      for (int key = 0; key < keys / 5; key++) {
+        assertEquals("1", cluster.call(0, "DEL k" + key));
+      }
+      for (int key = 0; key < keys / 20; key++) {
+        String command = "SET k" + key + " " + noise();
+        Nodes.await(() -> "" + cluster.usedBytes(1), () -> cluster.call(0, command).equals("OK"));
+      }
       assertEquals(Optional.empty(), cluster.node(1).failure());
     }
   }

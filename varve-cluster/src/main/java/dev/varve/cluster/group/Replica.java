@@ -184,6 +184,11 @@ public final class Replica implements AutoCloseable {
     }
   }
 
+  /// Compacts the data in the background. It fails if the store is closed or replaced.
+  CompletableFuture<?> compact() {
+    return CompletableFuture.runAsync(data()::compact, machine.workers);
+  }
+
   /// Lets snapshots go without a checkpoint, once no earlier release can join or open them.
   public void stopSavingCheckpoints() {
     machine.savesCheckpoints = false;

@@ -13,6 +13,7 @@ import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.Store;
+import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.WriteBatch;
 import dev.varve.server.cluster.Cluster;
 import dev.varve.sql.storage.Storage;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,12 +57,19 @@ public final class ShardStore implements AutoCloseable {
 
   private static final int PIECE_CHANGES = 128;
 
+  /// How many deletions a range counts as.
+  private static final int RANGE_DELETIONS = 100;
+
   private final Store store;
   private final Keyspace position;
   private final Keyspace memberTable;
   private final Keyspace layoutTable;
   private final Keyspace charterTable;
   private final Map<String, Keyspace> keyspaces = new HashMap<>();
+
+  /// Starts at one, since earlier runs may have left deleted data.
+  private final AtomicLong deletions = new AtomicLong(1);
+
   private volatile long applied;
   private volatile boolean nearlyFull;
   private volatile List<Member> members;
@@ -233,6 +242,23 @@ public final class ShardStore implements AutoCloseable {
     return nearlyFull;
   }
 
+  /// Returns roughly how many keys were deleted since the last [#compact].
+  public long deletions() {
+    return deletions.get();
+  }
+
+  /// Releases the disk space of deleted data. Entries can be applied at the same time.
+  public void compact() {
+    deletions.set(0);
+    for (Keyspace keyspace : replicated()) {
+      try {
+        store.compact(keyspace);
+      } catch (StoreClosedException _) {
+        // The keyspace was dropped, or a snapshot has replaced the store.
+      }
+    }
+  }
+
   /// Applies an entry that is too large for one commit, such as one that changes many B+Tree
   /// leaves. Only the last piece advances the index, so a restart repeats the whole entry.
   public void applyInPieces(long index, List<Change> changes) {
@@ -246,8 +272,14 @@ public final class ShardStore implements AutoCloseable {
   private void add(WriteBatch batch, Change change) {
     switch (change) {
       case Change.Put put -> batch.put(keyspace(put), put.key(), put.value());
-      case Change.Delete delete -> batch.delete(keyspace(delete), delete.key());
-      case Change.DeleteRange delete -> batch.deleteRange(keyspace(delete), delete.range());
+      case Change.Delete delete -> {
+        batch.delete(keyspace(delete), delete.key());
+        deletions.incrementAndGet();
+      }
+      case Change.DeleteRange delete -> {
+        batch.deleteRange(keyspace(delete), delete.range());
+        deletions.addAndGet(RANGE_DELETIONS);
+      }
       case Change.CreateKeyspace(String name, KeyspaceOptions options) -> {
         if (store.findKeyspace(name).isEmpty()) {
           keyspaces.put(name, store.keyspace(name, options));

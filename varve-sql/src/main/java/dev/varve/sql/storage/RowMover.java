@@ -131,6 +131,10 @@ public final class RowMover {
       change(slots, map.moving(slots, to), context -> move(context, slots, from, to));
       resize(slots.cardinality());
       return bytes;
+    } catch (SqlException | VarveException e) {
+      // A smaller step waits for fewer transactions, and may fit a shard that is nearly full.
+      stepSlots = Math.max(1, stepSlots / 2);
+      throw e;
     } finally {
       target = 0;
     }

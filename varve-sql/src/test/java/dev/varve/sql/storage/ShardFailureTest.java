@@ -132,6 +132,16 @@ class ShardFailureTest {
   }
 
   @Test
+  void rows_move_in_smaller_steps_to_a_shard_with_little_space() {
+    Session session = shards.session();
+    run(session, "CREATE TABLE notes (id int PRIMARY KEY, body text) DISTRIBUTE BY (id)");
+    run(session, "INSERT INTO notes SELECT g, repeat('x', 2000) FROM generate_series(1, 1000) g");
+    shards.batchBytesMax = 200_000;
+    shards.move(0, HashSlots.COUNT - 1, 2);
+    assertEquals(1000, shards.rows(2));
+  }
+
+  @Test
   void a_transaction_larger_than_memory_commits_through_a_change_of_leader() {
     shards.close();
     shards =

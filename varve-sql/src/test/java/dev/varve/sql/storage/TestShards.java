@@ -3,6 +3,7 @@ package dev.varve.sql.storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.varve.Varve;
+import dev.varve.kv.DiskFullException;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
@@ -49,6 +50,9 @@ public final class TestShards implements AutoCloseable {
 
   /// Decides, by shard, whether a request finds no leader although there is one.
   public volatile IntPredicate losesRoute = _ -> false;
+
+  /// A shard has no disk space for a larger batch in two phases.
+  public volatile long batchBytesMax = Long.MAX_VALUE;
 
   private final ExecutorService workers = Executors.newCachedThreadPool();
   private final List<Store> stores = new ArrayList<>();
@@ -122,8 +126,9 @@ public final class TestShards implements AutoCloseable {
         if (coordinator().coordinator().mover().step() < 0) {
           return;
         }
+        failures = 0;
       } catch (SqlException e) {
-        if (++failures == 20 || !e.code().matches("40...|55P03|57P01")) {
+        if (++failures == 20 || !e.code().matches("40...|53100|55P03|57P01")) {
           throw e;
         }
       }
@@ -295,7 +300,11 @@ public final class TestShards implements AutoCloseable {
     }
 
     @Override
-    public void check(WriteBatch batch) {}
+    public void check(WriteBatch batch) {
+      if (batch.byteSize() > batchBytesMax) {
+        throw new DiskFullException("the shard is full", new IOException("low disk space"));
+      }
+    }
 
     @Override
     public synchronized void resign() {
