@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -61,8 +62,15 @@ final class ClusterBackupTest {
 
   /// Copies one node's backups into another's directory.
   static void copy(Path from, Path to) throws IOException {
+    copy(from, to, _ -> true);
+  }
+
+  private static void copy(Path from, Path to, Predicate<String> names) throws IOException {
     Files.createDirectories(to.resolve("nightly"));
     for (Path file : Disk.list(from.resolve("nightly"))) {
+      if (!names.test(file.getFileName().toString())) {
+        continue;
+      }
       Files.copy(
           file,
           to.resolve("nightly").resolve(file.getFileName()),
@@ -316,7 +324,7 @@ final class ClusterBackupTest {
       assertTrue(second.addedBytes() < full.bytes() / 100, second::toString);
 
       for (int node = 0; node < 5; node++) {
-        assertTrue(old.usedBytes(node) <= disk, node + " stores " + old.usedBytes(node));
+        awaitWithin(disk, old, node);
         old.stop(node);
         assertTrue(
             Disk.list(old.backups(node).resolve("nightly")).stream()
@@ -325,6 +333,8 @@ final class ClusterBackupTest {
                 <= disk);
         Disk.delete(old.path(node));
         copy(old.backups(node), next.backups(node % 4));
+        // The first node restores shard 0, whichever node has led it.
+        copy(old.backups(node), next.backups(0), name -> !name.matches("shard-[1-9].*"));
       }
       restore(next, 4, 0);
       next.awaitHealthy(4);
@@ -338,9 +348,15 @@ final class ClusterBackupTest {
       assertTrue(before <= restored && restored < transfers.get(), before + " " + restored);
       assertEquals(21, next.node(0).layout().shards().size());
       for (int node = 0; node < 4; node++) {
-        assertTrue(next.usedBytes(node) <= disk, node + " stores " + next.usedBytes(node));
+        awaitWithin(disk, next, node);
       }
     }
+  }
+
+  /// A compaction may still be running after a restore.
+  private static void awaitWithin(long bytes, TestCluster cluster, int node) {
+    Nodes.await(
+        () -> node + " stores " + cluster.usedBytes(node), () -> cluster.usedBytes(node) <= bytes);
   }
 
   private static void transfer(TestCluster cluster, AtomicLong transfers, AtomicBoolean stop) {

@@ -3,10 +3,12 @@ package dev.varve.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.storage.Quota;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.Random;
@@ -41,6 +43,8 @@ final class NodeQuotaTest {
             assertTrue(reply.matches("OK|\\[.*"), reply);
             count.incrementAndGet();
             assertTrue(cluster.usedBytes(bounded) <= BOUND, "after " + count + " values");
+            // The last quarter of so small a bound covers only slow writes.
+            Waits.pause(Duration.ofMillis(30));
           }
           return count.get() * VALUE_BYTES > BOUND / 16 * 10;
         });

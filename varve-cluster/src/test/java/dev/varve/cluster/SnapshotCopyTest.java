@@ -64,7 +64,9 @@ final class SnapshotCopyTest {
 
       cluster.stop(1);
       // A file in the place of its directory makes the first copy fail.
-      Path obstacle = Files.createFile(cluster.directory(0).shard(0).resolve("outgoing"));
+      Path obstacle = cluster.directory(0).shard(0).resolve("outgoing");
+      Disk.delete(obstacle);
+      Files.createFile(obstacle);
       cluster.start(2);
       Nodes.await(() -> "no leader", () -> cluster.self(0).isLeader());
       Waits.pause(Duration.ofSeconds(2));

@@ -1,5 +1,6 @@
 package dev.varve.server;
 
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,10 +14,25 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Reads that an event loop answers while another thread evaluates commands.
 class ParallelReadTest {
+  /// The first reads of a JVM are so slow that they look like those of a disk, which turns parallel
+  /// reads off. Many fast reads turn them on again.
+  private static void warmUp(TestServer server) {
+    TestClient client = server.connect();
+    for (int round = 0; round < 20; round++) {
+      String prefix = " none-" + round + "-";
+      whileBusy(server, () -> sendAndAwaitArrival(server, client, "exists none"));
+      assertEquals("0", client.read());
+      client.expect(
+          IntStream.range(0, 600).mapToObj(i -> prefix + i).collect(joining("", "exists", "")),
+          "0");
+    }
+  }
+
   /// Runs an action while another task holds the evaluator.
   private static void whileBusy(TestServer server, Runnable action) {
     CompletableFuture<Boolean> held = new CompletableFuture<>();
@@ -65,6 +81,7 @@ class ParallelReadTest {
               "set once v")
           .forEach(client::call);
       List<String> usual = reads.stream().map(client::call).toList();
+      warmUp(server);
       client.expect("config resetstat", "OK");
       client.expect("object freq once", "5");
       whileBusy(
@@ -88,6 +105,7 @@ class ParallelReadTest {
       TestClient failing = server.connect();
       writer.expect("set k old", "OK");
       failing.expect("set other v", "OK");
+      warmUp(server);
       whileBusy(
           server,
           () -> {
@@ -143,6 +161,7 @@ class ParallelReadTest {
     try (TestServer server = new TestServer(store, committer)) {
       TestClient client = server.connect();
       client.expect("set k v", "OK");
+      warmUp(server);
       whileBusy(
           server,
           () -> {

@@ -140,7 +140,7 @@ public final class Shard implements Executor, AutoCloseable {
   /// Returns whether [#applied] has every acknowledged write, and can be read without waiting for
   /// the disk. Any thread may ask.
   public boolean canReadApplied() {
-    return committer.appliesImmediately() && !view.reads.areSlow() && !evaluator.isClosing();
+    return committer.appliesImmediately() && !view.reads.wereSlowLately() && !evaluator.isClosing();
   }
 
   /// Returns what the store has applied, which may not be durable yet. Any thread may ask.

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @threads safe; a lost update only changes the estimate
 final class StoreReads {
   private static final long SLOW_NANOS = 60_000;
+  private static final long LATELY_NANOS = 200_000_000;
   private static final long NANOS_PER_BYTE = 2;
 
   /// Each slow read takes as long as this many hand-offs, at most.
@@ -21,6 +22,13 @@ final class StoreReads {
   /// few pauses of the thread therefore change nothing.
   private volatile int score;
 
+  private volatile long slowAt = System.nanoTime();
+
+  /// Like [#areSlow], but only for a while. The score stays high if the cache serves all later reads.
+  boolean wereSlowLately() {
+    return areSlow() && System.nanoTime() - slowAt < LATELY_NANOS;
+  }
+
   boolean areSlow() {
     return score >= THRESHOLD;
   }
@@ -30,6 +38,9 @@ final class StoreReads {
     byte[] value = keyspace.get(key);
     long waited = System.nanoTime() - began - (value == null ? 0 : NANOS_PER_BYTE * value.length);
     long change = waited < SLOW_NANOS ? -1 : Math.min(SLOW_WEIGHT_MAX, waited / HAND_OFF_NANOS);
+    if (change > 0) {
+      slowAt = began + waited;
+    }
     int before = score;
     int after = Math.clamp(before + change, 0, 2 * THRESHOLD);
     if (after != before) {
