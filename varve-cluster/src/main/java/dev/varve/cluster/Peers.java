@@ -233,8 +233,8 @@ final class Peers {
     return lastHeard(node).filter(_ -> isReachable(node)).map(Heard::report);
   }
 
-  /// Returns whether the node of a member, in any shard, is low on disk space. One at its [Quota] is
-  /// not, since it stops the writes of its shards whichever node leads them.
+  /// Returns whether the node of a member, in any shard, is low on disk space. One at its [Quota]
+  /// is not, since it stops the writes of its shards whichever node leads them.
   boolean isDiskLow(Member member) {
     return reportsOf(member).anyMatch(report -> report.diskLow() && !report.quota().isReached());
   }

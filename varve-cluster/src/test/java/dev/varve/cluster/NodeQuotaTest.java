@@ -32,14 +32,16 @@ final class NodeQuotaTest {
     return Base64.getEncoder().encodeToString(bytes);
   }
 
-  /// Writes until the cluster rejects it, and returns the number of accepted values. They must
-  /// take most of the node's share, although a burst is rejected until the logs have been released.
+  /// Writes until the cluster rejects it, and returns the number of accepted values. They must take
+  /// most of the node's share, although a burst is rejected until the logs have been released.
   private static int fill(TestCluster cluster, int bounded, IntFunction<String> write) {
     AtomicInteger count = new AtomicInteger();
     Nodes.await(
         () -> "only " + count + " values fit",
         () -> {
-          for (String reply; !(reply = write.apply(count.get())).contains("store.disk"); ) {
+          for (String reply = write.apply(count.get());
+              !reply.contains("store.disk");
+              reply = write.apply(count.get())) {
             assertTrue(reply.matches("OK|\\[.*"), reply);
             count.incrementAndGet();
             assertTrue(cluster.usedBytes(bounded) <= BOUND, "after " + count + " values");

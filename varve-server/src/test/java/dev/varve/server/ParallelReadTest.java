@@ -25,7 +25,7 @@ class ParallelReadTest {
     TestClient client = server.connect();
     for (int round = 0; round < 20; round++) {
       String prefix = " none-" + round + "-";
-      whileBusy(server, () -> sendAndAwaitArrival(server, client, "exists none"));
+      whileBusy(server, () -> server.sendAndAwaitArrival(client, "exists none"));
       assertEquals("0", client.read());
       client.expect(
           IntStream.range(0, 600).mapToObj(i -> prefix + i).collect(joining("", "exists", "")),
@@ -44,13 +44,6 @@ class ParallelReadTest {
     } finally {
       released.complete(true);
     }
-  }
-
-  private static void sendAndAwaitArrival(
-      TestServer server, TestClient client, String... requests) {
-    long before = server.service().stats().inputBytes.sum();
-    client.send(requests);
-    TestServer.await(() -> server.service().stats().inputBytes.sum() > before);
   }
 
   @Test
@@ -111,7 +104,7 @@ class ParallelReadTest {
           () -> {
             writer.send("get k", "set k new", "get k");
             assertEquals("old", writer.read());
-            sendAndAwaitArrival(server, writer, "get k");
+            server.sendAndAwaitArrival(writer, "get k");
             failing.send("get other", "llen other", "get other");
             assertEquals("v", failing.read());
           });
@@ -139,7 +132,7 @@ class ParallelReadTest {
           server,
           () ->
               List.of(queued, tracking, limited)
-                  .forEach(client -> sendAndAwaitArrival(server, client, "get k")));
+                  .forEach(client -> server.sendAndAwaitArrival(client, "get k")));
       assertEquals("QUEUED", queued.read());
       assertEquals("v", tracking.read());
       assertTrue(limited.read().contains("NOPERM"));
@@ -148,7 +141,7 @@ class ParallelReadTest {
 
       TestClient monitor = server.connect();
       monitor.expect("monitor", "OK");
-      whileBusy(server, () -> sendAndAwaitArrival(server, admin, "get k"));
+      whileBusy(server, () -> server.sendAndAwaitArrival(admin, "get k"));
       assertEquals("w", admin.read());
       assertTrue(monitor.read().endsWith("\"get\" \"k\""));
     }
@@ -219,7 +212,8 @@ class ParallelReadTest {
                   acknowledged.set(
                       Integer.parseInt(
                           writer.call(
-                              "eval \"redis.call('incr', 'a') for i = 1, 2000 do end return redis.call('incr', 'b')\" 0")));
+                              "eval \"redis.call('incr', 'a') for i = 1, 2000 do end return"
+                                  + " redis.call('incr', 'b')\" 0")));
                 }
               },
               Thread.ofPlatform()::start);

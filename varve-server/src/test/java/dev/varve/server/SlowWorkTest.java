@@ -103,9 +103,9 @@ class SlowWorkTest {
       TestServer.await(() -> server.service().stats().blockedClients.get() == 1);
       script.send("eval \"redis.call('get', 'read') while true do redis.call('time') end\" 1 own");
       TestServer.await(() -> server.service().isRunningScript());
-      sendAndAwaitArrival(server, waiters.get(0), "incr own");
-      sendAndAwaitArrival(server, waiters.get(1), "incr read");
-      sendAndAwaitArrival(server, waiters.get(2), "lpush queue a");
+      server.sendAndAwaitArrival(waiters.get(0), "incr own");
+      server.sendAndAwaitArrival(waiters.get(1), "incr read");
+      server.sendAndAwaitArrival(waiters.get(2), "lpush queue a");
       writer.expect("set other 5", "OK");
       writer.expect("incr other", "6");
       writer.expectPart("lpush other a", "WRONGTYPE");
@@ -159,24 +159,17 @@ class SlowWorkTest {
       var _ = server.service().readDatabases(_ -> held.complete(true) && released.join());
       try {
         held.join();
-        sendAndAwaitArrival(server, writer, "client reply skip", "set k new");
-        sendAndAwaitArrival(server, script, "eval \"while true do end\" 0");
+        server.sendAndAwaitArrival(writer, "client reply skip", "set k new");
+        server.sendAndAwaitArrival(script, "eval \"while true do end\" 0");
       } finally {
         released.complete(true);
       }
       TestServer.await(() -> server.service().isRunningScript());
-      sendAndAwaitArrival(server, writer, "get k");
+      server.sendAndAwaitArrival(writer, "get k");
       other.expect("exists none", "0");
       other.expect("script kill", "OK");
       assertEquals("new", writer.read());
     }
-  }
-
-  private static void sendAndAwaitArrival(
-      TestServer server, TestClient client, String... requests) {
-    long before = server.service().stats().inputBytes.sum();
-    client.send(requests);
-    TestServer.await(() -> server.service().stats().inputBytes.sum() > before);
   }
 
   @Test

@@ -65,6 +65,12 @@ public final class TestServer implements AutoCloseable {
     return clients.getLast();
   }
 
+  public void sendAndAwaitArrival(TestClient client, String... requests) {
+    long before = service().stats().inputBytes.sum();
+    client.send(requests);
+    await(() -> service().stats().inputBytes.sum() > before);
+  }
+
   public static void await(BooleanSupplier condition) {
     long began = System.nanoTime();
     while (!condition.getAsBoolean()) {

@@ -75,7 +75,8 @@ final class Admission {
     long needed = 2 * bytes;
     if (available.getAndUpdate(left -> left > needed ? left - needed : left) <= needed) {
       throw full(
-          "a node of this shard is full; delete data, add nodes, free disk space or raise 'store.disk'");
+          "a node of this shard is full; delete data, add nodes, free disk space or raise"
+              + " 'store.disk'");
     }
   }
 

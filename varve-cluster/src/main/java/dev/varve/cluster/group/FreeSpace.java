@@ -6,7 +6,8 @@ import dev.varve.kv.ByteSize;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Watches the free space of a node's volume, its [Quota], and whether a shard's store is nearly full.
+/// Watches the free space of a node's volume, its [Quota], and whether a shard's store is nearly
+/// full.
 ///
 /// @threads one calls [#measure]; the rest is safe
 public final class FreeSpace {
@@ -19,7 +20,8 @@ public final class FreeSpace {
   /// Leaves room for the Raft log's next segments and for applying what is committed.
   private static final long EXHAUSTED_BYTES = 64 << 20;
 
-  /// A directory with many files is measured less often, so that this takes a twentieth of the time.
+  /// A directory with many files is measured less often, so that this takes a twentieth of the
+  /// time.
   private static final int MEASURING_SHARE = 20;
 
   private static final long QUOTA_AGE_NANOS_MAX = 1_000_000_000;

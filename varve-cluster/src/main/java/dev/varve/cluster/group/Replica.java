@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 public final class Replica implements AutoCloseable {
-  /// While a peer catches up, the log may grow to this multiple of its usual size, or to the size of the snapshot.
+  /// While a peer catches up, the log may grow to this multiple of its usual size, or to the size
+  /// of the snapshot.
   private static final int CATCH_UP_FACTOR = 16;
 
   private static final Duration RECLAIM_INTERVAL = Duration.ofSeconds(5);

@@ -98,7 +98,8 @@ public record NodeEncryption(Path state, Path raft, KeyProvider keys) {
     return Varve.builder(store).key(keys).rotateKey();
   }
 
-  /// Throws if a running node is writing, sending or receiving a snapshot, which may have the old key.
+  /// Throws if a running node is writing, sending or receiving a snapshot, which may have the old
+  /// key.
   public void requireNoSnapshotInProgress() {
     for (Path shard : Disk.list(state)) {
       if (Files.exists(shard.resolve("snapshots").resolve("temp"))

@@ -10,8 +10,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Takes what [ParallelReader]s have done to the shard's thread, which owns the statistics, the slow
-/// log and the record of used keys.
+/// Takes what [ParallelReader]s have done to the shard's thread, which owns the statistics, the
+/// slow log and the record of used keys.
 ///
 /// @threads [#record] is for the shard's thread; the rest is safe
 final class ReadTallies {

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// or it is full. The next one is evaluated while the [Committer] makes it durable. The shards of a
 /// cluster's node share the first one's evaluator.
 ///
-/// @threads [#execute], [#tryRun], [#endRound], [#call], [#lastRejection], [#hasCrashed],
-///   [#close] and the methods for [#applied] are safe; the rest is for tasks
+/// @threads [#execute], [#tryRun], [#endRound], [#call], [#lastRejection], [#hasCrashed], [#close]
+///   and the methods for [#applied] are safe; the rest is for tasks
 public final class Shard implements Executor, AutoCloseable {
 
   private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(true);

@@ -24,7 +24,8 @@ final class StoreReads {
 
   private volatile long slowAt = System.nanoTime();
 
-  /// Like [#areSlow], but only for a while. The score stays high if the cache serves all later reads.
+  /// Like [#areSlow], but only for a while. The score stays high if the cache serves all later
+  /// reads.
   boolean wereSlowLately() {
     return areSlow() && System.nanoTime() - slowAt < LATELY_NANOS;
   }
