@@ -10,30 +10,49 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /// Writes the fixtures of a release with the Varve classes on the class path. The script `freeze`
 /// runs it.
 public final class Freeze {
   private Freeze() {}
 
-  /// Takes the new fixture directory and a scratch directory.
-  public static void main(String[] arguments) throws Exception {
-    Path target = Path.of(arguments[0]);
-    Path scratch = Path.of(arguments[1]);
-    if (Files.exists(target)) {
-      throw new IllegalArgumentException(target + " exists; a release is frozen only once");
-    }
-    Release release = new Release(Files.createDirectories(scratch.resolve("release")));
-    Files.write(release.file(PublicApi.FILE), PublicTypes.signatures());
-    Files.write(release.file(PublicNames.FILE), PublicNames.all());
-    KeyValueStores.write(release, scratch.resolve("key-value"));
+  /// Writes some files into a release, and may use an empty scratch directory.
+  private interface Part {
+    void write(Release release, Path scratch) throws Exception;
+  }
 
+  /// Takes the fixture directory, a scratch directory and the files to write, by default all. It
+  /// skips those that exist, since a fixture is frozen only once.
+  public static void main(String[] arguments) throws Exception {
+    Map<String, Part> parts = new LinkedHashMap<>();
+    parts.put(
+        PublicApi.FILE, (to, _) -> Files.write(to.file(PublicApi.FILE), PublicTypes.signatures()));
+    parts.put(
+        PublicNames.FILE, (to, _) -> Files.write(to.file(PublicNames.FILE), PublicNames.all()));
+    parts.put(KeyValueStores.FILE, KeyValueStores::write);
+    parts.put(Fleet.FILE, Fleet::write);
+    parts.put(Script.RECORDED, Freeze::writeScripts);
+
+    Path target = Path.of(arguments[0]);
+    List<String> named = List.of(arguments).subList(2, arguments.length);
+    for (String name : named.isEmpty() ? parts.keySet() : named) {
+      if (Files.notExists(target.resolve(name))) {
+        Path scratch = Path.of(arguments[1], name);
+        Release release = new Release(Files.createDirectories(scratch.resolve("release")));
+        parts.get(name).write(release, scratch.resolve("data"));
+        rejectMachinePaths(scratch);
+        Release.copy(release.directory(), target);
+      }
+    }
+  }
+
+  private static void writeScripts(Release release, Path scratch) throws Exception {
     long start = System.currentTimeMillis();
     write(release, Writer.PLAIN, scratch, start);
     record(release, scratch.resolve(Writer.PLAIN).resolve("closed"));
     write(release, Writer.ENCRYPTED, scratch, start);
     write(release, Writer.CLUSTER, scratch, start);
-    Release.copy(release.directory(), target);
   }
 
   private static void write(Release release, String kind, Path scratch, long start)
@@ -42,7 +61,6 @@ public final class Freeze {
     Writer.writeAndKill(kind, directory);
     Release.copy(directory.resolve("killed"), directory.resolve("closed"));
     Writer.recoverAndClose(kind, directory);
-    rejectMachinePaths(directory, scratch);
     release.pack(kind + Writer.ARCHIVE, directory);
     Files.write(release.file(Runner.PERIOD), List.of("" + start, "" + System.currentTimeMillis()));
   }
@@ -70,8 +88,8 @@ public final class Freeze {
     }
   }
 
-  private static void rejectMachinePaths(Path directory, Path scratch) throws IOException {
-    for (Path file : Release.filesBelow(directory)) {
+  private static void rejectMachinePaths(Path scratch) throws IOException {
+    for (Path file : Release.filesBelow(scratch)) {
       String content = Files.readString(file, ISO_8859_1);
       for (Path path : List.of(scratch, Path.of(""))) {
         if (content.contains(path.toAbsolutePath().toString())) {

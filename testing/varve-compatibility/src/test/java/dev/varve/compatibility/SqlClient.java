@@ -1,5 +1,7 @@
 package dev.varve.compatibility;
 
+import dev.varve.sql.jdbc.VarveDataSource;
+import dev.varve.sql.session.Database;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -50,6 +52,18 @@ final class SqlClient implements AutoCloseable {
       }
       return lines.isEmpty() ? List.of("no rows") : lines;
     }
+  }
+
+  /// Runs statements, each of which ends its line with `;`, in an embedded session in UTC. Returns
+  /// the result of the last.
+  static List<String> run(Database database, String statements) throws SQLException {
+    List<String> last = List.of();
+    try (Connection connection = new VarveDataSource(database).getConnection()) {
+      for (String sql : ("SET TIME ZONE 'UTC';\n" + statements).split(";\n", -1)) {
+        last = execute(connection, sql, ResultSet::getString);
+      }
+    }
+    return last;
   }
 
   List<String> execute(String sql, Cell cell) throws Exception {

@@ -61,6 +61,10 @@ final class Standalone implements Deployment, AutoCloseable {
     return problems;
   }
 
+  Database database() {
+    return database;
+  }
+
   @Override
   public String host() {
     return "127.0.0.1";
