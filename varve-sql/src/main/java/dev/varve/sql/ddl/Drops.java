@@ -122,7 +122,7 @@ final class Drops {
       }
       if (ddl.schema().catalog().find(entry.id()) != null
           && entry.definition() instanceof Table table) {
-        ddl.editor().lock(table);
+        ddl.editor().lockDefinition(table);
       }
     }
     for (Entry entry : doomed.reversed()) {

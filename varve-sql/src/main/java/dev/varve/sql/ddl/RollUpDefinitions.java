@@ -94,7 +94,7 @@ record RollUpDefinitions(DdlContext ddl) {
   }
 
   void setOptions(Table state, Map<String, String> options) {
-    TableDraft draft = new TableDraft(ddl, ddl.editor().lock(state));
+    TableDraft draft = new TableDraft(ddl, ddl.editor().lockDefinition(state));
     draft.series = SeriesOptions.alter(draft, retention(options));
     draft.save();
   }

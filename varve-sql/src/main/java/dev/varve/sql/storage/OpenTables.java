@@ -84,6 +84,17 @@ final class OpenTables {
     return due;
   }
 
+  /// Notes which time series a commit changes in a way that roll-ups show.
+  void noteRollUpChanges(long commit) {
+    seriesChanges.forEach(
+        (space, changes) -> {
+          SpaceState state = transaction.store.find(space);
+          if (state != null && state.lastCommit == commit && !changes.keepsRollUps) {
+            state.lastRollUpChange = commit;
+          }
+        });
+  }
+
   /// Returns whether one of the tables is not spread by slot.
   boolean anyLocal() {
     return tables.values().stream().anyMatch(rows -> Distribution.of(rows.table) == null);

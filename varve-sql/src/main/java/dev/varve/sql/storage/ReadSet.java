@@ -17,6 +17,15 @@ final class ReadSet {
 
   private final Map<Space, Set<KeyRange>> ranges = new HashMap<>();
   private final Set<Space> whole = new HashSet<>();
+  private final Set<Space> rollUpSources = new HashSet<>();
+  private final Set<Space> rollUpStates = new HashSet<>();
+
+  /// Notes that a roll-up was read. Its result depends on every row of its source, but not on which
+  /// totals its state has stored.
+  void addRollUp(Space source, Space state) {
+    rollUpSources.add(source);
+    rollUpStates.add(state);
+  }
 
   void add(Space space, KeyRange range) {
     Set<KeyRange> known = ranges.computeIfAbsent(space, _ -> new HashSet<>());
@@ -29,6 +38,12 @@ final class ReadSet {
   }
 
   boolean isUnchanged(SqlStore store, ReadView view) {
+    for (Space source : rollUpSources) {
+      SpaceState state = store.find(source);
+      if (state == null || state.lastRollUpChange > view.commit) {
+        return false;
+      }
+    }
     for (Map.Entry<Space, Set<KeyRange>> entry : ranges.entrySet()) {
       SpaceState state = store.find(entry.getKey());
       if (state == null) {
@@ -38,7 +53,9 @@ final class ReadSet {
           && (whole.contains(state.space) || store.pipeline.mayWrite(entry.getValue()))) {
         store.pipeline.drain();
       }
-      if (state.lastCommit > view.commit
+      long lastChange =
+          rollUpStates.contains(state.space) ? state.lastRollUpChange : state.lastCommit;
+      if (lastChange > view.commit
           && (whole.contains(state.space)
               || !entry.getValue().stream().allMatch(range -> same(view, state, range)))) {
         return false;
@@ -53,7 +70,7 @@ final class ReadSet {
       while (then.next()) {
         if (!now.next()
             || then.borrowKey().compareTo(now.key()) != 0
-            || then.value().compareTo(now.value().toArray()) != 0) {
+            || !state.isSameValue(view, then.value().toArray(), now.value().toArray())) {
           return false;
         }
       }

@@ -9,6 +9,7 @@ import dev.varve.kv.Snapshot;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.txn.WriteSet;
 import java.util.BitSet;
 import java.util.Collection;
@@ -39,6 +40,7 @@ final class ReadView {
   private @Nullable Map<Space, SeriesView> series;
   private @Nullable EngineKind lastEngine;
   private @Nullable KeyspaceView lastView;
+  private @Nullable Table lastTable;
 
   ReadView(
       SqlStore store,
@@ -66,6 +68,14 @@ final class ReadView {
       series = new HashMap<>();
     }
     return series.computeIfAbsent(space, _ -> new SeriesView(store, space, of(space), true));
+  }
+
+  /// Returns the table whose rows are in a space, or null.
+  @Nullable Table tableOf(Space space) {
+    if (lastTable == null || !lastTable.space().equals(space)) {
+      lastTable = StagedCommit.tableOf(schema, space);
+    }
+    return lastTable;
   }
 
   KeyspaceView catalog() {

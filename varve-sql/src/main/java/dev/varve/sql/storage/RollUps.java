@@ -124,7 +124,7 @@ public final class RollUps {
     }
     Table source = sourceOf(context.schema(), state);
     if (context.transaction.reads != null) {
-      context.transaction.reads.add(source.space(), Keys.all(source.space()));
+      context.transaction.reads.addRollUp(source.space(), state.space());
     }
     context.transaction.observe(source.space());
     TimeRanges times = Coverage.read(context.view.of(state.space()), state, source).stale();
@@ -185,7 +185,9 @@ public final class RollUps {
     }
     // The aggregates take less space than the rows, so a full disk must not stop retention.
     context.transaction.usesReserve = true;
+    changes.keepsRollUps = true;
     for (Table state : states) {
+      context.transaction.tables.changesOf(state.space()).keepsRollUps = true;
       Writer writer = requireNonNull(writers).of(context, state);
       Buckets buckets = writer.buckets();
       long first = buckets.first(SeriesKey.of(keys.first()).time());
@@ -322,6 +324,7 @@ public final class RollUps {
     Long stored = timeOfRow(context, state, first, last, 1);
     boolean startsEmpty = live != null && stored != null && stored < buckets.first(live);
     last = live != null && startsEmpty ? buckets.first(live) - 1 : last;
+    context.transaction.tables.changesOf(state.space()).keepsRollUps = true;
     writer.refresh(first, last, live == null || startsEmpty);
     return Optional.of(new Piece(state, source, first, last, buckets.width()));
   }

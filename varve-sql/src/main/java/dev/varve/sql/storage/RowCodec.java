@@ -231,6 +231,29 @@ final class RowCodec {
     };
   }
 
+  /// Returns the row in which each column has its value for rows that are older than it.
+  static byte[] missing(Table table) {
+    return new RowCodec().encode(table, decode(table, new byte[] {VERSION}));
+  }
+
+  /// Returns whether two rows have identical values in the table's columns.
+  static boolean isSame(Table table, byte[] a, byte[] b) {
+    List<ByteBuffer> missing = fields(missing(table), List.of());
+    List<ByteBuffer> left = fields(a, missing);
+    List<ByteBuffer> right = fields(b, missing);
+    return table.columns().stream()
+        .allMatch(column -> left.get(column.slot()).equals(right.get(column.slot())));
+  }
+
+  private static List<ByteBuffer> fields(byte[] row, List<ByteBuffer> missing) {
+    List<ByteBuffer> fields = new ArrayList<>();
+    for (int at = firstField(row, 0); at < row.length; at = skip(row, at)) {
+      fields.add(ByteBuffer.wrap(row, at, skip(row, at) - at));
+    }
+    fields.addAll(missing.subList(Math.min(fields.size(), missing.size()), missing.size()));
+    return fields;
+  }
+
   static Object[] decode(Table table, byte[] bytes) {
     Object[] row = new Object[table.columns().size()];
     decode(table, new ByteSlice().wrap(bytes), null, table.allColumns(), row, 0);

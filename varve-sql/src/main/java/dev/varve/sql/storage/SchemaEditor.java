@@ -8,6 +8,7 @@ import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.Space;
@@ -134,12 +135,22 @@ public final class SchemaEditor {
 
   /// Excludes other writers from a table, and ensures that the snapshot has all its rows.
   public Table lock(Table table) {
+    return lock(table, false);
+  }
+
+  /// Like [#lock], for a change that reads no rows. The snapshot may then lack the latest refresh
+  /// of a roll-up's state.
+  public Table lockDefinition(Table table) {
+    return lock(table, RollUp.of(table) != null);
+  }
+
+  private Table lock(Table table, boolean ignoresRefresh) {
     SqlTransaction.requireStored(table);
     transaction.nesting.requireUnused(table);
     transaction.deferred.settleBeforeAltering(context, table);
     locks.exclusive(table.id(), false);
-    if (transaction.state(table.space()).lockExclusive(transaction).space.lastCommit
-        > context.view.commit) {
+    SpaceState state = SpaceState.of(transaction.state(table.space()).lockExclusive(transaction));
+    if ((ignoresRefresh ? state.lastRollUpChange : state.lastCommit) > context.view.commit) {
       throw transaction.conflict();
     }
     return table;

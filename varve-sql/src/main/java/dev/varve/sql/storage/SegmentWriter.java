@@ -159,9 +159,7 @@ final class SegmentWriter implements SortedRows {
       return;
     }
     if (missing == null) {
-      RowCodec codec = new RowCodec();
-      codec.start();
-      missing = codec.encode(table, RowCodec.decode(table, codec.finish()));
+      missing = RowCodec.missing(table);
     }
     for (int slot = 0, at = 1; slot < slots.length; slot++, at = RowCodec.skip(missing, at)) {
       ColumnBuffer buffer = slots[slot];

@@ -14,6 +14,9 @@ final class SeriesChanges {
   /// The keys that retention has deleted, if the table has roll-ups. They are not in [#written].
   @Nullable NavigableSet<byte[]> retired;
 
+  /// Whether the changes leave the results of roll-ups as they are.
+  boolean keepsRollUps;
+
   void inserted(byte[] key) {
     long time = SeriesKey.of(key).time();
     written.add(time, time);

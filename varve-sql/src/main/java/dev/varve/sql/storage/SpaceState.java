@@ -5,10 +5,12 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.Snapshot;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.txn.SharedSpace;
 import dev.varve.sql.txn.WriteScan;
 import dev.varve.sql.txn.WriteSet;
 import java.lang.ref.SoftReference;
+import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -22,6 +24,10 @@ final class SpaceState extends SharedSpace {
   volatile @Nullable SoftReference<TableStatistics> statistics;
   volatile @Nullable SequenceCounter sequence;
   volatile @Nullable SyncedTable synced;
+
+  /// For the source or the state of a roll-up, the last commit that may have changed the roll-up's
+  /// result. A refresh does not count, and neither does the retention of the source.
+  volatile long lastRollUpChange;
 
   /// The position of a sequence that is stored with the counters, and the one that replaces it in
   /// the running commit. The commit lock guards both.
@@ -95,6 +101,17 @@ final class SpaceState extends SharedSpace {
       return version.value();
     }
     return series != null ? series.get(key, null) : super.committed(key);
+  }
+
+  /// Returns whether two stored values, either of which may be absent, mean the same. Rewriting a
+  /// segment fills in the columns that were added to its table, and empties the dropped ones.
+  boolean isSameValue(ReadView view, byte @Nullable [] a, byte @Nullable [] b) {
+    boolean identical = Arrays.equals(a, b);
+    if (identical || a == null || b == null || !space.columnar()) {
+      return identical;
+    }
+    Table table = view.tableOf(space);
+    return table != null && RowCodec.isSame(table, a, b);
   }
 
   /// Scans the latest committed entries.

@@ -503,6 +503,7 @@ public final class SqlStore {
         batch.deleteRange(keyspace(dropped.engine()), Keys.all(dropped));
         catalog.deleteCounters(batch, dropped);
         open(dropped).lastCommit = number;
+        open(dropped).lastRollUpChange = number;
       }
     }
 
@@ -512,6 +513,7 @@ public final class SqlStore {
       unused.forEach(dropped -> decision.supersede(batch, dropped));
       catalog.putStaged(batch, decision);
     }
+    transaction.tables.noteRollUpChanges(number);
     if (transaction.usesReserve
         || (decision != null
             ? transaction.onlyRemoves()

@@ -157,7 +157,8 @@ final class TableRows {
     SpaceState state = SpaceState.of(node.set);
     return state.lastCommit > context.view.commit
         && node.version() == null
-        && !Arrays.equals(state.committed(node.key), context.view.get(state.space, node.key));
+        && !state.isSameValue(
+            context.view, state.committed(node.key), context.view.get(state.space, node.key));
   }
 
   /// Returns whether a committed row that nobody is deleting has the row's key in a unique index.
