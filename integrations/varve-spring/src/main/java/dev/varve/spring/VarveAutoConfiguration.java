@@ -9,6 +9,8 @@ import dev.varve.Varve;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.StoreStats;
+import dev.varve.kv.UsageException;
+import dev.varve.sql.jdbc.Locations;
 import dev.varve.sql.jdbc.VarveDataSource;
 import dev.varve.sql.session.Database;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -78,6 +80,14 @@ public final class VarveAutoConfiguration {
               "Varve's store is in memory, and is lost on shutdown. Set varve.directory to keep"
                   + " it.");
       return Varve.inMemory(options);
+    }
+    try {
+      Locations.check(directory.toString());
+    } catch (UsageException e) {
+      throw new InvalidConfigurationPropertyValueException(
+          "varve.directory",
+          directory,
+          e.getMessage() + " (a URL belongs in spring.datasource.url)");
     }
     StoreBuilder builder = Varve.builder(directory);
     if (keyProvider != null) {

@@ -157,6 +157,7 @@ final class OpenDatabases {
     if (location.startsWith(MEMORY)) {
       return location.equals(MEMORY) ? new Object() : location;
     }
+    Locations.check(location);
     return Path.of(location).toFile().getCanonicalFile().toPath();
   }
 
