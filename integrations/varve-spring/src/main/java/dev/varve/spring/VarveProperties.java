@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.ClassUtils;
 
@@ -44,6 +45,20 @@ public record VarveProperties(
     VARVE,
     /// As for a `jdbc:varve:postgresql:` URL.
     POSTGRESQL
+  }
+
+  /// The constructor to which Spring Boot binds the properties.
+  @ConstructorBinding
+  public VarveProperties {}
+
+  /// Creates properties that leave the product to the starter.
+  public VarveProperties(
+      @Nullable Path directory,
+      boolean inMemory,
+      @Nullable String keyProvider,
+      Map<String, String> options,
+      Caches cache) {
+    this(directory, inMemory, keyProvider, options, cache, null);
   }
 
   boolean isInMemory() {
