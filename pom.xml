@@ -46,6 +46,8 @@
     <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <!-- Spring Boot's BOM is not imported: every build of any module would download all it names. -->
+    <springBoot.version>4.2.0</springBoot.version>
     <!-- The date of the release; it makes two builds of one commit equal byte for byte. -->
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <varve.lint>all,-missing-explicit-ctor,-processing,-requires-automatic,-exports,-module</varve.lint>

@@ -13,11 +13,6 @@
   <name>Varve Spring Boot starter</name>
   <description>Configures a store, a data source, a cache, health and metrics for Spring Boot.</description>
 
-  <properties>
-    <!-- Spring Boot's BOM is not imported: every build of any module would download all it names. -->
-    <springBoot.version>4.2.0</springBoot.version>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.varve</groupId>

@@ -69,22 +69,19 @@ final class ApiTest {
   }
 
   @Test
-  void manual_lists_the_public_classes() throws IOException {
-    Path page = ROOT.resolve("docs/operations/compatibility.md");
-    Set<String> listed = new TreeSet<>();
-    for (String row : find("(?m)^\\| `dev\\.varve\\.([\\w.]+` \\| `[A-Z].*) \\|$", page)) {
-      String[] cells = row.replace("`", "").split(" \\| ", 2);
-      Pattern.compile(", ").splitAsStream(cells[1]).forEach(n -> listed.add(cells[0] + "." + n));
-    }
-    Set<String> expected = new TreeSet<>(PublicTypes.DOCUMENTED);
-    expected.addAll(released());
+  void manual_lists_the_public_classes() throws Exception {
+    Set<String> listed = PublicTypes.listed();
+    Set<String> missing = released();
     // A nested class is covered by the class around it, unless that is internal.
-    expected.removeIf(
-        name -> isCore(name) || (name.contains("$") && listed.contains(name.split("\\$", 2)[0])));
-    assertEquals(
-        expected.stream().map(name -> name.replace('$', '.')).sorted().toList(),
-        List.copyOf(listed));
-    assertTrue(PublicTypes.CORE_PACKAGES.stream().allMatch(find("`([\\w.]+)`", page)::contains));
+    missing.removeIf(
+        name -> isCore(name) || listed.contains(name) || listed.contains(name.split("\\$", 2)[0]));
+    assertEquals(Set.of(), missing);
+    for (String name : listed) {
+      if (!name.startsWith(IMPORT_PACKAGE)) {
+        assertTrue(PublicApi.isPublic(PublicApi.load(name)), name);
+      }
+    }
+    assertTrue(find("`([\\w.]+)`", PublicTypes.MANUAL).containsAll(PublicTypes.CORE_PACKAGES));
   }
 
   @Test
@@ -97,9 +94,8 @@ final class ApiTest {
     }
     assertTrue(used.contains("Varve"), used::toString);
     used.removeIf(ApiTest::isCore);
-    used.removeAll(released());
-    used.removeAll(PublicTypes.DOCUMENTED);
-    assertEquals(Set.of(), used, "add these to PublicTypes.DOCUMENTED");
+    used.removeAll(PublicTypes.listed());
+    assertEquals(Set.of(), used, "add these to " + PublicTypes.MANUAL);
   }
 
   private static Set<String> released() throws IOException {

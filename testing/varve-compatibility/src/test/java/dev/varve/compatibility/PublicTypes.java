@@ -1,6 +1,7 @@
 package dev.varve.compatibility;
 
 import dev.varve.Varve;
+import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -20,93 +21,50 @@ final class PublicTypes {
   static final List<String> CORE_PACKAGES =
       List.of("dev.varve", "dev.varve.engine", "dev.varve.fs", "dev.varve.kv");
 
-  /// The classes of other modules that the manual and the examples use.
-  static final List<String> DOCUMENTED =
-      List.of(
-          "foreign.LmdbFormat",
-          "foreign.MapDbFormat",
-          "foreign.MvStoreFormat",
-          "foreign.RocksFormat",
-          "foreign.XodusFormat",
-          "langchain4j.VarveEmbeddingStore",
-          "mcap.McapExport",
-          "mcap.McapImport",
-          "parquet.ParquetExport",
-          "parquet.ParquetImport",
-          "search.AnalyzerPlugin",
-          "server.VarveServer",
-          "server.command.CommandPlugin",
-          "server.command.Numbers",
-          "server.datatype.StringValue",
-          "server.reply.CommandException",
-          "spring.VarveCacheManager",
-          "spring.VarveMetrics",
-          "sql.function.FunctionPlugin",
-          "sql.jdbc.VarveDataSource",
-          "sql.jdbc.VarveDriver",
-          "sql.session.Database",
-          "sql.txn.Notification",
-          "sql.type.Interval",
-          "sql.type.Point",
-          "sql.type.SqlException",
-          "sync.Sync",
-          "sync.SyncException",
-          "sync.TableStatus");
+  static final Path MANUAL = Path.of("../../docs/operations/compatibility.md");
 
-  /// Types that public classes expose only so that Varve's modules can reach each other. Through
-  /// them, signatures lead to nearly every class of the planner, the catalog and the server.
-  static final Set<String> INTERNAL =
-      Set.of(
-          "server.cluster.Cluster",
-          "server.datatype.Allowance",
-          "server.datatype.KeyListener",
-          "server.session.Partitions",
-          "server.shard.Committer",
-          "server.shard.View",
-          "sql.catalog.Caller",
-          "sql.catalog.Check",
-          "sql.catalog.ForeignKey",
-          "sql.catalog.Schema",
-          "sql.catalog.Space",
-          "sql.catalog.TimeSeries",
-          "sql.exec.Prepared",
-          "sql.function.BoundFunction",
-          "sql.storage.Storage",
-          "sql.syntax.Statement");
-
+  private static final Pattern ROW =
+      Pattern.compile("(?m)^\\| `dev\\.varve\\.([\\w.]+)` \\| (`[A-Z].*) \\|$");
   private static final Pattern TYPE =
       Pattern.compile("(?<=dev\\.varve\\.)([a-z]\\w*\\.)*[A-Z][\\w$]*");
 
   private PublicTypes() {}
 
-  /// Returns the signatures of the core's exported packages, and of the documented classes with
-  /// their nested classes and the types that they expose.
-  static Set<String> signatures() throws Exception {
-    Set<String> lines = new TreeSet<>();
-    Set<String> seen = new TreeSet<>();
-    Deque<String> pending = new ArrayDeque<>(DOCUMENTED);
-    for (String name : coreTypes()) {
-      if (PublicApi.isPublic(PublicApi.load(name))) {
-        PublicApi.describe(PublicApi.load(name))
-            .forEach(line -> lines.add(PublicApi.shorten(line)));
-        seen.add(name);
+  /// Returns the classes outside the core that the manual lists as public.
+  static Set<String> listed() throws IOException {
+    Set<String> names = new TreeSet<>();
+    for (MatchResult row : ROW.matcher(Files.readString(MANUAL)).results().toList()) {
+      for (String name : row.group(2).replace("`", "").split(", ", -1)) {
+        names.add(row.group(1) + "." + name.replace('.', '$'));
       }
     }
+    return names;
+  }
+
+  /// Returns the signatures of the core's exported packages, and of the listed classes with their
+  /// nested classes. It omits members that name an internal class.
+  static Set<String> signatures() throws Exception {
+    Set<String> core = coreTypes();
+    Set<String> types = new TreeSet<>();
+    Deque<String> pending = new ArrayDeque<>(listed());
+    pending.addAll(core);
     while (!pending.isEmpty()) {
       String name = pending.pop();
       Class<?> type = PublicApi.load(name);
-      if (!seen.add(name) || !PublicApi.isPublic(type)) {
-        continue;
+      if (PublicApi.isPublic(type) && types.add(name)) {
+        for (Class<?> nested : type.getDeclaredClasses()) {
+          pending.add(nested.getName().substring(PREFIX.length()));
+        }
       }
-      for (Class<?> nested : type.getDeclaredClasses()) {
-        pending.add(nested.getName().substring(PREFIX.length()));
-      }
-      for (String line : PublicApi.describe(type)) {
-        List<String> named = TYPE.matcher(line).results().map(MatchResult::group).toList();
+    }
+    Set<String> lines = new TreeSet<>();
+    for (String name : types) {
+      for (String line : PublicApi.describe(PublicApi.load(name))) {
         // Implementers depend on an abstract method whatever its types are.
-        if (line.endsWith(PublicApi.ABSTRACT) || named.stream().noneMatch(INTERNAL::contains)) {
+        if (core.contains(name)
+            || line.endsWith(PublicApi.ABSTRACT)
+            || TYPE.matcher(line).results().map(MatchResult::group).allMatch(types::contains)) {
           lines.add(PublicApi.shorten(line));
-          named.stream().filter(each -> !INTERNAL.contains(each)).forEach(pending::add);
         }
       }
     }
