@@ -1,9 +1,13 @@
 package dev.varve.compatibility;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.varve.Varve;
+import dev.varve.cluster.NodeDirectory;
+import dev.varve.cluster.Refounding;
 import dev.varve.cluster.group.Tuning;
+import dev.varve.cluster.net.ClusterKey;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
@@ -14,6 +18,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -67,6 +72,31 @@ final class ClusterTest {
       for (Path node : Release.list(site)) {
         assertValid(node.resolve("cluster"));
       }
+    }
+  }
+
+  @Test
+  void backup_restores_into_a_new_cluster() throws Exception {
+    release.unpack(FILE, directory);
+    assumeTrue(Files.exists(directory.resolve(Writer.BACKUPS)), "the release had no such backups");
+    Path root = directory.resolve("restored/primary");
+    FixtureHost.address();
+    new Refounding(new NodeDirectory(root.resolve("node-1")))
+        .restore(
+            Writer.node(1, List.of()),
+            ClusterKey.generate(),
+            1,
+            Site.config(root),
+            new Refounding.Source(Writer.SERIES, 0, 1));
+    // The backup precedes the writes that are in doubt.
+    List<Script> scripts =
+        Script.readAll(release.file(Script.RECORDED)).stream()
+            .filter(script -> !script.isStandalone() && !script.file().endsWith("in-doubt.txt"))
+            .toList();
+    try (Site site = new Site(root, SNAPSHOT_AFTER);
+        Runner runner = new Runner(site, release)) {
+      site.awaitHealthy(Writer.SHARDS);
+      runner.check(scripts, Script.READ);
     }
   }
 

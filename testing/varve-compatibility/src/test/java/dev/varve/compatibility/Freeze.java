@@ -22,8 +22,8 @@ public final class Freeze {
     void write(Release release, Path scratch) throws Exception;
   }
 
-  /// Takes the fixture directory, a scratch directory and the files to write, by default all. It
-  /// skips those that exist, since a fixture is frozen only once.
+  /// Takes the fixture directory and a scratch directory. It skips the fixtures that exist, since
+  /// each is frozen only once.
   public static void main(String[] arguments) throws Exception {
     Map<String, Part> parts = new LinkedHashMap<>();
     parts.put(
@@ -31,12 +31,15 @@ public final class Freeze {
     parts.put(
         PublicNames.FILE, (to, _) -> Files.write(to.file(PublicNames.FILE), PublicNames.all()));
     parts.put(KeyValueStores.FILE, KeyValueStores::write);
+    parts.put(
+        Outcomes.FILE,
+        (to, scratch) -> Files.write(to.file(Outcomes.FILE), Outcomes.observe(scratch)));
+    parts.put(StagedStore.FILE, StagedStore::write);
     parts.put(Fleet.FILE, Fleet::write);
     parts.put(Script.RECORDED, Freeze::writeScripts);
 
     Path target = Path.of(arguments[0]);
-    List<String> named = List.of(arguments).subList(2, arguments.length);
-    for (String name : named.isEmpty() ? parts.keySet() : named) {
+    for (String name : parts.keySet()) {
       if (Files.notExists(target.resolve(name))) {
         Path scratch = Path.of(arguments[1], name);
         Release release = new Release(Files.createDirectories(scratch.resolve("release")));

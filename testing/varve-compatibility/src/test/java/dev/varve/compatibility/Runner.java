@@ -125,6 +125,7 @@ final class Runner implements AutoCloseable {
       case "redis" -> List.of(redis(argument));
       case "keys" -> keys(argument);
       case "login" -> login(argument.split(" ", 2));
+      case "database" -> sql.use(argument);
       case "repeat" -> repeat(argument.split(" ", 2));
       case "jdbc" -> ((Standalone) deployment).jdbc(argument);
       case "java" -> ((Standalone) deployment).java(argument);

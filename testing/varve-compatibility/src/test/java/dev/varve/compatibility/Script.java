@@ -15,6 +15,7 @@ record Script(Path file, Map<String, List<Step>> sections) {
 
   static final String WRITE = "write";
   static final String WRITE_AFTER_FLUSH = "write after flush";
+  static final String WRITE_IN_DOUBT = "write in doubt";
   static final String READ = "read";
   static final String CHANGE = "change";
   static final String READ_AGAIN = "read again";

@@ -2,6 +2,7 @@ package dev.varve.compatibility;
 
 import dev.varve.cluster.ClusterNode;
 import dev.varve.cluster.NodeDirectory;
+import dev.varve.cluster.SteppedNodes;
 import dev.varve.cluster.group.Tuning;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.VarveException;
@@ -26,23 +27,32 @@ final class Site implements Deployment, AutoCloseable {
   private final List<Path> directories;
   private final List<ClusterNode> nodes = new ArrayList<>();
 
+  /// Receives each step of a transaction or migration, on the thread that runs it.
+  volatile Consumer<String> onStep = _ -> {};
+
   /// Starts a node in each subdirectory.
   Site(Path root, ByteSize snapshotAfter) throws Exception {
     directories = Release.list(root);
-    ServerConfig config =
-        Deployment.config()
-            .with("bind", host())
-            .with("store.memory", "64MiB")
-            .with("store.segment", "64KiB");
+    ServerConfig config = config(root).with("bind", host());
     Tuning tuning = new Tuning(ELECTION_TIMEOUT, Duration.ofSeconds(10), snapshotAfter);
     try {
       for (Path directory : directories) {
-        nodes.add(ClusterNode.start(new NodeDirectory(directory), config, tuning));
+        nodes.add(
+            SteppedNodes.start(
+                new NodeDirectory(directory), config, tuning, step -> onStep.accept(step)));
       }
     } catch (RuntimeException e) {
       close();
       throw e;
     }
+  }
+
+  /// Returns the settings of a site's nodes. All copies of a cluster share one backup directory.
+  static ServerConfig config(Path root) {
+    return Deployment.config()
+        .with("backup-dir", root.getParent().resolveSibling(Writer.BACKUPS).toString())
+        .with("store.memory", "64MiB")
+        .with("store.segment", "64KiB");
   }
 
   @Override

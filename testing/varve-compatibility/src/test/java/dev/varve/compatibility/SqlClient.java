@@ -26,6 +26,7 @@ final class SqlClient implements AutoCloseable {
   private final String user;
   private final String password;
   private Connection connection;
+  private String database = "varve";
   private int node;
 
   SqlClient(Deployment deployment, String user, String password) {
@@ -85,6 +86,12 @@ final class SqlClient implements AutoCloseable {
     return lines;
   }
 
+  List<String> use(String name) throws SQLException {
+    close();
+    database = name;
+    return List.of();
+  }
+
   private Connection connection() throws SQLException {
     if (connection == null) {
       // Given several hosts, the driver would hide a rejected login.
@@ -92,7 +99,7 @@ final class SqlClient implements AutoCloseable {
       String address = deployment.host() + ":" + ports.get(node % ports.size());
       connection =
           DriverManager.getConnection(
-              "jdbc:postgresql://" + address + "/varve?sslmode=disable", user, password);
+              "jdbc:postgresql://" + address + "/" + database + "?sslmode=disable", user, password);
       // The driver asks for the JVM's zone.
       execute(connection, "SET TIME ZONE 'UTC'", ResultSet::getString);
     }

@@ -1,15 +1,22 @@
 package dev.varve.compatibility;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.varve.cluster.NodeDirectory;
 import dev.varve.cluster.NodeFile;
 import dev.varve.cluster.net.Address;
 import dev.varve.cluster.net.ClusterKey;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.Store;
+import dev.varve.server.datatype.Slots;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 
 /// A process that runs the scripts' write sections, and then ends without closing anything.
 public final class Writer {
@@ -18,6 +25,8 @@ public final class Writer {
   static final String ENCRYPTED = "encrypted";
   static final String CLUSTER = "cluster";
   static final String ARCHIVE = ".zip.xz";
+  static final String BACKUPS = "backups";
+  static final String SERIES = "nightly";
   static final String KEY_FILE = "store.key";
   static final String TOPOLOGY = "topology.txt";
 
@@ -59,6 +68,7 @@ public final class Writer {
         primary.awaitHealthy(SHARDS);
         standby.awaitHealthy(SHARDS);
         standby.catchUp();
+        Files.write(directory.resolve(TOPOLOGY), primary.topology());
       }
     } else {
       Store store = Standalone.builder(closed, keyFile(kind, directory)).open();
@@ -105,6 +115,7 @@ public final class Writer {
       store.backup(directory.resolve("backups"));
     }
     run(server, Script.WRITE_AFTER_FLUSH);
+    run(server, Script.WRITE_IN_DOUBT);
     try (OutputStream out = Files.newOutputStream(directory.resolve("export"))) {
       store.exportTo(out);
     }
@@ -130,18 +141,44 @@ public final class Writer {
     primary.admin(admin -> admin.rebalance(SHARDS - 1, 3, false));
     primary.awaitHealthy(SHARDS);
     run(primary, Script.WRITE);
+    primary.admin(admin -> admin.backups().backup(SERIES, true));
     primary.admin(admin -> admin.migrate(0, 2_999, 2));
     Waits.untilNo(() -> primary.shardOf(0) == 2 ? null : "the slots have not moved");
     primary.awaitHealthy(SHARDS);
     standby.admin(admin -> admin.sites().follow(List.of(founder.peerAddress().toString()), false));
     standby.catchUp();
     run(primary, Script.WRITE_AFTER_FLUSH);
+    primary.admin(admin -> admin.backups().backup(SERIES, false));
     standby.catchUp();
     primary.awaitHealthy(SHARDS);
-    Files.write(directory.resolve(TOPOLOGY), primary.topology());
+    interrupt(primary);
   }
 
-  private static NodeFile node(int number, List<Address> peers) {
+  /// Stops a migration behind its fence, and a SQL and a Redis transaction after their decisions.
+  private static void interrupt(Site site) throws Exception {
+    Set<String> steps = Set.of("fenced", "sql-resolving", "finishing");
+    Set<String> reached = ConcurrentHashMap.newKeySet();
+    site.onStep =
+        step -> {
+          while (steps.contains(step)) {
+            reached.add(step);
+            LockSupport.park();
+          }
+        };
+    int slot = Slots.of("string".getBytes(UTF_8));
+    site.admin(admin -> admin.migrate(slot, slot, site.shardOf(slot) == 1 ? 2 : 1));
+    Waits.untilNo(() -> reached.contains("fenced") ? null : "the migration has no fence");
+    Thread.ofPlatform()
+        .start(
+            new FutureTask<>(
+                () -> {
+                  run(site, Script.WRITE_IN_DOUBT);
+                  return null;
+                }));
+    Waits.untilNo(() -> reached.equals(steps) ? null : "only these steps were reached: " + reached);
+  }
+
+  static NodeFile node(int number, List<Address> peers) {
     int port = FixtureHost.BASE_PORT + number;
     return new NodeFile(
         new Address(FixtureHost.NAME, port), port + 10, false, peers, "zone-" + number);
