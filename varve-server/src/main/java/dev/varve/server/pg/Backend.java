@@ -37,6 +37,7 @@ final class Backend {
   private final Service service;
   private final ExternalSession session;
   private final SqlClient client;
+  private final InterruptibleInput input;
   private final MessageReader in;
   private final MessageWriter out;
   private final Map<String, PreparedQuery> statements = new HashMap<>();
@@ -47,6 +48,7 @@ final class Backend {
   private final Handover handover;
   private final Templates templates = new Templates();
   private boolean failed;
+  private boolean ready;
 
   /// Whether messages are ignored until the next Sync.
   private boolean skipping;
@@ -63,11 +65,13 @@ final class Backend {
       Service service,
       ExternalSession session,
       SqlClient client,
+      InterruptibleInput input,
       MessageReader in,
       MessageWriter out) {
     this.service = service;
     this.session = session;
     this.client = client;
+    this.input = input;
     this.in = in;
     this.out = out;
     notifier = new Notifier(client, out, service.sql().workers());
@@ -100,6 +104,7 @@ final class Backend {
   /// Returns when the session moves to the leader, or null when the client says goodbye.
   Handover.@Nullable Moved run() throws IOException {
     for (char type = in.next(); type != 'X'; type = in.next()) {
+      ready &= type == 'd' || type == 'c' || type == 'f';
       if (skipping && type != 'S') {
         continue;
       }
@@ -177,7 +182,13 @@ final class Backend {
     failed = client.inTransaction();
   }
 
+  /// Returns whether no request has begun since the last ReadyForQuery.
+  boolean isReady() {
+    return ready;
+  }
+
   void ready() throws IOException {
+    ready = true;
     client.pause();
     boolean open = client.inTransaction();
     if (!open) {
@@ -249,6 +260,7 @@ final class Backend {
     long began = System.nanoTime();
     boolean succeeded = false;
     try {
+      client.start().countFrom(began);
       simpleStatement(sql, last);
       succeeded = true;
     } finally {
@@ -277,7 +289,6 @@ final class Backend {
       releaseText();
     }
     requireUsable(command);
-    client.start();
     String tag;
     if (command.returnsRows()) {
       Statement statement = command.target().statement();
@@ -352,9 +363,7 @@ final class Backend {
         if (!last || !client.standsAlone(copy)) {
           client.beginImplicit();
         }
-        count =
-            new Copy(client, in, out, service.config().number(Setting.MAX_REQUEST), session::charge)
-                .run(copy);
+        count = copy(copy);
       }
       case Statement.Deallocate(Name name)
           when name != null && statements.containsKey(name.text()) ->
@@ -381,6 +390,16 @@ final class Backend {
       }
     }
     return Tags.counting(statement).apply(count);
+  }
+
+  private long copy(Statement.Copy copy) throws IOException {
+    long rowBytesMax = service.config().number(Setting.MAX_REQUEST);
+    input.checkWith(client::checkCancelled);
+    try {
+      return new Copy(client, in, out, rowBytesMax, session::charge).run(copy);
+    } finally {
+      input.checkWith(null);
+    }
   }
 
   /// Sends up to `limit` rows, or all if that is not positive, and returns their number.
@@ -485,6 +504,7 @@ final class Backend {
     long began = System.nanoTime();
     boolean succeeded = false;
     try {
+      client.resume(portal.cancellation).countFrom(began);
       run(portal, command, limit, last);
       succeeded = true;
     } finally {
@@ -495,8 +515,6 @@ final class Backend {
   private void run(Portal portal, Command command, int limit, boolean last) throws IOException {
     boolean first = !portal.started;
     portal.started = true;
-    portal.cancellation =
-        portal.cancellation == null ? client.start() : client.resume(portal.cancellation);
     if (!command.returnsRows()) {
       if (!first) {
         throw new SqlException(

@@ -41,6 +41,9 @@ final class MessageReader {
   /// The client's encoding.
   Charset encoding = UTF_8;
 
+  /// The bytes of a skipped message that have not arrived yet.
+  private int unskipped;
+
   private boolean loggedIn;
   private @Nullable SqlException refusal;
 
@@ -61,9 +64,11 @@ final class MessageReader {
     body();
   }
 
-  /// Reads a message and returns its type.
+  /// Reads a message and returns its type. If the input throws a [SqlException], a later call
+  /// continues in step.
   char next() throws IOException {
     char type = peek();
+    require(1 + Integer.BYTES);
     at++;
     body();
     return type;
@@ -72,6 +77,13 @@ final class MessageReader {
   /// Leaves the current message, and waits for the type of the next.
   char peek() throws IOException {
     release();
+    while (unskipped > 0) {
+      require(1);
+      int count = Math.min(unskipped, filled - at);
+      unskipped -= count;
+      at += count;
+      end = at;
+    }
     require(1);
     return (char) (buffer.get(at) & 0xff);
   }
@@ -121,25 +133,19 @@ final class MessageReader {
     }
     try {
       require(length);
-    } catch (SqlException noMemory) {
-      skip(length, noMemory);
+    } catch (SqlException reason) {
+      skip(length, reason);
       return;
     }
     end = at + length;
     at += Integer.BYTES;
   }
 
-  private void skip(int length, SqlException reason) throws IOException {
+  private void skip(int length, SqlException reason) {
     int buffered = Math.min(length, filled - at);
     end = at + buffered;
     release();
-    for (int left = length - buffered; left > 0; ) {
-      require(1);
-      int count = Math.min(left, filled - at);
-      left -= count;
-      at += count;
-      end = at;
-    }
+    unskipped = length - buffered;
     refusal = reason;
   }
 

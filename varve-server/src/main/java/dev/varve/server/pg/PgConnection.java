@@ -61,10 +61,12 @@ final class PgConnection {
   private final @Nullable SSLSocketFactory tls;
   private final Consumer<byte[]> canceller;
   private final long openedAt = System.nanoTime();
+  private InterruptibleInput input;
   private MessageReader in;
   private MessageWriter out;
   private @Nullable SSLSocket secured;
   private volatile @Nullable SqlClient client;
+  private @Nullable Backend backend;
 
   /// Set once the session has moved to the leader, which then enforces its timeouts.
   private volatile @Nullable Tunnel tunnel;
@@ -72,7 +74,8 @@ final class PgConnection {
   private volatile @Nullable SqlException farewell;
   private volatile long stoppedAt;
 
-  /// Since when the thread has been waiting for the client.
+  /// Since when the thread has been waiting for a request. A statement that waits for its client,
+  /// to send data or to read rows, is working.
   private volatile long waitingSince = WORKING;
 
   /// The session's limit on that wait, and whether a transaction is open.
@@ -90,13 +93,14 @@ final class PgConnection {
     this.canceller = canceller;
     socket.setTcpNoDelay(true);
     socket.setKeepAlive(true);
-    in = reader(socket);
+    input = new InterruptibleInput(socket.getInputStream(), service.sql().workers());
+    in = reader(input);
     out = writer(socket);
   }
 
-  private MessageReader reader(Socket source) throws IOException {
+  private MessageReader reader(InterruptibleInput source) {
     return new MessageReader(
-        new FilterInputStream(source.getInputStream()) {
+        new FilterInputStream(source) {
           @Override
           public int read(byte[] bytes, int offset, int length) throws IOException {
             startWaiting();
@@ -117,15 +121,7 @@ final class PgConnection {
         new FilterOutputStream(target.getOutputStream()) {
           @Override
           public void write(byte[] bytes, int offset, int length) throws IOException {
-            // A notification is written while the connection's thread waits to read.
-            boolean reading = waitingSince != WORKING;
-            if (!reading) {
-              startWaiting();
-            }
             this.out.write(bytes, offset, length);
-            if (!reading) {
-              waitingSince = WORKING;
-            }
             service.stats().outputBytes.add(length);
           }
         });
@@ -133,9 +129,12 @@ final class PgConnection {
 
   private void startWaiting() {
     SqlClient open = client;
+    if (open != null && open.activity().isActive()) {
+      return;
+    }
     inTransaction = open != null && open.activity().inTransaction();
     waitTimeoutMillis =
-        open == null
+        open == null || backend == null || !backend.isReady()
             ? 0
             : open.settings()
                 .get(
@@ -237,13 +236,13 @@ final class PgConnection {
       opened.activity().cipher(secured == null ? null : secured.getSession().getCipherSuite());
       login.configure(opened.settings());
       opened.open(login.database());
-      Backend backend = backend(session, opened);
+      Backend serving = backend(session, opened);
       byte[] secret = new byte[Integer.BYTES + login.cancelKeyBytes()];
       RANDOM.nextBytes(secret);
       key = ByteBuffer.wrap(secret).putInt(opened.activity().pid()).array();
       out.begin('K').bytes(secret).end();
-      backend.ready();
-      Handover.Moved moved = backend.run();
+      serving.ready();
+      Handover.Moved moved = serving.run();
       if (moved != null) {
         tunnel = moved.tunnel();
       }
@@ -262,9 +261,9 @@ final class PgConnection {
         attach(opened, state.remote(), state.local());
         from.onCancel(opened::cancel);
         from.onAbandon(this::abort);
-        Backend backend = backend(session, opened);
-        backend.restore(opening.integer());
-        var _ = backend.run();
+        Backend serving = backend(session, opened);
+        serving.restore(opening.integer());
+        var _ = serving.run();
       }
     }
   }
@@ -281,7 +280,8 @@ final class PgConnection {
         service.sql().rowBytesMax(),
         session::charge,
         session::chargeEssential);
-    return new Backend(service, session, opened, in, out);
+    backend = new Backend(service, session, opened, input, in, out);
+    return backend;
   }
 
   private void relay(Handover.Moved moved) throws IOException {
@@ -328,7 +328,8 @@ final class PgConnection {
         layer.setEnabledProtocols(new String[] {"TLSv1.3"});
         layer.startHandshake();
         secured = layer;
-        in = reader(layer);
+        input = new InterruptibleInput(layer.getInputStream(), service.sql().workers());
+        in = reader(input);
         out = writer(layer);
       }
     }

@@ -27,8 +27,8 @@ final class Portal implements AutoCloseable {
   /// An estimate of its memory.
   final long bytes;
 
+  final Cancellation cancellation = new Cancellation(0);
   @Nullable SqlResult result;
-  @Nullable Cancellation cancellation;
   LongFunction<String> tag = _ -> "";
   boolean started;
 

@@ -482,7 +482,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   /// Suspends or resumes the checks at the end of each statement; a rollback also resumes them.
   @Override
   public void suspendChecks(boolean suspend) {
-    session().suspendChecks(suspend);
+    session().suspendChecks(suspend, cancellation);
   }
 
   /// Returns the columns of a table or view.
@@ -568,6 +568,11 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   /// Keeps [#cancel] from affecting a statement whose rows the client is not reading now.
   public void pause() {
     cancellation = new Cancellation(0);
+  }
+
+  /// Throws if the current statement was cancelled or has timed out.
+  public void checkCancelled() {
+    session().check(cancellation);
   }
 
   /// Cancels the current request.

@@ -465,15 +465,32 @@ public final class Session implements AutoCloseable {
   /// Suspends or resumes the checks at the end of each statement, so that the rows of a bulk load
   /// can refer to later ones. Resuming runs the checks that are due. It needs an open transaction.
   public synchronized void suspendChecks(boolean suspend) {
+    suspendChecks(suspend, new Cancellation(0));
+  }
+
+  /// Like [#suspendChecks(boolean)], as part of an execution that may have been cancelled.
+  public synchronized void suspendChecks(boolean suspend, Cancellation cancellation) {
+    check(cancellation);
     guarded(
         "",
-        new Cancellation(0),
+        cancellation,
         () ->
             run(
                 context -> {
                   context.suspendChecks(suspend);
                   return suspend;
                 }));
+  }
+
+  /// Throws if an execution was cancelled or has timed out, and makes [#cancel] apply to it.
+  public synchronized void check(Cancellation cancellation) {
+    guarded(
+        "",
+        cancellation,
+        () -> {
+          interrupts.check();
+          return true;
+        });
   }
 
   /// Commits the open transaction, if any. The transaction ends even if this fails.

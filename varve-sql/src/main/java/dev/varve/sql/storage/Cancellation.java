@@ -3,12 +3,14 @@ package dev.varve.sql.storage;
 import java.util.concurrent.TimeUnit;
 
 /// Ends one execution early, on request or after a timeout. Only time spent inside Varve counts, so
-/// a caller that reads its rows slowly does not time out.
+/// a caller that reads its rows slowly does not time out, unless it uses [#countFrom].
 ///
 /// @threads [#cancel] from any thread
 public final class Cancellation {
   private volatile boolean cancelled;
   private final long timeoutNanos;
+  private boolean countsWaits;
+  private long began;
   long spentNanos;
 
   /// Allows this much time; 0 means the session's `statement_timeout`.
@@ -19,6 +21,17 @@ public final class Cancellation {
   /// Makes the execution fail with SQLSTATE 57014.
   public void cancel() {
     cancelled = true;
+  }
+
+  /// Counts all time since this `System.nanoTime`, including the waits for a client.
+  public void countFrom(long nanoTime) {
+    countsWaits = true;
+    began = nanoTime;
+  }
+
+  /// Returns the `System.nanoTime` from which the timeout counts if the execution resumes now.
+  long start() {
+    return countsWaits ? began : System.nanoTime() - spentNanos;
   }
 
   boolean isCancelled() {

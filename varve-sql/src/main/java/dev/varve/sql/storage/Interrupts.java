@@ -81,7 +81,7 @@ public final class Interrupts implements LockOwner {
         execution.timeoutNanos() != 0
             ? execution.timeoutNanos()
             : TimeUnit.MILLISECONDS.toNanos(settings.get(SettingTable.STATEMENT_TIMEOUT));
-    start = limit == 0 ? 0 : System.nanoTime() - execution.spentNanos;
+    start = limit == 0 ? 0 : execution.start();
   }
 
   /// Returns whether an execution has been entered.
