@@ -54,7 +54,7 @@ public interface RecordReader {
     return new FeatureRecords(new JsonRecords(jsonLines(in, options), true));
   }
 
-  /// Opens the CSV of a [Workbook], like [#csv].
+  /// Opens the CSV of a workbook, like [#csv].
   static RecordReader sheet(
       InputStream in, ReadOptions options, List<String> expected, Consumer<String> notes)
       throws IOException {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the CSV of a [Workbook], in which a number needs no guess about its decimal mark.
+/// Reads the CSV of a workbook, in which a number needs no guess about its decimal mark.
 record SheetRecords(RecordReader csv) implements RecordReader {
   private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?(E[+-]\\d+)?");
 

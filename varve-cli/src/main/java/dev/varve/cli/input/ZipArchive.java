@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipEntry;
@@ -67,9 +68,14 @@ public final class ZipArchive implements Closeable {
 
   /// Returns whether the archive is an xlsx workbook.
   public boolean isWorkbook() {
-    return zip.getEntry("[Content_Types].xml") != null
-        && zip.stream()
-            .anyMatch(entry -> entry.getName().matches("(xl[/\\\\])?workbook\\d*\\.xml"));
+    return has("\\[Content_Types]\\.xml|xl/_rels/.*")
+        && has("(xl/)?workbook\\d*\\.xml|xl/_rels/[^/]*\\.xml\\.rels");
+  }
+
+  private boolean has(String pattern) {
+    Pattern wanted = Pattern.compile("/?(" + pattern + ")", Pattern.CASE_INSENSITIVE);
+    return files().stream()
+        .anyMatch(entry -> wanted.matcher(entry.getName().replace('\\', '/')).matches());
   }
 
   /// Returns the entries that are not directories.

@@ -5,8 +5,8 @@ import dev.varve.cli.input.CountingInput;
 import dev.varve.cli.input.Expansion;
 import dev.varve.cli.input.Inputs;
 import dev.varve.cli.input.Signature;
-import dev.varve.cli.input.Workbook;
 import dev.varve.cli.input.ZipArchive;
+import dev.varve.cli.workbook.Workbook;
 import dev.varve.kv.UsageException;
 import dev.varve.mcap.RecordingFormat;
 import dev.varve.server.sql.FileLoader.Listener;
@@ -15,6 +15,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -211,9 +212,16 @@ public final class InputFile implements AutoCloseable {
 
   private void convertSheet() throws IOException {
     Path csv = newFile();
-    new Workbook(
-            name, expansion, listener::note, rows -> listener.progress("reading", "rows", rows, -1))
-        .toCsv(path(), choice.sheet(), csv);
+    try (ZipArchive zip = new ZipArchive(path(), name);
+        Writer out = Files.newBufferedWriter(csv)) {
+      new Workbook(
+              zip,
+              name,
+              expansion,
+              listener::note,
+              rows -> listener.progress("reading", "rows", rows, -1))
+          .toCsv(choice.sheet(), out);
+    }
     restart(Files.newInputStream(csv), Files.size(csv), csv);
   }
 

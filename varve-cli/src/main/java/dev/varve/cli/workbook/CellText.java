@@ -1,4 +1,4 @@
-package dev.varve.cli.input;
+package dev.varve.cli.workbook;
 
 import java.math.BigDecimal;
 import java.time.LocalDate;
@@ -6,7 +6,6 @@ import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /// The meaning of a number in a workbook. Only its cell's format marks it as a date.
 enum CellText {
@@ -22,13 +21,26 @@ enum CellText {
   /// The serial number of 31 December 9999, plus one.
   private static final double DAYS_MAX = 2_958_466;
 
-  static CellText of(@Nullable Integer id, @Nullable String format) {
-    String text = format == null ? "" : format.toLowerCase(Locale.ROOT);
+  /// Returns the meaning of a format that the file does not spell out.
+  static CellText builtIn(int id) {
+    return switch (id) {
+      case 14, 15, 16, 17, 22, 27, 28, 29, 30, 31, 34, 35, 36 -> DATE;
+      case 50, 51, 52, 53, 54, 55, 56, 57, 58, 71, 72, 73, 74, 77, 81 -> DATE;
+      case 18, 19, 20, 21, 32, 33, 45, 47, 75, 76, 78, 80 -> TIME;
+      case 46, 79 -> ELAPSED;
+      default -> NUMBER;
+    };
+  }
+
+  static CellText of(String format) {
+    String text = format.toLowerCase(Locale.ROOT);
     String bare = text.replaceAll("\"[^\"]*\"|[\\\\_*].", "");
     if (bare.matches(".*\\[(h+|m+|s+)].*")) {
       return ELAPSED;
     }
     String codes = bare.replaceAll("\\[[^]]*]|general|am/pm", "");
+    // Beside a number's digits, letters are a unit that the writer did not quote.
+    codes = codes.replaceAll("(^|;)[^;]*?(#|0\\.0|(?<![^;])0)[^;]*", ";");
     boolean clock = codes.contains("h") || codes.contains("s");
     if (codes.contains("y") || codes.contains("d") || (codes.contains("m") && !clock)) {
       return DATE;
@@ -36,18 +48,15 @@ enum CellText {
     if (clock) {
       return TIME;
     }
-    // These built-in formats depend on the reader's locale, so the file does not spell them out.
-    if (id != null && ((id >= 27 && id <= 36) || (id >= 50 && id <= 58))) {
-      return id == 32 || id == 33 ? TIME : DATE;
-    }
     return text.matches("00+") ? PADDED : NUMBER;
   }
 
   /// Returns a number as the shortest decimal that identifies it, or a date in ISO form.
-  String text(double value, @Nullable String format, boolean from1904) {
-    BigDecimal number = BigDecimal.valueOf(value).stripTrailingZeros();
+  String text(BigDecimal exact, String format, boolean from1904) {
+    double value = exact.doubleValue();
+    BigDecimal number = exact.stripTrailingZeros();
     String plain = Math.abs(number.scale()) > 40 ? number.toString() : number.toPlainString();
-    if (this == PADDED && format != null && value >= 0 && number.scale() <= 0) {
+    if (this == PADDED && value >= 0 && number.scale() <= 0) {
       return "0".repeat(Math.max(0, format.length() - plain.length())) + plain;
     }
     if (this == NUMBER || this == PADDED || value < 0 || value >= DAYS_MAX) {
@@ -56,7 +65,9 @@ enum CellText {
     long millis = Math.round(value * DAY_MILLIS);
     // Excel counts a 29 February 1900.
     LocalDate origin =
-        from1904 ? LocalDate.of(1904, 1, 1) : LocalDate.of(1899, 12, value < 61 ? 31 : 30);
+        from1904
+            ? LocalDate.of(1904, 1, 1)
+            : LocalDate.of(1899, 12, millis < 61 * DAY_MILLIS ? 31 : 30);
     LocalDateTime moment = origin.atStartOfDay().plus(millis, ChronoUnit.MILLIS);
     String clock = DateTimeFormatter.ISO_LOCAL_TIME.format(moment);
     if (millis < DAY_MILLIS && this != DATE) {
@@ -65,6 +76,8 @@ enum CellText {
     if (this == ELAPSED) {
       return millis / (DAY_MILLIS / 24) + clock.substring(2);
     }
-    return moment.toLocalDate() + (millis % DAY_MILLIS == 0 ? "" : " " + clock);
+    boolean leapDay = !from1904 && millis / DAY_MILLIS == 60;
+    return (leapDay ? "1900-02-29" : moment.toLocalDate().toString())
+        + (millis % DAY_MILLIS == 0 ? "" : " " + clock);
   }
 }
