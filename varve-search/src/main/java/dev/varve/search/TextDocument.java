@@ -1,5 +1,6 @@
 package dev.varve.search;
 
+import dev.varve.sql.type.WorkMeter;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +28,7 @@ final class TextDocument {
             analyzer.analyze(
                 analyzer.stored(text),
                 (term, position, _) -> {
+                  WorkMeter.spend(64);
                   if (wanted.test(term)) {
                     add(term.toString(), first + position);
                   }
@@ -61,6 +63,7 @@ final class TextDocument {
   }
 
   boolean hasPrefix(String prefix) {
+    WorkMeter.spend(16L * positions.size());
     return positions.keySet().stream().anyMatch(term -> term.startsWith(prefix));
   }
 
@@ -69,6 +72,7 @@ final class TextDocument {
     IntsRef starts = positions.get(phrase.getFirst().term());
     int count = 0;
     for (int i = 0; starts != null && i < starts.length; i++) {
+      WorkMeter.spend(16L * phrase.size());
       count += continues(phrase, starts.ints[i] - phrase.getFirst().position()) ? 1 : 0;
     }
     return count;

@@ -1,6 +1,7 @@
 package dev.varve.sql.exec;
 
 import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.exec.batch.Source;
 import dev.varve.sql.exec.batch.Spool;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
@@ -19,6 +20,7 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.WorkMeter;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -241,9 +243,11 @@ final class Execution {
   private Supplier<Result> query(Command command) {
     Operator rows = builder.select(command.source(), command.outputs());
     root = rows;
+    Runnable check = environment.workspace::checkCancelled;
+    Source metered = () -> WorkMeter.<@Nullable Batch>run(check, rows::next);
     return () -> {
       rows.open(Operator.ALL_ROWS);
-      return new StreamResult(rows, -1, this::end);
+      return new StreamResult(metered, -1, this::end);
     };
   }
 

@@ -10,16 +10,18 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.WorkMeter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +39,7 @@ final class ArrayFunctions {
     table.add("<@(anyarray, anyarray) boolean", a -> containsAll(a.array(1), a.array(0)));
     table.add(
         "&&(anyarray, anyarray) boolean",
-        a -> !Collections.disjoint(keys(a.array(0)), keys(a.array(1))));
+        a -> keys(a.array(0)).anyMatch(keySet(a.array(1))::contains));
     table.add("cardinality(anyarray) integer", a -> (long) a.array(0).size());
     table.add(
         "array_ndims(anyarray) integer",
@@ -172,18 +174,22 @@ final class ArrayFunctions {
         model.type(), new int[] {elements.size()}, new int[] {lower}, elements.toArray());
   }
 
-  private static Set<Object> keys(ArrayValue array) {
-    Set<Object> keys = new HashSet<>();
-    for (Object element : array.elements()) {
-      if (element != null) {
-        keys.add(Values.hashKey(element));
-      }
-    }
-    return keys;
+  private static Stream<Object> keys(ArrayValue array) {
+    return array.elements().stream()
+        .filter(Objects::nonNull)
+        .map(
+            element -> {
+              WorkMeter.spend(WorkMeter.ITEM + WorkMeter.steps(element));
+              return Values.hashKey(element);
+            });
+  }
+
+  private static Set<Object> keySet(ArrayValue array) {
+    return keys(array).collect(Collectors.toSet());
   }
 
   private static boolean containsAll(ArrayValue whole, ArrayValue part) {
-    return !part.elements().contains(null) && keys(whole).containsAll(keys(part));
+    return !part.elements().contains(null) && keys(part).allMatch(keySet(whole)::contains);
   }
 
   private static @Nullable Object measure(
@@ -275,6 +281,7 @@ final class ArrayFunctions {
     SqlType type = a.array(0).type().element();
     java.util.StringJoiner text = new java.util.StringJoiner(a.text(1));
     for (Object element : a.array(0).elements()) {
+      WorkMeter.spend(WorkMeter.ITEM);
       String part = element == null ? forNull : Values.output(element, type, a.context());
       if (part != null) {
         Builtins.checkSize(a, text.add(part).length());
@@ -343,6 +350,7 @@ final class ArrayFunctions {
     boolean flat = a.array(0).dimensions() == 1;
     Comparator<List<@Nullable Object>> order =
         (x, y) -> {
+          WorkMeter.spend(WorkMeter.ITEM);
           for (int i = 0; i < x.size(); i++) {
             Object p = x.get(i);
             Object q = y.get(i);

@@ -3,6 +3,7 @@ package dev.varve.sql.function;
 import dev.varve.sql.type.BitType.Bits;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Substrings;
 import java.util.function.IntBinaryOperator;
 
 /// The operators and functions of bit strings. `bit varying` converts implicitly to `bit`.
@@ -23,7 +24,7 @@ final class BitFunctions {
     table.add("bit_count(bit) bigint", a -> digits(a, 0).chars().filter(c -> c == '1').count());
     table.add(
         "strpos(bit, bit) integer",
-        a -> digits(a, 0).isEmpty() ? 0L : digits(a, 0).indexOf(digits(a, 1)) + 1L);
+        a -> digits(a, 0).isEmpty() ? 0L : Substrings.indexOf(digits(a, 0), digits(a, 1), 0) + 1L);
     table.add("substring(bit, integer, integer?) bit", BitFunctions::substring);
     table.add("overlay(bit, bit, integer, integer?) bit", BitFunctions::overlay);
     table.add("get_bit(bit, integer) integer", a -> (long) digits(a, 0).charAt(index(a)) - '0');

@@ -2,6 +2,7 @@ package dev.varve.sql.function;
 
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.WorkMeter;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -103,16 +104,19 @@ public final class BoundFunction {
 
   /// Calls the function. The arguments are converted in place.
   public @Nullable Object call(FunctionContext context, @Nullable Object[] arguments) {
+    long steps = 0;
     for (int i = 0; i < converts.length; i++) {
       if (strict && arguments[i] == null) {
         return null;
       }
       Object argument = arguments[i];
+      steps += WorkMeter.steps(argument);
       if (converts[i] && argument != null) {
         arguments[i] =
             Casts.convert(argument, argumentTypes.get(i), parameterTypes.get(i), false, context);
       }
     }
+    WorkMeter.spendIfLarge(steps);
     return function.body().apply(new Arguments(context, type, arguments, parameterTypes));
   }
 }

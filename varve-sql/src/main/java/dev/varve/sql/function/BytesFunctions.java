@@ -7,13 +7,13 @@ import dev.varve.sql.type.ByteText;
 import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.TextCase;
 import dev.varve.sql.type.Values;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
-import java.util.Locale;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
@@ -147,7 +147,7 @@ final class BytesFunctions {
   private static String encode(Arguments a) {
     byte[] bytes = bytes(a, 0);
     a.context().chargeScratch(4L * bytes.length);
-    return switch (a.text(1).toLowerCase(Locale.ROOT)) {
+    return switch (TextCase.lower(a.text(1))) {
       case "hex" -> HexFormat.of().formatHex(bytes);
       case "escape" -> ByteText.toEscaped(bytes, false);
       case "base64" ->
@@ -160,7 +160,7 @@ final class BytesFunctions {
 
   private static byte[] decode(Arguments a) {
     String text = a.text(0);
-    return switch (a.text(1).toLowerCase(Locale.ROOT)) {
+    return switch (TextCase.lower(a.text(1))) {
       case "hex" -> ByteText.fromHex(text, 0);
       case "escape" -> {
         byte[] bytes = ByteText.fromEscaped(text);

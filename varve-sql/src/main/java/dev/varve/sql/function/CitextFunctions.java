@@ -1,7 +1,8 @@
 package dev.varve.sql.function;
 
 import dev.varve.sql.type.CitextType;
-import java.util.Locale;
+import dev.varve.sql.type.Substrings;
+import dev.varve.sql.type.TextCase;
 import org.jspecify.annotations.Nullable;
 
 /// The functions that ignore case when they search in a `citext`.
@@ -36,7 +37,7 @@ final class CitextFunctions {
     String wanted = CitextType.folded(a.get(1));
     StringBuilder result = new StringBuilder();
     int from = 0;
-    for (int at; !wanted.isEmpty() && (at = folded.indexOf(wanted, from)) >= 0; ) {
+    for (int at; !wanted.isEmpty() && (at = Substrings.indexOf(folded, wanted, from)) >= 0; ) {
       Builtins.checkSize(a, (long) result.length() + at - from + replacement.length());
       result.append(text, from, at).append(replacement);
       from = at + wanted.length();
@@ -48,6 +49,6 @@ final class CitextFunctions {
     Object lower =
         TextFunctions.translate(
             with(a, a.get(0).toString(), CitextType.folded(a.get(1)), a.get(2)));
-    return TextFunctions.translate(with(a, lower, a.text(1).toUpperCase(Locale.ROOT), a.get(2)));
+    return TextFunctions.translate(with(a, lower, TextCase.upper(a.text(1)), a.get(2)));
   }
 }

@@ -6,10 +6,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.TextCase;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.Locale;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -36,7 +36,7 @@ final class CryptoFunctions {
 
   /// Returns the JDK's name of a digest.
   private static String algorithm(String given) {
-    String name = given.toUpperCase(Locale.ROOT);
+    String name = TextCase.upper(given);
     if (!name.matches("MD5|SHA-?(1|224|256|384|512)|SHA3-(224|256|384|512)")) {
       throw Builtins.invalid(
           "there is no digest "

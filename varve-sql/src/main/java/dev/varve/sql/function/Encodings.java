@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.TextCase;
 import dev.varve.sql.type.Values;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
-import java.util.Locale;
 
 /// Converts text to and from the character encodings that PostgreSQL names.
 public final class Encodings {
@@ -42,7 +42,7 @@ public final class Encodings {
 
   /// Returns the encoding with this name, or throws.
   public static Charset charset(String encoding) {
-    String name = encoding.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
+    String name = TextCase.lower(encoding).replaceAll("[^a-z0-9]", "");
     try {
       return switch (name) {
         case "utf8", "unicode", "sqlascii" -> UTF_8;

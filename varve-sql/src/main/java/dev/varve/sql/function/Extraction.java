@@ -11,6 +11,7 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TextCase;
 import dev.varve.sql.type.TimeTz;
 import dev.varve.sql.type.Values;
 import java.math.BigDecimal;
@@ -19,7 +20,6 @@ import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.temporal.IsoFields;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +45,7 @@ final class Extraction {
   private final Object value;
 
   private Extraction(String name, Object value) {
-    String lower = name.toLowerCase(Locale.ROOT);
+    String lower = TextCase.lower(name);
     CalendarUnit unit = CalendarUnit.named(lower);
     if (unit == null && !OTHER_FIELDS.contains(lower)) {
       throw unknown(name);

@@ -9,10 +9,10 @@ import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TextCase;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,7 @@ final class FormatFunctions {
       parts.add(
           name.group(1) != null
               ? name.group(1).replace("\"\"", "\"")
-              : name.group(2).toLowerCase(Locale.ROOT));
+              : TextCase.lower(name.group(2)));
       if (name.group(3) == null) {
         if (name.end() < text.length() && (a.count() == 1 || (Boolean) a.get(1))) {
           break;

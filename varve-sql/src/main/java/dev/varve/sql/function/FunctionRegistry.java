@@ -7,6 +7,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.WorkMeter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -152,6 +153,7 @@ public final class FunctionRegistry {
     } catch (SqlException e) {
       throw e;
     } catch (RuntimeException | LinkageError e) {
+      WorkMeter.check();
       String origin = pluginOf.containsKey(name) ? " of plugin " + pluginOf.get(name) : "";
       throw new SqlException(
           SqlState.EXTERNAL_ROUTINE_EXCEPTION, "function " + name + origin + " failed: " + e, e);

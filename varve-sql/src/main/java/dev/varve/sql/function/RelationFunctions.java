@@ -8,9 +8,9 @@ import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgRelation;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.ObjectId;
+import dev.varve.sql.type.TextCase;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -124,7 +124,7 @@ final class RelationFunctions {
     int part = (int) a.integer(1) - 1;
     boolean key = part < index.columns().size();
     boolean btree = index.isOrdered() && index.shape().method() == null;
-    return switch (a.text(2).toLowerCase(Locale.ROOT)) {
+    return switch (TextCase.lower(a.text(2))) {
       case "asc" -> key ? btree && !index.descending().get(part) : null;
       case "desc" -> key ? btree && index.descending().get(part) : null;
       case "nulls_first" -> key ? btree && index.nullsFirst(part) : null;

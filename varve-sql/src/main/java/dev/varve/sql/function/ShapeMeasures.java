@@ -2,11 +2,11 @@ package dev.varve.sql.function;
 
 import dev.varve.sql.type.Point;
 import dev.varve.sql.type.Sphere;
+import dev.varve.sql.type.TextCase;
 import dev.varve.sql.type.geometry.Geometry;
 import dev.varve.sql.type.geometry.ShapeKind;
 import dev.varve.sql.type.geometry.ShapeOperations;
 import dev.varve.sql.type.geometry.Topology;
-import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +58,7 @@ final class ShapeMeasures {
       case "st_relate" ->
           a.count() == 2
               ? Topology.matrix(x, y)
-              : (Object) Topology.matches(x, y, a.text(2).toUpperCase(Locale.ROOT));
+              : (Object) Topology.matches(x, y, TextCase.upper(a.text(2)));
       case "st_disjoint" -> !holds("st_intersects", x, y);
       case "st_equals" -> (x.shape().isEmpty() && y.shape().isEmpty()) || holds(name, x, y);
       case "st_intersection",

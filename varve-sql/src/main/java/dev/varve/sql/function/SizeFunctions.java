@@ -16,6 +16,7 @@ import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TextCase;
 import dev.varve.sql.type.Values;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -118,7 +119,7 @@ final class SizeFunctions {
             : UNITS.stream()
                 .map(each -> each.toUpperCase(Locale.ROOT))
                 .toList()
-                .indexOf(unit.toUpperCase(Locale.ROOT));
+                .indexOf(TextCase.upper(unit));
     if (power < 0 || !number.matches("[-+]?(\\d+(\\.\\d*)?|\\.\\d+)([eE][-+]?\\d+)?")) {
       throw Builtins.invalid(
           "invalid size: " + Values.describe(text) + "; the units are " + String.join(", ", UNITS));

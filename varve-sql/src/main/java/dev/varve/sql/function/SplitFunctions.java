@@ -4,7 +4,9 @@ import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
 
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Substrings;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.WorkMeter;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -43,6 +45,7 @@ final class SplitFunctions {
   private static ArrayValue array(Arguments a, Iterator<? extends @Nullable Object> pieces) {
     List<@Nullable Object> elements = new ArrayList<>();
     for (long bytes = 0; pieces.hasNext(); ) {
+      WorkMeter.spend(WorkMeter.ITEM);
       elements.add(pieces.next());
       ArrayValue.checkCount(elements.size());
       bytes += 16 + Values.memoryBytes(elements.getLast());
@@ -78,7 +81,7 @@ final class SplitFunctions {
           int at =
               separator == null
                   ? text.offsetByCodePoints(position, 1)
-                  : separator.isEmpty() ? -1 : text.indexOf(separator, position);
+                  : separator.isEmpty() ? -1 : Substrings.indexOf(text, separator, position);
           return at < 0 || at == text.length()
               ? null
               : new int[] {at, at + (separator == null ? 0 : separator.length())};

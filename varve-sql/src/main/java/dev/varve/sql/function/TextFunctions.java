@@ -8,22 +8,28 @@ import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Substrings;
+import dev.varve.sql.type.TextCase;
 import dev.varve.sql.type.UnicodeEscapes;
 import dev.varve.sql.type.Values;
 import java.text.Normalizer;
+import java.util.BitSet;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /// Functions on text. Positions count code points from 1.
 final class TextFunctions {
+  /// A longer list of characters becomes a set.
+  private static final int SCANNED_CHARACTERS_MAX = 64;
+
   private TextFunctions() {}
 
   static void addTo(Builtins f) {
-    f.add("lower lcase(text) text", a -> a.text(0).toLowerCase(Locale.ROOT));
-    f.add("upper ucase(text) text", a -> a.text(0).toUpperCase(Locale.ROOT));
+    f.add("lower lcase(text) text", a -> TextCase.lower(a.text(0)));
+    f.add("upper ucase(text) text", a -> TextCase.upper(a.text(0)));
     f.add("length len char_length character_length(text) int", a -> length(a.text(0)));
     f.add("octet_length(text) int", a -> (long) a.text(0).getBytes(UTF_8).length);
     f.add("octet_length(bpchar) int", a -> (long) a.get(0).toString().getBytes(UTF_8).length);
@@ -59,7 +65,7 @@ final class TextFunctions {
     f.add("casefold(text) text", a -> foldCase(a.text(0)));
     f.add("unistr(text) text", a -> UnicodeEscapes.resolve(a.text(0), '\\', true));
     f.add("normalize(text, text?) text", TextFunctions::normalize);
-    f.add("is_normalized(text, text?) bool", a -> Normalizer.isNormalized(a.text(0), form(a)));
+    f.add("is_normalized(text, text?) bool", a -> NormalForms.isNormalized(a.text(0), form(a)));
     f.add(
         "unicode_assigned(text) bool", a -> a.text(0).codePoints().allMatch(Character::isDefined));
     addRadix(f, "to_bin", 2);
@@ -148,16 +154,25 @@ final class TextFunctions {
 
   static String trim(Arguments a, boolean leading, boolean trailing) {
     String text = a.text(0);
-    String unwanted = a.text(1, " ");
+    IntPredicate unwanted = memberOf(a.text(1, " "));
     int start = 0;
     int end = text.length();
-    while (leading && start < end && unwanted.indexOf(text.codePointAt(start)) >= 0) {
+    while (leading && start < end && unwanted.test(text.codePointAt(start))) {
       start = text.offsetByCodePoints(start, 1);
     }
-    while (trailing && start < end && unwanted.indexOf(text.codePointBefore(end)) >= 0) {
+    while (trailing && start < end && unwanted.test(text.codePointBefore(end))) {
       end = text.offsetByCodePoints(end, -1);
     }
     return text.substring(start, end);
+  }
+
+  private static IntPredicate memberOf(String characters) {
+    if (characters.length() <= SCANNED_CHARACTERS_MAX) {
+      return c -> characters.indexOf(c) >= 0;
+    }
+    BitSet members = new BitSet();
+    characters.codePoints().forEach(members::set);
+    return members::get;
   }
 
   private static String replace(Arguments a, String text, String from, String to) {
@@ -167,8 +182,16 @@ final class TextFunctions {
     long count = occurrences(text, from);
     long size = text.length() + count * (to.length() - from.length());
     Builtins.checkSize(a, size);
-    a.context().chargeScratch(2 * size + 10 * count); // The JDK lists the matches first.
-    return text.replace(from, to);
+    if (count == 0) {
+      return text;
+    }
+    a.context().chargeScratch(2 * size);
+    StringBuilder out = new StringBuilder((int) size);
+    int copied = 0;
+    for (int at; (at = Substrings.indexOf(text, from, copied)) >= 0; copied = at + from.length()) {
+      out.append(text, copied, at).append(to);
+    }
+    return out.append(text, copied, text.length()).toString();
   }
 
   private static String repeat(Arguments a, String text, long count) {
@@ -204,19 +227,19 @@ final class TextFunctions {
         a.integer(2) > 0 ? a.integer(2) - 1 : a.integer(2) + 1 + occurrences(text, separator);
     int start = 0;
     for (; index > 0 && start >= 0; index--) {
-      int at = text.indexOf(separator, start);
+      int at = Substrings.indexOf(text, separator, start);
       start = at < 0 ? -1 : at + separator.length();
     }
     if (index < 0 || start < 0) {
       return "";
     }
-    int end = text.indexOf(separator, start);
+    int end = Substrings.indexOf(text, separator, start);
     return text.substring(start, end < 0 ? text.length() : end);
   }
 
   private static long occurrences(String text, String part) {
     long count = 0;
-    for (int at = text.indexOf(part); at >= 0; at = text.indexOf(part, at + part.length())) {
+    for (int at = 0; (at = Substrings.indexOf(text, part, at)) >= 0; at += part.length()) {
       count++;
     }
     return count;
@@ -234,7 +257,7 @@ final class TextFunctions {
   }
 
   static long position(Arguments a) {
-    int at = a.text(0).indexOf(a.text(1));
+    int at = Substrings.indexOf(a.text(0), a.text(1), 0);
     return at < 0 ? 0 : 1 + a.text(0).codePointCount(0, at);
   }
 
@@ -251,12 +274,12 @@ final class TextFunctions {
   }
 
   private static String foldCase(String text) {
-    return text.toUpperCase(Locale.ROOT).toLowerCase(Locale.ROOT).replace('ς', 'σ');
+    return TextCase.lower(TextCase.upper(text)).replace('ς', 'σ');
   }
 
   private static Normalizer.Form form(Arguments a) {
     try {
-      return Normalizer.Form.valueOf(a.text(1, "NFC").toUpperCase(Locale.ROOT));
+      return Normalizer.Form.valueOf(TextCase.upper(a.text(1, "NFC")));
     } catch (IllegalArgumentException _) {
       throw Builtins.invalid("invalid normalization form: " + Values.describe(a.text(1)));
     }
@@ -264,7 +287,7 @@ final class TextFunctions {
 
   private static String normalize(Arguments a) {
     a.context().chargeScratch(8L * a.text(0).length());
-    String normal = Normalizer.normalize(a.text(0), form(a));
+    String normal = NormalForms.normalize(a.text(0), form(a));
     Builtins.checkSize(a, normal.length());
     return normal;
   }

@@ -20,6 +20,7 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TextCase;
 import dev.varve.sql.type.Values;
 import dev.varve.sql.type.textsearch.Language;
 import dev.varve.sql.type.textsearch.LanguageType;
@@ -32,7 +33,6 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -187,8 +187,7 @@ final class TextSearchFunctions {
     Set<String> parts = new HashSet<>();
     for (Jsonb flag :
         filter.shape() == JsonValue.Shape.ARRAY ? filter.elements() : List.of(filter)) {
-      String name =
-          flag.shape() == JsonValue.Shape.STRING ? flag.string().toLowerCase(Locale.ROOT) : "";
+      String name = flag.shape() == JsonValue.Shape.STRING ? TextCase.lower(flag.string()) : "";
       if (!name.equals("all") && !JSON_PARTS.contains(name)) {
         throw Builtins.invalid(
             "wrong flag "

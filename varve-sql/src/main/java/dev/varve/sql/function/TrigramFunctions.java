@@ -87,7 +87,6 @@ final class TrigramFunctions {
   }
 
   private static float inWords(Arguments a, int query, boolean strict) {
-    return Trigrams.wordSimilarity(
-        text(a, query), text(a, 1 - query), strict, a.context()::checkCancelled);
+    return Trigrams.wordSimilarity(text(a, query), text(a, 1 - query), strict);
   }
 }

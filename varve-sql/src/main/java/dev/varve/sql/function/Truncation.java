@@ -8,11 +8,11 @@ import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TextCase;
 import dev.varve.sql.type.Zone;
 import java.time.DayOfWeek;
 import java.time.LocalDate;
 import java.util.List;
-import java.util.Locale;
 
 /// The functions that round a time down: `date_trunc` and `date_bin`.
 final class Truncation {
@@ -37,7 +37,7 @@ final class Truncation {
   }
 
   private static CalendarUnit unit(Arguments a) {
-    CalendarUnit unit = CalendarUnit.named(a.text(0).toLowerCase(Locale.ROOT));
+    CalendarUnit unit = CalendarUnit.named(TextCase.lower(a.text(0)));
     if (unit == null) {
       throw Extraction.unknown(a.text(0));
     }

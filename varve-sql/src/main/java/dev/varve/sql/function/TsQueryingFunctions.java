@@ -4,6 +4,7 @@ import static dev.varve.sql.function.ScalarFunction.Trait.SESSION;
 import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
 
 import dev.varve.sql.function.textsearch.Rewriting;
+import dev.varve.sql.type.TextCase;
 import dev.varve.sql.type.Values;
 import dev.varve.sql.type.textsearch.TsQuery;
 import dev.varve.sql.type.textsearch.TsQueryType;
@@ -12,7 +13,6 @@ import dev.varve.sql.type.textsearch.TsVectorType;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.TreeMap;
 
 /// The full-text functions that take the text of a query and run it.
@@ -32,7 +32,7 @@ final class TsQueryingFunctions {
 
   /// Counts the documents and occurrences of each lexeme. One without positions occurs once.
   private static Iterator<?> statistics(Arguments a) {
-    String letters = a.text(1, "").toUpperCase(Locale.ROOT).replaceAll("[^A-D]", "");
+    String letters = TextCase.upper(a.text(1, "")).replaceAll("[^A-D]", "");
     TreeMap<String, long[]> counts = new TreeMap<>(Values::compareText);
     a.context()
         .query(

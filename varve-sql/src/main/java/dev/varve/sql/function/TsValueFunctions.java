@@ -249,8 +249,7 @@ final class TsValueFunctions {
         vector(a, first),
         query(a, first + 1),
         first == 0 ? Ranking.DEFAULT_FACTORS : factors(a.array(0)),
-        a.count() > first + 2 ? (int) a.integer(first + 2) : 0,
-        a.context()::checkCancelled);
+        a.count() > first + 2 ? (int) a.integer(first + 2) : 0);
   }
 
   /// A negative factor stands for the default.

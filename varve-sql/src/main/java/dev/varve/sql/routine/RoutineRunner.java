@@ -31,6 +31,7 @@ import dev.varve.sql.type.RowValue;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.WorkMeter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -259,7 +260,8 @@ public final class RoutineRunner implements Routines {
     Activation on = new Activation(this, caller, fresh, ownsTransaction);
     depth++;
     try {
-      return body.apply(on);
+      return WorkMeter.<@Nullable Object>run(
+          () -> on.context.checkCancelled(), () -> body.apply(on));
     } finally {
       depth--;
       on.leave();

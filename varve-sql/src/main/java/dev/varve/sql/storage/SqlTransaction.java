@@ -18,6 +18,7 @@ import dev.varve.sql.txn.Signals;
 import dev.varve.sql.txn.Spill;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.WorkMeter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -200,7 +201,7 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
       interrupts.check();
       StatementContext context = new StatementContext(this, currentView().retain(), lastInsertId);
       try {
-        T result = body.apply(context);
+        T result = WorkMeter.run(context::checkCancelled, () -> body.apply(context));
         interrupts.observe(store.unsynced.lastBulk);
         context.finish();
         return result;
@@ -435,7 +436,14 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
     requireOpen();
     boolean durable = false;
     try {
-      commitChanges();
+      // A procedure commits under its caller's check, which must not stop the commit halfway.
+      var _ =
+          WorkMeter.run(
+              null,
+              () -> {
+                commitChanges();
+                return true;
+              });
       if (ticket != null) {
         // A message may speak of anything that the transaction has read.
         store.observeAll(interrupts);

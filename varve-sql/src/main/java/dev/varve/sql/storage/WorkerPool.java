@@ -1,5 +1,6 @@
 package dev.varve.sql.storage;
 
+import dev.varve.sql.type.WorkMeter;
 import java.util.BitSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -9,6 +10,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// The threads that help a database's statements. A statement never waits for a helper to become
 /// free: its own thread works too, and helpers join it only while a processor is unused.
@@ -72,6 +74,7 @@ public final class WorkerPool {
   private final class Job {
     private final int lanes;
     private final IntPredicate step;
+    private final @Nullable Runnable check = WorkMeter.currentCheck();
 
     // Guarded by this.
     private final BitSet taken = new BitSet();
@@ -118,7 +121,7 @@ public final class WorkerPool {
       boolean more = true;
       try {
         while (more && BUSY.get() <= THREADS_MAX) {
-          more = step.test(lane);
+          more = WorkMeter.run(check, () -> step.test(lane));
         }
       } finally {
         BUSY.decrementAndGet();

@@ -184,6 +184,7 @@ final class ArrayText {
       if (dimension + 1 < array.dimensions()) {
         position = format(out, array, dimension + 1, position, context);
       } else {
+        WorkMeter.spend(WorkMeter.ITEM);
         Object value = array.get(position++);
         out.append(value == null ? "NULL" : quoted(Values.output(value, element, context)));
         Members.checkSize(out.length());

@@ -161,6 +161,12 @@ public final class ArrayValue implements Datum {
     return result;
   }
 
+  @Override
+  public long steps() {
+    // Measuring is a pass of its own, which only a short array is worth.
+    return elements.length < WorkMeter.INTERVAL ? memoryBytes() : elements.length;
+  }
+
   long memoryBytes() {
     if (memoryBytes == 0) {
       memoryBytes = Members.memoryBytes(elements);

@@ -3,7 +3,6 @@ package dev.varve.sql.type;
 import dev.varve.kv.KeyWriter;
 import dev.varve.sql.type.SqlType.Kind;
 import java.nio.ByteBuffer;
-import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +25,7 @@ final class BooleanType extends LongType {
   /// Accepts any prefix of a word that is not ambiguous.
   @Override
   public Object parse(String text, TypeContext context) {
-    String word = text.strip().toLowerCase(Locale.ROOT);
+    String word = TextCase.lower(text.strip());
     expect(!word.isEmpty() && !word.equals("o"));
     boolean yes = Stream.of("true", "yes", "on", "1").anyMatch(each -> each.startsWith(word));
     expect(yes || Stream.of("false", "no", "off", "0").anyMatch(each -> each.startsWith(word)));

@@ -109,6 +109,7 @@ public final class Casts {
 
   /// Reads text as a value of a type, without applying its modifiers.
   public static Object parse(String text, SqlType type, TypeContext context) {
+    WorkMeter.spendOn(text);
     try {
       return type.definition().parse(text, type, context);
     } catch (IllegalArgumentException _) {

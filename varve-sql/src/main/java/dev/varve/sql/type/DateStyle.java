@@ -1,6 +1,5 @@
 package dev.varve.sql.type;
 
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// The `DateStyle` setting: how dates are written, and how an ambiguous one such as `1/2/3` is
@@ -35,7 +34,7 @@ public record DateStyle(Format format, Order order) {
     Order newOrder = null;
     DateStyle base = this;
     for (String part : list.split(",", -1)) {
-      String word = part.strip().replace("\"", "").toLowerCase(Locale.ROOT);
+      String word = TextCase.lower(part.strip().replace("\"", ""));
       Format f = format(word);
       Order o = order(word);
       if (word.equals("default")) {

@@ -2,7 +2,6 @@ package dev.varve.sql.type;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
@@ -28,7 +27,7 @@ record DateTimeToken(Shape shape, String text) {
   /// Splits text, or throws `IllegalArgumentException`. A digit or a plus sign ends a word only if
   /// the word is a keyword; otherwise it continues a zone's name.
   static List<DateTimeToken> split(String input, Predicate<String> isKeyword) {
-    String text = input.strip().toLowerCase(Locale.ROOT);
+    String text = TextCase.lower(input.strip());
     List<DateTimeToken> tokens = new ArrayList<>(4);
     Cursor in = new Cursor(text);
     while (in.position < text.length()) {

@@ -4,4 +4,9 @@ package dev.varve.sql.type;
 public interface Datum {
   /// Returns the type, without modifiers.
   SqlType type();
+
+  /// Estimates the steps of one pass over the value, for the [WorkMeter].
+  default long steps() {
+    return type().definition().size(this);
+  }
 }

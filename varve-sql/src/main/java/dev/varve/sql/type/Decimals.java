@@ -87,7 +87,13 @@ public final class Decimals {
     if (whole > WHOLE_DIGITS_MAX) {
       throw overflow();
     }
-    return value.setScale(Math.clamp(scale, 0, SCALE_MAX), RoundingMode.HALF_UP);
+    return rescaled(value, Math.clamp(scale, 0, SCALE_MAX), RoundingMode.HALF_UP);
+  }
+
+  /// A short number can need a long power of ten for this.
+  private static BigDecimal rescaled(BigDecimal value, int scale, RoundingMode mode) {
+    WorkMeter.spendIfLarge(WorkMeter.steps(value) + 4 * Math.abs((long) scale - value.scale()));
+    return value.setScale(scale, mode);
   }
 
   static SqlException overflow() {
@@ -99,7 +105,7 @@ public final class Decimals {
     if (isNaN(value)) {
       return value;
     }
-    BigDecimal rounded = isFinite(value) ? value.setScale(scale, RoundingMode.HALF_UP) : value;
+    BigDecimal rounded = isFinite(value) ? rescaled(value, scale, RoundingMode.HALF_UP) : value;
     if (!isFinite(value) || rounded.precision() > precision) {
       throw new SqlException(
           SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
@@ -112,7 +118,7 @@ public final class Decimals {
   /// Rounds to a number of decimal places, which may be negative.
   public static BigDecimal round(BigDecimal value, long places, RoundingMode mode) {
     int scale = Math.clamp(places, -WHOLE_DIGITS_MAX - 1, SCALE_MAX);
-    return isFinite(value) ? bounded(value.setScale(scale, mode)) : value;
+    return isFinite(value) ? bounded(rescaled(value, scale, mode)) : value;
   }
 
   /// Removes trailing zeros after the point.
@@ -142,6 +148,8 @@ public final class Decimals {
     if (!isFinite(a) || !isFinite(b)) {
       return special(op, a, b);
     }
+    WorkMeter.spendOn(a);
+    WorkMeter.spendOn(b);
     return bounded(
         switch (op) {
           case '+' -> a.add(b);
@@ -201,6 +209,7 @@ public final class Decimals {
 
   /// Returns the text of a value.
   public static String toText(BigDecimal value) {
+    WorkMeter.spendOn(value);
     return isFinite(value) ? value.toPlainString() : Double.toString(toDouble(value));
   }
 }

@@ -13,7 +13,6 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,7 +23,7 @@ final class IntervalParser {
   private static final int LENGTH_MAX = 1000;
   private static final Pattern TOKEN =
       Pattern.compile("[\\s@,]*+(?:([+-]?)\\s*+(\\d++-\\d++(?![.:])|[\\d.][\\d.:]*+)|([a-z]++)|$)");
-  private static final Pattern DECIMAL = Pattern.compile("\\d+\\.?\\d*|\\.\\d+");
+  private static final Pattern DECIMAL = Pattern.compile("\\d++\\.?\\d*+|\\.\\d++");
   private static final Pattern CLOCK = Pattern.compile("(\\d+):(\\d+)(?::(\\d+))?(\\.\\d*)?");
   private static final Pattern ISO_NUMBER =
       Pattern.compile("[+-]?(?:\\d+\\.?\\d*|\\.\\d+)(?:e[+-]?\\d{1,3})?");
@@ -43,7 +42,7 @@ final class IntervalParser {
   private IntervalParser() {}
 
   static Interval parse(String text, IntervalFields fields, TypeContext context) {
-    String lower = text.strip().toLowerCase(Locale.ROOT);
+    String lower = TextCase.lower(text.strip());
     IntervalParser parser = new IntervalParser();
     try {
       expect(lower.length() <= LENGTH_MAX);

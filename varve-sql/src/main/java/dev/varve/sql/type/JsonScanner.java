@@ -8,6 +8,7 @@ final class JsonScanner {
 
   /// Returns the start and end of each element, or of each key and each value, of a container.
   static int[] children(String text) {
+    WorkMeter.spendOn(text);
     IntStream.Builder bounds = IntStream.builder();
     int at = skipSeparators(text, skipSeparators(text, 0) + 1);
     while (text.charAt(at) != ']' && text.charAt(at) != '}') {

@@ -138,6 +138,7 @@ public final class Jsonb implements JsonValue, Datum, Comparable<Jsonb> {
   public BigDecimal number() {
     int scale = unsigned(start + 1, 2);
     if (end - start - 3 > Long.BYTES) {
+      WorkMeter.spend(32L * byteSize());
       return new BigDecimal(new BigInteger(bytes, start + 3, end - start - 3), scale);
     }
     long unscaled = bytes[start + 3];

@@ -53,6 +53,7 @@ public final class JsonbBuilder {
 
   /// Appends an element.
   public JsonbBuilder add(Jsonb value) {
+    WorkMeter.spend(32L + value.byteSize());
     int at = byteSize();
     int end = at + value.byteSize();
     if (end > SqlType.VALUE_BYTES_MAX) {
@@ -113,7 +114,12 @@ public final class JsonbBuilder {
 
   private JsonbBuilder inKeyOrder() {
     Integer[] keys = IntStream.range(0, count / 2).mapToObj(i -> 2 * i).toArray(Integer[]::new);
-    Arrays.sort(keys, (a, b) -> Jsonb.compareKeys(child(a), child(b)));
+    Arrays.sort(
+        keys,
+        (a, b) -> {
+          WorkMeter.spend(32);
+          return Jsonb.compareKeys(child(a), child(b));
+        });
     JsonbBuilder ordered = object();
     for (int i = 0; i < keys.length; i++) {
       Jsonb key = child(keys[i]);

@@ -133,6 +133,7 @@ final class Members {
   /// Converts a member, and checks its domain even if it is null.
   static @Nullable Object convert(
       @Nullable Object member, SqlType from, SqlType to, boolean explicit, TypeContext context) {
+    WorkMeter.spend(WorkMeter.ITEM + WorkMeter.steps(member));
     return member == null
         ? Casts.assign(null, to, context)
         : Casts.convert(member, from, to, explicit, context);

@@ -64,7 +64,7 @@ final class RegionZone extends Zone {
   }
 
   static @Nullable Zone named(String name) {
-    String id = Ids.ALL.get(name.toLowerCase(Locale.ROOT));
+    String id = Ids.ALL.get(TextCase.lower(name));
     return id == null ? null : LOADED.computeIfAbsent(id, RegionZone::new);
   }
 

@@ -1,7 +1,6 @@
 package dev.varve.sql.type;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -178,7 +177,7 @@ public record SqlType(
 
   /// Resolves a type name and the numbers in its parentheses.
   public static SqlType named(String name, List<Integer> arguments) {
-    SqlType type = Types.find(name.toLowerCase(Locale.ROOT));
+    SqlType type = Types.find(TextCase.lower(name));
     if (type == null) {
       throw new SqlException(
           SqlState.UNDEFINED_OBJECT,

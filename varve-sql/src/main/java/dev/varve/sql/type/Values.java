@@ -105,8 +105,11 @@ public final class Values {
       return Long.compare(x, y);
     }
     if (a instanceof String x && b instanceof String y) {
+      WorkMeter.spendIfLarge(Math.min(x.length(), y.length()));
       return compareText(x, y);
     }
+    WorkMeter.spendOn(a);
+    WorkMeter.spendOn(b);
     if (a instanceof Number x && b instanceof Number y) {
       return a instanceof Double || b instanceof Double
           ? compareDoubles(Decimals.toDouble(x), Decimals.toDouble(y))

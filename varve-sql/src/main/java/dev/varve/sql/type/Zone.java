@@ -1,7 +1,6 @@
 package dev.varve.sql.type;
 
 import java.time.ZoneId;
-import java.util.Locale;
 import java.util.TimeZone;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -71,7 +70,7 @@ public abstract class Zone {
       return UTC;
     }
     Zone region = RegionZone.named(name);
-    return region != null ? region : PosixZone.parse(name.toUpperCase(Locale.ROOT));
+    return region != null ? region : PosixZone.parse(TextCase.upper(name));
   }
 
   /// Reads a value of the `TimeZone` setting: a name, a rule, or hours or an interval east of UTC.
@@ -105,7 +104,7 @@ public abstract class Zone {
 
   /// Returns the zone of an abbreviation in any case, or null.
   public static @Nullable Zone abbreviated(String name, Zone session) {
-    return ZoneAbbreviations.find(name.toLowerCase(Locale.ROOT), session);
+    return ZoneAbbreviations.find(TextCase.lower(name), session);
   }
 
   static SqlException unknown(String name) {

@@ -2,7 +2,6 @@ package dev.varve.sql.type;
 
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -105,7 +104,7 @@ public final class ZoneAbbreviations {
     if (name.isEmpty() || !Character.isLetter(name.charAt(0))) {
       return null;
     }
-    String upper = name.toUpperCase(Locale.ROOT);
+    String upper = TextCase.upper(name);
     String meaning = MEANINGS.get(name);
     if (meaning != null && meaning.contains("/")) {
       Zone region = RegionZone.named(meaning);

@@ -4,6 +4,7 @@ import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.WorkMeter;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
@@ -60,6 +61,7 @@ final class ArrayQuantifier extends Evaluator {
     last = elements;
     keys = null;
     placeholders[0] = wanted;
+    WorkMeter.spendOn(elements);
     boolean unknown = false;
     for (int i = 0; i < elements.size(); i++) {
       placeholders[1] = elements.get(i);

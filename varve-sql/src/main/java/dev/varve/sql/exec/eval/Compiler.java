@@ -394,7 +394,7 @@ public final class Compiler {
               type,
               (_, _) ->
                   first.value() instanceof String prefix ? LikePattern.prefixEnd(prefix) : null);
-      case LIKE, ILIKE -> new Like(environment, op == Op.ILIKE, args);
+      case LIKE, ILIKE -> new Like(op == Op.ILIKE, args);
     };
   }
 

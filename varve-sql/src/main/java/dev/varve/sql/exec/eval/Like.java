@@ -6,11 +6,13 @@ import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Dictionary;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Substrings;
+import dev.varve.sql.type.WorkMeter;
 import org.jspecify.annotations.Nullable;
 
 /// `LIKE` and `ILIKE`. A pattern of literals and `%` is matched on the bytes of a dictionary.
 final class Like extends Evaluator {
-  private final Environment environment;
+
   private final LikePattern compiled;
   private final Evaluator[] args;
   private @Nullable Dictionary dictionary;
@@ -18,9 +20,9 @@ final class Like extends Evaluator {
   /// The dictionary with a character for each byte, because `String` has the fastest search.
   private String bytes = "";
 
-  Like(Environment environment, boolean ignoreCase, Evaluator[] args) {
+  Like(boolean ignoreCase, Evaluator[] args) {
     super(SqlType.BOOLEAN);
-    this.environment = environment;
+
     this.args = args;
     compiled = new LikePattern(ignoreCase);
   }
@@ -30,7 +32,7 @@ final class Like extends Evaluator {
     return args[0].value(batch, row) instanceof String text
             && args[1].value(batch, row) instanceof String pattern
             && args[2].value(batch, row) instanceof String escape
-        ? compiled.use(pattern, escape).matches(text, environment.functions())
+        ? compiled.use(pattern, escape).matches(text)
         : null;
   }
 
@@ -66,6 +68,7 @@ final class Like extends Evaluator {
     for (int i = 0; i < present; i++) {
       int row = selected[i];
       int code = column.codes[row];
+      WorkMeter.spendIfLarge(literals.length);
       if (matches(literals, entries.offset(code) - base, entries.offset(code + 1) - base)
           == wanted) {
         selected[found++] = row;
@@ -86,7 +89,7 @@ final class Like extends Evaluator {
       return false;
     }
     for (int i = 1; i < literals.length - 1; i++) {
-      at = bytes.indexOf(literals[i], at, limit);
+      at = Substrings.indexOf(bytes, literals[i], at, limit);
       if (at < 0) {
         return false;
       }

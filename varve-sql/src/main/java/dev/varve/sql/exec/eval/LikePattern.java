@@ -1,8 +1,9 @@
 package dev.varve.sql.exec.eval;
 
-import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Substrings;
+import dev.varve.sql.type.WorkMeter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,18 +39,21 @@ final class LikePattern {
     }
 
     /// Returns the end of the first match from `start` on, or -1.
-    int find(String text, int start, FunctionContext context) {
-      if (literal != null && literal.length() < 256) {
-        int at = text.indexOf(literal, start);
+    int find(String text, int start) {
+      if (literal != null) {
+        int at = Substrings.indexOf(text, literal, start);
         return at < 0 ? -1 : at + literal.length();
       }
+      int steps = 0;
       for (int at = start; at < text.length(); at++) {
         int end = match(text, at);
         if (end >= 0) {
           return end;
         }
-        if ((at & 1023) == 1023) {
-          context.checkCancelled();
+        steps += points.length;
+        if (steps >= WorkMeter.ITEM) {
+          WorkMeter.spend(steps);
+          steps = 0;
         }
       }
       return -1;
@@ -85,6 +89,7 @@ final class LikePattern {
 
   /// Compiles a pattern unless it is the current one.
   LikePattern use(String newPattern, String newEscape) {
+    WorkMeter.spendOn(newPattern);
     if (newPattern.equals(pattern) && newEscape.equals(escape)) {
       return this;
     }
@@ -99,6 +104,7 @@ final class LikePattern {
       if (!escaped && newEscape.indexOf(point) == 0) {
         escaped = true;
       } else if (!escaped && point == '%') {
+        WorkMeter.spend(WorkMeter.ITEM);
         pieces.add(Piece.of(piece.build().toArray()));
         piece = IntStream.builder();
       } else {
@@ -119,14 +125,14 @@ final class LikePattern {
   }
 
   /// Returns the pieces with a character for each byte of their UTF-8, or null unless they are
-  /// short literals and case matters.
+  /// literals and case matters.
   String @Nullable [] literalBytes() {
     if (literalBytes == null && !ignoreCase) {
       String[] all = new String[pieces.size()];
       for (int i = 0; i < all.length; i++) {
         String literal = pieces.get(i).literal;
         byte[] utf8 = literal == null ? null : Selections.utf8(literal);
-        if (utf8 == null || utf8.length >= 256) {
+        if (utf8 == null) {
           return null;
         }
         all[i] = new String(utf8, StandardCharsets.ISO_8859_1);
@@ -136,14 +142,15 @@ final class LikePattern {
     return literalBytes;
   }
 
-  boolean matches(String original, FunctionContext context) {
+  boolean matches(String original) {
+    WorkMeter.spendOn(original);
     String text = ignoreCase ? lowerCase(original) : original;
     int at = pieces.getFirst().match(text, 0);
     if (pieces.size() == 1) {
       return at == text.length();
     }
     for (int i = 1; at >= 0 && i < pieces.size() - 1; i++) {
-      at = pieces.get(i).find(text, at, context);
+      at = pieces.get(i).find(text, at);
     }
     Piece last = pieces.getLast();
     return at >= 0

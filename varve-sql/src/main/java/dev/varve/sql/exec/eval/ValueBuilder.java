@@ -4,6 +4,7 @@ import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.WorkMeter;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,7 @@ final class ValueBuilder extends Evaluator {
   static void prepare(Environment environment, @Nullable Object[] arguments) {
     long bytes = 2 * Values.sizeOfAll(arguments);
     if (bytes >= LARGE_BYTES) {
+      WorkMeter.spend(bytes);
       for (Object argument : arguments) {
         if (argument instanceof Json json) {
           bytes += ELEMENT_BYTES * json.text().chars().filter(c -> c == ',').count();
@@ -43,7 +45,9 @@ final class ValueBuilder extends Evaluator {
   @Override
   public @Nullable Object value(Batch batch, int row) {
     Object value = body.value(batch, row);
-    hold(Values.size(value));
+    long bytes = Values.size(value);
+    WorkMeter.spendIfLarge(bytes);
+    hold(bytes);
     return value;
   }
 }

@@ -87,7 +87,6 @@ public final class Analyzer {
   int read(String text, int after, Sink sink) {
     int position = after;
     for (Tokenizer tokens = new Tokenizer(text); tokens.hasNext(); ) {
-      context.checkCancelled();
       Tokenizer.Token token = tokens.next();
       Language dictionary = token.kind().dictionary(language);
       if (exceeds(token.text(), TsVector.LEXEME_BYTES_MAX)) {

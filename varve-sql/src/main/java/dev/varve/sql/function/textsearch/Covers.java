@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.sql.function.textsearch.Matching.Places;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.WorkMeter;
 import dev.varve.sql.type.textsearch.TsQuery.Node;
 import dev.varve.sql.type.textsearch.TsQuery.Operation;
 import dev.varve.sql.type.textsearch.TsQuery.Operator;
@@ -32,6 +33,7 @@ final class Covers {
 
     @Override
     int[] positions(Term term) {
+      WorkMeter.spend(hits.size());
       return hits.stream()
           .filter(hit -> hit.term.equals(term))
           .mapToInt(Hit::position)
@@ -45,11 +47,11 @@ final class Covers {
   private Covers() {}
 
   /// Returns the covers in the order of their starts.
-  static List<Range> find(List<Hit> hits, Node query, Runnable checkCancelled) {
+  static List<Range> find(List<Hit> hits, Node query) {
     List<Range> covers = new ArrayList<>();
     List<Places> conditions = conditions(new Within(hits), query);
     for (int from = 0; conditions != null && !conditions.isEmpty(); ) {
-      checkCancelled.run();
+      WorkMeter.spend(WorkMeter.ITEM + 16L * conditions.size());
       int end = 0;
       for (Places places : conditions) {
         int next = ceiling(places.ends(), from);

@@ -7,6 +7,7 @@ import dev.varve.sql.function.textsearch.Covers.Range;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.WorkMeter;
 import dev.varve.sql.type.textsearch.TsQuery;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -45,8 +46,7 @@ public final class Headline {
     Headline headline = new Headline(options, context);
     List<Covers.Hit> hits = headline.read(analyzer, text, query.terms());
     TsQuery.Node root = query.root();
-    List<Range> covers =
-        root == null ? List.of() : Covers.find(hits, root, context::checkCancelled);
+    List<Range> covers = root == null ? List.of() : Covers.find(hits, root);
     if (options.maxFragments() == 0 && options.highlightAll()) {
       headline.shown.set(0, headline.entries.size());
     } else if (covers.isEmpty()) {
@@ -66,6 +66,7 @@ public final class Headline {
         text,
         0,
         (token, lexeme, position) -> {
+          WorkMeter.spend(16L * terms.size());
           int index = entries.size();
           for (TsQuery.Term term : terms) {
             if (lexeme != null
@@ -184,6 +185,7 @@ public final class Headline {
       for (int first = cover.first();
           first <= cover.last();
           first = fragments.getLast().range.last() + 1) {
+        WorkMeter.spend(WorkMeter.ITEM);
         fragments.add(fragment(first, cover.last()));
       }
       context.chargeScratch(BYTES_PER_TOKEN * (entries.size() + (long) fragments.size()));
@@ -192,6 +194,7 @@ public final class Headline {
         Comparator.comparingInt((Fragment each) -> -each.hits).thenComparingInt(Fragment::words));
     int left = options.maxFragments();
     for (Fragment fragment : fragments) {
+      WorkMeter.spend(WorkMeter.ITEM);
       int next = shown.nextSetBit(fragment.range.first());
       if ((next < 0 || next > fragment.range.last()) && left-- > 0) {
         Range stretched = stretch(fragment);

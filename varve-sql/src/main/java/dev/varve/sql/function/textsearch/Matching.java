@@ -1,5 +1,6 @@
 package dev.varve.sql.function.textsearch;
 
+import dev.varve.sql.type.WorkMeter;
 import dev.varve.sql.type.textsearch.TsQuery;
 import dev.varve.sql.type.textsearch.TsQuery.Node;
 import dev.varve.sql.type.textsearch.TsQuery.Operation;
@@ -55,6 +56,7 @@ public abstract class Matching {
     int @Nullable [] positions(Term term) {
       BitSet positions = new BitSet();
       for (int i = vector.first(term); vector.matches(i, term); i++) {
+        WorkMeter.spend(16L + vector.count(i));
         if (vector.count(i) == 0) {
           return null;
         }
@@ -69,6 +71,7 @@ public abstract class Matching {
   }
 
   final boolean holds(Node node) {
+    WorkMeter.spend(16);
     if (!(node instanceof Operation it)) {
       return occurs((Term) node);
     }
@@ -121,6 +124,7 @@ public abstract class Matching {
       Places left, int leftShift, Places right, int rightShift, boolean union, int width) {
     boolean negated = union ? left.negated || right.negated : left.negated && right.negated;
     int[] ends = new int[left.ends.length + right.ends.length];
+    WorkMeter.spend(16L + ends.length);
     int count = 0;
     for (int l = 0, r = 0; l < left.ends.length || r < right.ends.length; ) {
       int a = l < left.ends.length ? left.ends[l] + leftShift : Integer.MAX_VALUE;

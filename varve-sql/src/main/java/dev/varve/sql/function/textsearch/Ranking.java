@@ -1,6 +1,7 @@
 package dev.varve.sql.function.textsearch;
 
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.WorkMeter;
 import dev.varve.sql.type.textsearch.TsQuery;
 import dev.varve.sql.type.textsearch.TsQuery.Node;
 import dev.varve.sql.type.textsearch.TsQuery.Operation;
@@ -37,20 +38,13 @@ public final class Ranking {
   private final TsQuery query;
   private final List<Float> factors;
   private final int normalization;
-  private final Runnable checkCancelled;
 
   /// Prepares to rank one document.
-  public Ranking(
-      TsVector vector,
-      TsQuery query,
-      List<Float> factors,
-      int normalization,
-      Runnable checkCancelled) {
+  public Ranking(TsVector vector, TsQuery query, List<Float> factors, int normalization) {
     this.vector = vector;
     this.query = query;
     this.factors = factors;
     this.normalization = normalization;
-    this.checkCancelled = checkCancelled;
   }
 
   private float factor(int mark) {
@@ -97,6 +91,7 @@ public final class Ranking {
     for (Term term : terms) {
       for (int i = vector.first(term); vector.matches(i, term); i++) {
         int[] marks = marks(i);
+        WorkMeter.spend(16L * marks.length);
         float sum = 0;
         int best = 0;
         for (int n = 0; n < marks.length; n++) {
@@ -119,7 +114,6 @@ public final class Ranking {
       int i = first;
       for (; vector.matches(i, term); i++) {
         for (int other : earlier) {
-          checkCancelled.run();
           rank = addPairs(rank, i, other);
         }
       }
@@ -134,6 +128,7 @@ public final class Ranking {
     float rank = before;
     int[] others = marks(other);
     for (int a : marks(lexeme)) {
+      WorkMeter.spend(32L * others.length);
       for (int b : others) {
         int distance = Math.abs(TsVector.position(a) - TsVector.position(b));
         if (distance > 0 || vector.count(lexeme) == 0 || vector.count(other) == 0) {
@@ -157,13 +152,13 @@ public final class Ranking {
   }
 
   /// A range of occurrences that grows until it satisfies the query.
-  private final class Window extends Matching {
+  private static final class Window extends Matching {
     private final Map<Term, BitSet> seen = new HashMap<>();
 
     /// Returns the index of the occurrence that completes the window, or -1.
     int grow(List<Occurrence> all, int from, int step, int lowest, Node root) {
       for (int i = from; i >= lowest && i < all.size(); i += step) {
-        checkCancelled.run();
+        WorkMeter.spend(16L * all.get(i).terms.size());
         for (Term term : all.get(i).terms) {
           seen.computeIfAbsent(term, _ -> new BitSet()).set(all.get(i).position());
         }
@@ -188,8 +183,8 @@ public final class Ranking {
   private List<Occurrence> occurrences() {
     Map<Long, Occurrence> sorted = new TreeMap<>();
     for (Term term : query.terms()) {
-      checkCancelled.run();
       for (int i = vector.first(term); vector.matches(i, term); i++) {
+        WorkMeter.spend(WorkMeter.ITEM * (1L + vector.count(i)));
         for (int mark : vector.marks(i)) {
           if (term.accepts(mark)) {
             long order = ((long) TsVector.position(mark) << 2 | TsVector.weight(mark)) << 32 | i;

@@ -3,6 +3,7 @@ package dev.varve.sql.function.textsearch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.WorkMeter;
 import dev.varve.sql.type.textsearch.LegacyCrc;
 import dev.varve.sql.type.textsearch.TsQuery;
 import dev.varve.sql.type.textsearch.TsQuery.Node;
@@ -59,6 +60,7 @@ public final class Rewriting {
           it.operator() == Operator.NOT ? List.of(it.right()) : List.of(it.right(), it.left())) {
         Tree part = tree(operand, substituted);
         boolean flatten = !substituted && tree.isCommutative() && part.operator() == it.operator();
+        WorkMeter.spend(part.operands.size());
         tree.operands.addAll(flatten ? part.operands : List.of(part));
       }
     }
@@ -77,6 +79,7 @@ public final class Rewriting {
   }
 
   private static int compare(Tree a, Tree b) {
+    WorkMeter.spend(WorkMeter.ITEM);
     if (a.node instanceof Term x && b.node instanceof Term y) {
       int order =
           Integer.compare(

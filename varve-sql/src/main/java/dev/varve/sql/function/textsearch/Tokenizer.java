@@ -10,6 +10,7 @@ import static dev.varve.sql.function.textsearch.Characters.isLetter;
 import static dev.varve.sql.function.textsearch.Characters.isOneOf;
 import static dev.varve.sql.function.textsearch.Characters.isSpace;
 
+import dev.varve.sql.type.WorkMeter;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -61,6 +62,8 @@ public final class Tokenizer implements Iterator<Tokenizer.Token> {
     if (!urlParts.isEmpty()) {
       return urlParts.remove();
     }
+    // Recognizing a token can take a scan of the remaining text.
+    WorkMeter.spend(WorkMeter.ITEM + (in.text().length() - at) / 64);
     Span part = inHyphenated ? part(at) : null;
     Span span = part != null ? part : scan(at);
     String text = in.text().substring(at, span.end);

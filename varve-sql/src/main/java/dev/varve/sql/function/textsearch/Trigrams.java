@@ -2,6 +2,7 @@ package dev.varve.sql.function.textsearch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.sql.type.WorkMeter;
 import dev.varve.sql.type.textsearch.LegacyCrc;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -34,6 +35,7 @@ public final class Trigrams {
   }
 
   private void add(String padded) {
+    WorkMeter.spend(16L * padded.length());
     int first = 0;
     int second = 0;
     for (int at = 0; at < padded.length(); at += Character.charCount(padded.codePointAt(at))) {
@@ -131,8 +133,7 @@ public final class Trigrams {
   /// PostgreSQL, the run's start only moves forward, to where it is best for the current end.
   ///
   /// @param strict whether the run consists of whole words
-  public static float wordSimilarity(
-      String query, String text, boolean strict, Runnable checkCancelled) {
+  public static float wordSimilarity(String query, String text, boolean strict) {
     int[] wanted = of(query);
     Trigrams all = inOrder(text);
     int[] distinct = all.distinct();
@@ -153,7 +154,7 @@ public final class Trigrams {
       }
       lastSeen[ids[end]] = end;
       if (strict ? end + 1 == ids.length || all.wordStarts.get(end + 1) : isWanted[ids[end]] == 1) {
-        checkCancelled.run();
+        WorkMeter.spend(4L * (end - start + 1));
         float here = -1;
         for (int from = start, left = size, common = shared; from <= end; from++) {
           if ((!strict || all.wordStarts.get(from))

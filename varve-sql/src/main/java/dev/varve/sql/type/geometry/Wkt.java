@@ -2,12 +2,12 @@ package dev.varve.sql.type.geometry;
 
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.TextCase;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.DoubleStream;
 
 /// Reads and writes well-known text as PostGIS does, also its extended form with an SRID.
@@ -167,7 +167,7 @@ public final class Wkt {
     while (at < text.length() && text.charAt(at) < 128 && Character.isLetter(text.charAt(at))) {
       at++;
     }
-    return text.substring(start, at).toUpperCase(Locale.ROOT);
+    return TextCase.upper(text.substring(start, at));
   }
 
   private boolean acceptWord(String expected) {

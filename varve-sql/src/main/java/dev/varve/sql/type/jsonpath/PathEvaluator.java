@@ -6,6 +6,7 @@ import dev.varve.sql.type.Jsonb;
 import dev.varve.sql.type.JsonbBuilder;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.WorkMeter;
 import dev.varve.sql.type.jsonpath.PathExpr.Descendants;
 import dev.varve.sql.type.jsonpath.PathExpr.Step;
 import dev.varve.sql.type.regex.Regex;
@@ -39,11 +40,14 @@ final class PathEvaluator {
   /// @param lenient whether a missing part selects nothing, instead of failing
   private record Scope(Object current, int last, boolean lenient) {}
 
+  /// The work of visiting one item.
+  private static final int STEPS = 32;
+
   private final Jsonb document;
   private final Jsonb variables;
   private final boolean strict;
   private final JsonPath.Host host;
-  private int work;
+
   private long foreignObjects;
 
   PathEvaluator(Jsonb document, Jsonb variables, boolean strict, JsonPath.Host host) {
@@ -61,13 +65,8 @@ final class PathEvaluator {
     return (item instanceof Jsonb json && json.shape() == shape) ? json : null;
   }
 
-  private void tick() {
-    if ((++work & 0xfff) == 0) {
-      host.checkCancelled();
-    }
-  }
-
   private boolean evaluate(PathExpr expr, Scope scope, Sink sink) {
+    WorkMeter.spend(STEPS);
     return switch (expr) {
       case PathExpr.Literal(Jsonb value) -> sink.accept(value);
       case PathExpr.Symbol(String name) ->
@@ -107,7 +106,7 @@ final class PathEvaluator {
 
   private boolean children(Jsonb container, Sink sink) {
     for (int i = 0; i < container.size(); i++) {
-      tick();
+      WorkMeter.spend(STEPS);
       if (!sink.accept(container.value(i))) {
         return false;
       }
@@ -129,7 +128,7 @@ final class PathEvaluator {
   }
 
   private boolean follow(List<Step> steps, int index, Object item, Scope scope, Sink sink) {
-    tick();
+    WorkMeter.spend(STEPS);
     if (index == steps.size()) {
       return sink.accept(item);
     }
@@ -328,7 +327,7 @@ final class PathEvaluator {
     Truth result = Truth.FALSE;
     for (Object a : left) {
       for (T b : right) {
-        tick();
+        WorkMeter.spend(STEPS + WorkMeter.steps(a) + WorkMeter.steps(b));
         Truth truth = test.apply(a, b);
         if (truth == (strict ? Truth.UNKNOWN : Truth.TRUE)) {
           return truth;

@@ -7,6 +7,7 @@ import dev.varve.sql.type.Jsonb;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.WorkMeter;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -28,6 +29,7 @@ final class PathMethods {
   }
 
   static Object apply(PathExpr.Method method, Object item, JsonPath.Host host) {
+    WorkMeter.spendOn(item);
     String name = method.name();
     if (name.startsWith("date") || name.startsWith("time")) {
       return PathTimes.convert(method, item, host);
@@ -91,6 +93,7 @@ final class PathMethods {
     try {
       return Casts.convert(value, type);
     } catch (SqlException _) {
+
       throw unfit(method);
     }
   }

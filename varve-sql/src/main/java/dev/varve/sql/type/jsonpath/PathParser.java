@@ -4,6 +4,7 @@ import dev.varve.sql.type.JsonValue.Shape;
 import dev.varve.sql.type.Jsonb;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.TextCase;
 import dev.varve.sql.type.jsonpath.PathExpr.Predicate;
 import dev.varve.sql.type.jsonpath.PathExpr.Step;
 import dev.varve.sql.type.jsonpath.PathLexer.Kind;
@@ -12,7 +13,6 @@ import dev.varve.sql.type.regex.Regex;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 
 /// Parses a path by precedence climbing.
@@ -71,7 +71,7 @@ final class PathParser {
   }
 
   private String keyword() {
-    return in.kind == Kind.SYMBOL || in.kind == Kind.WORD ? in.text.toLowerCase(Locale.ROOT) : "";
+    return in.kind == Kind.SYMBOL || in.kind == Kind.WORD ? TextCase.lower(in.text) : "";
   }
 
   private boolean accept(String keyword) {
@@ -118,7 +118,7 @@ final class PathParser {
     PathExpr left = prefixed();
     for (int level; (level = precedence(keyword())) >= minimum; ) {
       reach(deepest + 1);
-      left = infix(left, in.advance().toLowerCase(Locale.ROOT), level);
+      left = infix(left, TextCase.lower(in.advance()), level);
     }
     depth--;
     reach(outer);

@@ -2,9 +2,9 @@ package dev.varve.sql.type.textsearch;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.type.TextCase;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +47,7 @@ public record Language(String name, int oid) {
   /// Returns the language of a configuration or a dictionary that is named as in SQL, or null.
   public static @Nullable Language find(String text, boolean dictionary) {
     String name = text.strip();
-    name = name.contains("\"") ? name.replace("\"", "") : name.toLowerCase(Locale.ROOT);
+    name = name.contains("\"") ? name.replace("\"", "") : TextCase.lower(name);
     name = name.startsWith("pg_catalog.") ? name.substring("pg_catalog.".length()) : name;
     for (Language language : ALL) {
       if (name.equals(dictionary ? language.dictionaryName() : language.name)) {

@@ -165,6 +165,11 @@ public record TsQuery(@Nullable Node root) implements Datum {
   }
 
   @Override
+  public long steps() {
+    return root == null ? 0 : 16L * root.size();
+  }
+
+  @Override
   public SqlType type() {
     return TsQueryType.TSQUERY;
   }
