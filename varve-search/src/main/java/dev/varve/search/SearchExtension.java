@@ -116,7 +116,7 @@ public final class SearchExtension implements Extension {
   /// Finds the index that the last argument names, exactly or with its schema.
   private static Target target(Arguments a) {
     String text = a.text(a.count() - 1);
-    Schema schema = a.context().schema();
+    Schema schema = a.context().schema().unchecked();
     Name name =
         text.contains(".") && schema.findIndexOwner(text) == null
             ? Name.parse(text)

@@ -57,7 +57,7 @@ record Registry(Statements statements) {
   /// Returns one of the schema's tables.
   static Table table(StatementContext context, String name) {
     Schema schema = context.schema();
-    Table table = schema.table(new Name(SCHEMA, name, -1));
+    Table table = schema.unchecked().table(new Name(SCHEMA, name, -1));
     Entry entry = schema.entry(table.id());
     String owner = entry.grants().owner();
     if (owner != null && !context.rights().isSuperuser(owner)) {

@@ -40,7 +40,7 @@ record Statements(StatementContext caller) {
   static @Nullable Table find(Schema schema, String namespace, String name) {
     return schema.findNamespace(namespace) == null
         ? null
-        : schema.findTable(new Name(namespace, name, -1));
+        : schema.unchecked().findTable(new Name(namespace, name, -1));
   }
 
   /// Runs a statement with a snapshot of its own. After a conflict it runs again.

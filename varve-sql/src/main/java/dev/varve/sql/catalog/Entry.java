@@ -26,7 +26,7 @@ public record Entry(
   /// The key of the comment on the object itself.
   public static final String SELF = "";
 
-  /// Properties of tables and materialized views. Names are stored.
+  /// Properties of relations. Names are stored.
   public enum Flag {
     UNLOGGED,
     /// A materialized view that cannot be read before its next refresh.
@@ -38,7 +38,9 @@ public record Entry(
     /// Only the owner reaches the rows, as no policy can grant them to others.
     ROW_SECURITY,
     /// Changes of the rows are noted for sync.
-    SYNCED
+    SYNCED,
+    /// A table or sequence that needs the privileges which releases before 0.3.0 did not ask for.
+    STRICT_PRIVILEGES
   }
 
   /// Creates an entry without privileges or comments.
@@ -171,6 +173,11 @@ public record Entry(
       return this;
     }
     return new Entry(definition, namespace, grants, comments, references, changed, source);
+  }
+
+  /// Returns whether the entry has [Flag#STRICT_PRIVILEGES].
+  public boolean isStrict() {
+    return flags.contains(Flag.STRICT_PRIVILEGES);
   }
 
   /// Returns a copy in another schema.

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The stored form of an entry, described in `docs/format/sql.md`.
 public final class EntryCodec {
+  /// The tag of a flag that an older node of a cluster drops, as it makes no such checks.
+  private static final int STRICT_PRIVILEGES = TaggedRecord.IGNORABLE;
+
   private EntryCodec() {}
 
   /// Encodes an entry.
@@ -42,8 +45,9 @@ public final class EntryCodec {
                     entry.comments().entrySet(),
                     (o, comment) -> o.text(1, comment.getKey()).text(2, comment.getValue()))
                 .records(6, entry.references(), EntryCodec::writeQuery)
-                .texts(7, names(entry.flags()))
-                .record(8, entry.source(), EntryCodec::writeQuery));
+                .texts(7, names(entry.with(Entry.Flag.STRICT_PRIVILEGES, false).flags()))
+                .record(8, entry.source(), EntryCodec::writeQuery)
+                .flag(STRICT_PRIVILEGES, entry.isStrict()));
   }
 
   /// Decodes all entries, given by id. One that defines a type is decoded before its users.
@@ -76,13 +80,14 @@ public final class EntryCodec {
         in -> {
           EntryKind kind = in.choice(1, EntryKind.TABLE);
           return new Entry(
-              in.record(2, definition -> readDefinition(kind, definition)),
-              in.integer(3),
-              requireNonNullElse(in.optionalRecord(4, Grants::read), Grants.NONE),
-              map(in.records(5, comment -> Map.entry(comment.text(1), comment.text(2)))),
-              in.records(6, EntryCodec::readQuery),
-              constants(in, 7, Entry.Flag.class),
-              in.optionalRecord(8, EntryCodec::readQuery));
+                  in.record(2, definition -> readDefinition(kind, definition)),
+                  in.integer(3),
+                  requireNonNullElse(in.optionalRecord(4, Grants::read), Grants.NONE),
+                  map(in.records(5, comment -> Map.entry(comment.text(1), comment.text(2)))),
+                  in.records(6, EntryCodec::readQuery),
+                  constants(in, 7, Entry.Flag.class),
+                  in.optionalRecord(8, EntryCodec::readQuery))
+              .with(Entry.Flag.STRICT_PRIVILEGES, in.flag(STRICT_PRIVILEGES));
         });
   }
 

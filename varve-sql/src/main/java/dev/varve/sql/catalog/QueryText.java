@@ -31,7 +31,9 @@ public final class QueryText {
       }
       Entry entry = schema.entry(binding.id());
       Entry found =
-          schema.findOccupant(binding.type(), new Name(binding.schema(), binding.name(), 0));
+          schema
+              .unchecked()
+              .findOccupant(binding.type(), new Name(binding.schema(), binding.name(), 0));
       boolean moved =
           found == null || found.id() != entry.id() || !entry.name().equals(binding.name());
       String name = schema.displayName(entry);

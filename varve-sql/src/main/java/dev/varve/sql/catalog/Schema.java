@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A [Catalog] as one session sees it: names are resolved along its search path, and other
 /// sessions' temporary objects are hidden. Every change creates a new instance.
+///
+/// The path skips schemas on which the user lacks `USAGE`, and looking up a name that is qualified
+/// with such a schema throws.
 public final class Schema {
   /// A foreign key and the table that declares it.
   public record Reference(Table child, ForeignKey key) {}
@@ -48,6 +51,14 @@ public final class Schema {
   /// for all sessions.
   public Schema forStoredText() {
     return new Schema(catalog, SearchPath.STORED_TEXT.in(path.database()));
+  }
+
+  /// Returns a view with the same effective path in which a qualified name needs no privilege. It
+  /// is for names that Varve itself supplies.
+  public Schema unchecked() {
+    return path.searcher() == null
+        ? this
+        : new Schema(catalog, new SearchPath(openNames(), path.temporary(), path.database(), null));
   }
 
   /// Returns whether this is the view of [#forStoredText].
@@ -173,10 +184,34 @@ public final class Schema {
     return found;
   }
 
-  /// Returns the schemas of the search path that exist. The implicit ones are the temporary schema
-  /// and `pg_catalog`, which come first unless the path places them.
+  private boolean mayUse(@Nullable Namespace namespace) {
+    Searcher searcher = path.searcher();
+    return searcher == null || namespace == null || searcher.mayUse(catalog, namespace);
+  }
+
+  private List<String> openNames() {
+    return path.names().stream().filter(name -> mayUse(findNamespace(name))).toList();
+  }
+
+  /// Returns the schema that qualifies a name, or null if there is none. Throws if the user lacks
+  /// `USAGE` on it.
+  public @Nullable Namespace enter(String name, int position) {
+    Namespace namespace = findNamespace(name);
+    if (!mayUse(namespace)) {
+      throw new SqlException(
+              SqlState.INSUFFICIENT_PRIVILEGE,
+              "permission denied: user %s lacks USAGE on the schema %s"
+                  .formatted(
+                      Names.quote(requireNonNull(path.searcher()).user()), Names.quote(name)))
+          .at(position);
+    }
+    return namespace;
+  }
+
+  /// Returns the schemas of the search path that exist and that the user may use. The implicit ones
+  /// are the temporary schema and `pg_catalog`, which come first unless the path places them.
   public List<Namespace> searchedSchemas(boolean implicit) {
-    List<String> names = new ArrayList<>(path.names());
+    List<String> names = new ArrayList<>(openNames());
     for (String first : List.of(Namespace.PG_CATALOG.name(), Namespace.TEMPORARY)) {
       if (implicit && !names.contains(first)) {
         names.addFirst(first);
@@ -195,15 +230,16 @@ public final class Schema {
   /// Returns the name of the schema that receives new objects, or null. It is `pg_temp` if the path
   /// starts with that schema, which is created on demand.
   public @Nullable String currentSchema() {
-    return path.names().stream()
+    return openNames().stream()
         .filter(name -> name.equals(Namespace.TEMPORARY) || findNamespace(name) != null)
         .findFirst()
         .orElse(null);
   }
 
-  private List<Namespace> candidates(Name name) {
+  /// Returns the schemas in which a name is looked up.
+  public List<Namespace> candidates(Name name) {
     if (name.schema() != null) {
-      Namespace namespace = findNamespace(name.schema());
+      Namespace namespace = enter(name.schema(), name.position());
       return namespace == null ? List.of() : List.of(namespace);
     }
     List<Namespace> known = searched;
@@ -218,7 +254,7 @@ public final class Schema {
   /// a temporary one needs its schema.
   public List<Routine> routines(Name name) {
     List<Routine> named = catalog.routines(name.text());
-    if (named.isEmpty()) {
+    if (named.isEmpty() && name.schema() == null) {
       return named;
     }
     List<Routine> found = new ArrayList<>();

@@ -2,13 +2,16 @@ package dev.varve.sql.catalog;
 
 import dev.varve.sql.syntax.Identifiers;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The schemas in which a session looks for a name without a schema.
 ///
 /// @param names in order; some may not exist
 /// @param temporary the id of the session's temporary schema, or 0 if it has none
 /// @param database the id of the session's database
-public record SearchPath(List<String> names, int temporary, int database) {
+/// @param searcher null if all schemas are open
+public record SearchPath(
+    List<String> names, int temporary, int database, @Nullable Searcher searcher) {
   /// The path of work that belongs to no session.
   public static final SearchPath PUBLIC = new SearchPath(List.of(Namespace.PUBLIC.name()), 0);
 
@@ -23,12 +26,17 @@ public record SearchPath(List<String> names, int temporary, int database) {
 
   /// Creates a path in the main database.
   public SearchPath(List<String> names, int temporary) {
-    this(names, temporary, DatabaseSettings.ID);
+    this(names, temporary, DatabaseSettings.ID, null);
   }
 
   /// Returns the same path in a database.
   public SearchPath in(int other) {
-    return other == database ? this : new SearchPath(names, temporary, other);
+    return other == database ? this : new SearchPath(names, temporary, other, searcher);
+  }
+
+  /// Returns the same path for another user.
+  public SearchPath by(@Nullable Searcher other) {
+    return new SearchPath(names, temporary, database, other);
   }
 
   /// Reads the value of the setting `search_path`.

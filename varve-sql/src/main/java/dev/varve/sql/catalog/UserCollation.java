@@ -7,7 +7,6 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The result of `CREATE COLLATION`.
@@ -25,10 +24,7 @@ public record UserCollation(Collation collation, String provider) implements Def
 
   /// Returns the entry that a name means, or null.
   public static @Nullable Entry find(Schema schema, Name name) {
-    Namespace named = name.schema() == null ? null : schema.findNamespace(name.schema());
-    return (name.schema() == null
-            ? schema.searchedSchemas(true).stream()
-            : Stream.ofNullable(named))
+    return schema.candidates(name).stream()
         .map(namespace -> find(schema, namespace.id(), name.text()))
         .filter(Objects::nonNull)
         .findFirst()

@@ -11,6 +11,7 @@ import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Securable;
+import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Trigger;
 import dev.varve.sql.exec.Prepared;
@@ -159,6 +160,9 @@ record DdlContext(
                     .forNew(Securable.of(definition.kind()), schema().path().database(), namespace))
             .with(Entry.Flag.UNLOGGED, persistence == Persistence.UNLOGGED)
             .with(
+                Entry.Flag.STRICT_PRIVILEGES,
+                definition instanceof Table || definition instanceof Sequence)
+            .with(
                 Entry.Flag.DELETE_ROWS_ON_COMMIT,
                 definition instanceof Table && persistence == Persistence.DELETE_ROWS)
             .with(
@@ -291,9 +295,7 @@ record DdlContext(
 
   /// Compiles stored text.
   RowExpression compile(String sql, List<Column> columns) {
-    RowExpression compiled = RowExpression.compile(schema(), sql, columns, functions);
-    Privileges.checkRoutines(statement, compiled.routines());
-    return compiled;
+    return RowExpression.compile(schema(), sql, columns, functions);
   }
 
   Prepared prepareView(String query) {

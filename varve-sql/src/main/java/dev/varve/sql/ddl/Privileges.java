@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// Checks that the caller may run a statement. A view reads its tables with its owner's privileges.
 ///
 /// Names are resolved in the statement's schema, but grants and owners come from the latest one, so
-/// `GRANT` and `REVOKE` reach a transaction with an older snapshot.
+/// `GRANT` and `REVOKE` reach a transaction with an older snapshot. [Schema] checks `USAGE` on
+/// schemas as it resolves a name.
 public final class Privileges {
 
   private final Schema schema;
@@ -53,6 +54,7 @@ public final class Privileges {
       Privileges privileges = new Privileges(context);
       privileges.reads(plan, Privilege.SELECT);
       privileges.changes(plan);
+      context.assigns(plan.columnUses()::assigns);
     }
   }
 
@@ -106,15 +108,7 @@ public final class Privileges {
     }
   }
 
-  /// Checks that the caller may name some routines. A call checks `EXECUTE` itself.
-  public static void checkRoutines(StatementContext context, List<Integer> ids) {
-    if (!ids.isEmpty() && !context.caller().isAdministrator()) {
-      Privileges privileges = new Privileges(context);
-      ids.forEach(id -> privileges.requireUsage(context.schema().entry(id)));
-    }
-  }
-
-  /// Checks that the caller may use the types and routines on which an entry newly depends.
+  /// Checks that the caller may use the types on which an entry newly depends.
   static void checkTypes(StatementContext context, @Nullable Entry old, Entry entry) {
     if (context.caller().isAdministrator()) {
       return;
@@ -126,8 +120,6 @@ public final class Privileges {
       Entry type = context.schema().catalog().find(dependency.on());
       if (type != null && type.kind().isDeclaredType() && known.add(type.id())) {
         privileges.require(privileges.user, Privilege.USAGE, type);
-      } else if (type != null && type.kind() == EntryKind.ROUTINE && known.add(type.id())) {
-        privileges.requireUsage(type);
       }
     }
   }
@@ -145,7 +137,6 @@ public final class Privileges {
   }
 
   private void reads(Prepared plan, Privilege privilege) {
-    plan.routines().forEach(id -> requireUsage(schema.entry(id)));
     plan.uses().forEach(use -> require(plan, new Write(use.relation(), privilege, use.through())));
   }
 
@@ -155,9 +146,6 @@ public final class Privileges {
 
   private void require(Prepared plan, Write need) {
     Entry entry = schema.entry(need.relation());
-    if (need.through() == 0) {
-      requireUsage(entry);
-    }
     Entry view = need.through() == 0 ? null : current(schema.entry(need.through()));
     String holder =
         view == null || (view.definition() instanceof View v && v.securityInvoker())
@@ -233,8 +221,6 @@ public final class Privileges {
           || names.isEmpty()
           || !allowsColumns(user, parent, Privilege.REFERENCES, names)) {
         require(Privilege.REFERENCES, key.parent());
-      } else {
-        requireUsage(parent);
       }
     }
   }
@@ -244,14 +230,7 @@ public final class Privileges {
   private void require(Privilege privilege, Name relation) {
     Entry entry = schema.findOccupant(false, relation);
     if (entry != null && entry.id() != 0) {
-      requireUsage(entry);
       require(user, privilege, entry);
-    }
-  }
-
-  private void requireUsage(Entry member) {
-    if (!schema.isTemporary(member)) {
-      require(user, Privilege.USAGE, schema.entry(member.namespace()));
     }
   }
 

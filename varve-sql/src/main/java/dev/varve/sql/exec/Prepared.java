@@ -77,7 +77,6 @@ public final class Prepared {
   private final boolean isQuery;
   private final boolean readsFiles;
   private final boolean locksRows;
-  private final List<Integer> routines;
   private final @Nullable ProcedureCall procedure;
 
   /// A materialized view that the statement reads and that has no data.
@@ -112,7 +111,6 @@ public final class Prepared {
               .with(bound.source(), bound.nested());
     }
     procedure = binder.procedure();
-    routines = binder.namedRoutines();
     keyed = statement instanceof Statement.Declare ? CurrentRow.sources(bound.source()) : List.of();
     bound = keyed.isEmpty() ? bound : withKeys(bound, keyed);
     Set<Table> distributed = distributedTables(context, binder);
@@ -246,11 +244,6 @@ public final class Prepared {
   /// The reader decides which views are barriers.
   private static @Nullable String reader(StatementContext context) {
     return context.caller().isAdministrator() ? null : context.caller().user();
-  }
-
-  /// Returns the ids of the routines that the statement itself names.
-  public List<Integer> routines() {
-    return routines;
   }
 
   /// Returns the procedure of a `CALL`, or null.

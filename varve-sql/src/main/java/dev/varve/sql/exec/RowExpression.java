@@ -17,7 +17,6 @@ import dev.varve.sql.plan.bind.SessionLiterals;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -62,19 +61,6 @@ public final class RowExpression {
   /// Returns whether the value can differ between two evaluations in one statement.
   public boolean isVolatile() {
     return Scalars.isVolatile(value);
-  }
-
-  /// Returns the ids of the users' routines that the expression calls.
-  public List<Integer> routines() {
-    List<Integer> ids = new ArrayList<>();
-    Scalars.visit(
-        value,
-        part -> {
-          if (part instanceof Scalar.Call call && call.function().routine() != 0) {
-            ids.add(call.function().routine());
-          }
-        });
-    return ids;
   }
 
   /// Returns whether the expression is a literal.

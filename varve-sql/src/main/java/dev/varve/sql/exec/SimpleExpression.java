@@ -29,13 +29,11 @@ public final class SimpleExpression {
 
   private final Scalar value;
   private final long bytes;
-  private final List<Integer> routines;
   private @Nullable Instance idle;
 
   private SimpleExpression(Scalar value, Binder binder) {
     this.value = value;
     bytes = binder.bytes();
-    routines = binder.namedRoutines();
   }
 
   /// Returns null unless the statement is the `SELECT` of one such expression.
@@ -85,11 +83,6 @@ public final class SimpleExpression {
   /// Returns the type of the result.
   public SqlType type() {
     return value.type();
-  }
-
-  /// Returns the ids of the routines that the expression names.
-  public List<Integer> routines() {
-    return routines;
   }
 
   /// Returns the estimated size.

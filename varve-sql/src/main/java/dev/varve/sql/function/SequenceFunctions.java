@@ -83,14 +83,6 @@ final class SequenceFunctions {
       throw new SqlException(
           SqlState.UNDEFINED_TABLE, "relation with OID " + a.get(0) + " does not exist");
     }
-    // The binder has checked a constant name, which arrives as an identifier.
-    if (!(a.get(0) instanceof Long)
-        && !schema.isTemporary(entry)
-        && !a.context().rights().allows(schema.entry(entry.namespace()), Privilege.USAGE)) {
-      throw new SqlException(
-          SqlState.INSUFFICIENT_PRIVILEGE,
-          "permission denied for schema " + schema.entry(entry.namespace()).name());
-    }
     if (entry.kind() != EntryKind.SEQUENCE) {
       throw new SqlException(
           SqlState.WRONG_OBJECT_TYPE, Names.quote(entry.name()) + " is not a sequence");
@@ -122,9 +114,14 @@ final class SequenceFunctions {
     return value;
   }
 
-  /// A user who may insert into a serial column may know its value, so this needs no privilege.
+  /// A sequence from before 0.3.0 needs no privilege.
   private static Object last(Arguments a) {
-    Long value = access(a).current(access(a).lastUsed());
+    int id = access(a).lastUsed();
+    Entry entry = a.context().schema().catalog().find(id);
+    if (entry != null && entry.isStrict()) {
+      var _ = require(a, entry, Privilege.USAGE, Privilege.SELECT);
+    }
+    Long value = access(a).current(id);
     return value != null ? value : a.context().lastInsertId();
   }
 

@@ -139,7 +139,6 @@ final class Embedded {
   @Nullable Object value(Activation on, Scope scope) {
     SimpleExpression simple = simple(on, scope);
     if (simple != null) {
-      Privileges.checkRoutines(on.context, simple.routines());
       Object value = simple.evaluate(on.context, scope.values());
       valueType = simple.type();
       return value;

@@ -158,7 +158,7 @@ final class Commands {
   /// Returns whether a procedure that may take this many arguments has output parameters.
   boolean hasOutputs(Name procedure, int arguments) {
     return !closed
-        && monitor.schema().routines(procedure).stream()
+        && monitor.schema().unchecked().routines(procedure).stream()
             .filter(
                 each ->
                     each.parameters().size() >= arguments

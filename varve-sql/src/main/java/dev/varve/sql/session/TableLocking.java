@@ -54,24 +54,10 @@ final class TableLocking {
   private void lock(Name name) {
     Caller caller = session.interrupts.caller();
     String user = caller.isAdministrator() ? null : caller.user();
-    while (!lock(reachable(name, user), user)) {
+    while (!lock(session.schema().relation(name), user)) {
       session.interrupts.check();
       views.clear();
     }
-  }
-
-  private Entry reachable(Name name, @Nullable String user) {
-    Entry entry = session.schema().relation(name);
-    if (user != null && entry.id() != 0 && !session.schema().isTemporary(entry)) {
-      Entry schema = session.schema().entry(entry.namespace());
-      if (!rights().allows(user, schema, Privilege.USAGE)) {
-        throw new SqlException(
-            SqlState.INSUFFICIENT_PRIVILEGE,
-            "permission denied: user %s lacks USAGE on %s"
-                .formatted(Names.quote(user), Names.quote(schema.name())));
-      }
-    }
-    return entry;
   }
 
   private Rights rights() {

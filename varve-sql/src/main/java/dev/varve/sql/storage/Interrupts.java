@@ -29,6 +29,9 @@ public final class Interrupts implements LockOwner {
   private Caller caller = Caller.EMBEDDED;
   private @Nullable Identity identity;
 
+  /// The store of [#identity]. Until that exists, the caller is the application.
+  private @Nullable SqlStore identityStore;
+
   /// The last transaction that changed the schema, until it ends.
   @Nullable SqlTransaction changing;
 
@@ -130,6 +133,7 @@ public final class Interrupts implements LockOwner {
   /// Returns the session's users.
   public Identity identity(SqlStore store) {
     if (identity == null) {
+      identityStore = store;
       identity = new Identity(this, () -> latestCatalog(store));
     }
     return identity;
@@ -153,7 +157,8 @@ public final class Interrupts implements LockOwner {
 
   /// Returns the session's view of a catalog.
   public Schema schema(Catalog catalog) {
-    return names.of(catalog, settings.get(SettingTable.SEARCH_PATH), caller.user());
+    Catalog committed = identityStore == null ? catalog : identityStore.schema().catalog();
+    return names.of(catalog, settings.get(SettingTable.SEARCH_PATH), caller, committed);
   }
 
   /// Forgets the values that `currval` and `lastval` return.

@@ -6,7 +6,6 @@ import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Index;
-import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Validity;
@@ -217,12 +216,7 @@ public final class RowRules {
       return convert(context, given, column);
     }
     Sequences sequences = new Sequences(context);
-    if (!column.autoIncrement()
-        && !sequences.allows(column.sequenceId(), Privilege.USAGE, Privilege.UPDATE)) {
-      throw new SqlException(
-          SqlState.INSUFFICIENT_PRIVILEGE,
-          "permission denied for sequence " + context.schema().entry(column.sequenceId()).name());
-    }
+    sequences.requireUsable(column);
     long next = sequences.nextForRow(column.sequenceId());
     keepPosition(context, column);
     if (column.autoIncrement()) {

@@ -1,8 +1,10 @@
 package dev.varve.sql.storage;
 
 import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Privilege;
+import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.Table;
@@ -10,7 +12,6 @@ import dev.varve.sql.function.SequenceAccess;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One statement's use of sequences.
@@ -56,6 +57,26 @@ record Sequences(StatementContext context) implements SequenceAccess {
           SqlState.READ_ONLY_SQL_TRANSACTION,
           "cannot execute " + function + "() in a read-only transaction");
     }
+  }
+
+  /// Throws unless the caller may take a column's default from its sequence. An identity column
+  /// needs no privilege, nor does a serial column from before 0.3.0.
+  @SuppressWarnings("ReferenceEquality")
+  void requireUsable(Column column) {
+    Caller caller = context.caller();
+    if (column.isIdentity() || (context.numbered == column && context.numberedBy == caller)) {
+      return;
+    }
+    int id = column.sequenceId();
+    if (!allows(id, Privilege.USAGE, Privilege.UPDATE)
+        && (!column.autoIncrement() || entry(id).isStrict())) {
+      throw new SqlException(
+              SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for sequence " + entry(id).name())
+          .withHint(
+              "Its owner can GRANT USAGE ON SEQUENCE. An identity column needs no privilege.");
+    }
+    context.numbered = column;
+    context.numberedBy = caller;
   }
 
   /// Advances a sequence for a row that the transaction writes.
@@ -154,8 +175,15 @@ record Sequences(StatementContext context) implements SequenceAccess {
 
   @Override
   public boolean allows(int id, Privilege... any) {
-    Caller caller = context.caller();
-    return caller.isAdministrator()
-        || Stream.of(any).anyMatch(privilege -> context.rights().allows(entry(id), privilege));
+    if (context.caller().isAdministrator()) {
+      return true;
+    }
+    Rights rights = context.rights();
+    for (Privilege privilege : any) {
+      if (rights.allows(entry(id), privilege)) {
+        return true;
+      }
+    }
+    return false;
   }
 }

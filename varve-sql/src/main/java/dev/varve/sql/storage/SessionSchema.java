@@ -1,15 +1,17 @@
 package dev.varve.sql.storage;
 
+import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SearchPath;
+import dev.varve.sql.catalog.Searcher;
 import dev.varve.sql.type.Names;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One session's view of the catalog. It returns the same [Schema] while neither the catalog nor
-/// the search path changes, by which cached plans are known to be current.
+/// One session's view of the catalog. It returns the same [Schema] while the catalog, the search
+/// path and the user's privileges stay the same, by which cached plans are known to be current.
 final class SessionSchema {
   private static final int RECENT_MAX = 8;
 
@@ -24,8 +26,10 @@ final class SessionSchema {
   /// A routine may have its own search path or an older catalog, and must not outdate all plans.
   private final List<Schema> recent = new ArrayList<>(0);
 
+  /// @param committed the latest catalog, from which privileges come
   @SuppressWarnings("ReferenceEquality")
-  Schema of(Catalog catalog, String currentSetting, String currentUser) {
+  Schema of(Catalog catalog, String currentSetting, Caller caller, Catalog committed) {
+    String currentUser = caller.user();
     if (!currentSetting.equals(setting) || !currentUser.equals(user)) {
       path =
           SearchPath.parse(
@@ -35,6 +39,12 @@ final class SessionSchema {
               .in(path.database());
       setting = currentSetting;
       user = currentUser;
+    }
+    Searcher searcher = path.searcher();
+    if (caller.isAdministrator()) {
+      path = searcher == null ? path : path.by(null);
+    } else if (searcher == null || searcher.committed() != committed) {
+      path = path.by(new Searcher(currentUser, caller.accounts(), committed));
     }
     if (last == null || last.catalog() != catalog || last.path() != path) {
       last = recent(catalog);
@@ -69,7 +79,7 @@ final class SessionSchema {
   /// Returns the id of the session's temporary schema, and allocates it on first use.
   int temporary(SqlStore store) {
     if (path.temporary() == 0) {
-      path = new SearchPath(path.names(), store.nextId(), path.database());
+      path = new SearchPath(path.names(), store.nextId(), path.database(), path.searcher());
     }
     return path.temporary();
   }

@@ -6,6 +6,7 @@ import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Rights;
@@ -35,6 +36,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +55,15 @@ public sealed class StatementContext extends CallingContext implements AutoClose
   boolean hasSeveralChanges;
 
   long generatedId;
+
+  /// The last column whose sequence a caller was allowed to use, which spares later rows the check.
+  @Nullable Column numbered;
+
+  @Nullable Caller numberedBy;
+
+  /// Tests by table id and name whether the statement assigns a column. Errors may show its value.
+  BiPredicate<Integer, String> assigns = (_, _) -> false;
+
   @Nullable BiConsumer<Table, @Nullable Object[]> rowListener;
 
   /// The stale buckets of the roll-ups that the statement has read, by their state tables.
@@ -252,6 +263,11 @@ public sealed class StatementContext extends CallingContext implements AutoClose
   /// Reports each row that the statement inserts or updates directly.
   public void onRow(BiConsumer<Table, @Nullable Object[]> listener) {
     rowListener = listener;
+  }
+
+  /// Sets the test, by table id and name, for the columns that the statement assigns.
+  public void assigns(BiPredicate<Integer, String> test) {
+    assigns = test;
   }
 
   /// Announces changes in `WITH`, so that foreign keys are checked only at the statement's end.

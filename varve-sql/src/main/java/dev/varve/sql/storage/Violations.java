@@ -1,12 +1,12 @@
 package dev.varve.sql.storage;
 
-import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Privilege;
+import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableSql;
 import dev.varve.sql.type.Names;
@@ -21,12 +21,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Creates the errors of one table's constraints, with the messages and fields that PostgreSQL's
-/// clients match on. Values appear only for a user who may read their table.
+/// clients match on. Values appear only for a user who may read their columns or has supplied them.
 record Violations(StatementContext context, Table table) {
   /// The number of characters after which a value in a failing row is cut.
   private static final int VALUE_LENGTH_MAX = 64;
 
   private static final int KEY_LENGTH_MAX = Keys.BYTES_MAX;
+
+  /// In place of a column's position: the whole table.
+  private static final int WHOLE = -1;
 
   SqlException notNull(Column column, @Nullable Object[] row) {
     String message = "null value in column %s of relation %s violates not-null constraint";
@@ -68,7 +71,7 @@ record Violations(StatementContext context, Table table) {
                     : "duplicate key value violates unique constraint %s",
                 index.name())
             .withConstraint(index.name());
-    if (!mayRead(table)) {
+    if (!mayRead(table, index.columns())) {
       return existing ? error.withDetail("Duplicate keys exist.") : error;
     }
     List<String> parts =
@@ -114,18 +117,31 @@ record Violations(StatementContext context, Table table) {
   }
 
   private SqlException withRow(SqlException error, @Nullable Object[] row) {
-    return mayRead(table)
-        ? error.withDetail(
-            "Failing row contains "
-                + list(table.columns().stream().map(Column::type).toList(), row, VALUE_LENGTH_MAX)
-                + ".")
-        : error;
+    boolean whole = mayRead(table, List.of(WHOLE));
+    List<Integer> shown =
+        IntStream.range(0, table.columns().size())
+            .filter(
+                i ->
+                    whole
+                        || mayRead(table, List.of(i))
+                        || context.assigns.test(table.id(), table.columns().get(i).name()))
+            .boxed()
+            .toList();
+    if (!whole && shown.isEmpty()) {
+      return error;
+    }
+    List<SqlType> types = shown.stream().map(i -> table.columns().get(i).type()).toList();
+    return error.withDetail(
+        "Failing row contains "
+            + (whole ? "" : "(" + String.join(", ", table.columnNames(shown)) + ") = ")
+            + list(types, whole ? row : Keys.pick(row, shown), VALUE_LENGTH_MAX)
+            + ".");
   }
 
   /// Names the columns of `owner` with the values that a child row has in a foreign key.
   private String key(Table owner, List<Integer> columns, ForeignKey key, @Nullable Object[] row) {
     List<SqlType> types = key.columns().stream().map(i -> table.columns().get(i).type()).toList();
-    return mayRead(owner)
+    return mayRead(owner, columns)
         ? key(owner.columnNames(columns), types, Keys.pick(row, key.columns()))
         : "Key";
   }
@@ -152,10 +168,21 @@ record Violations(StatementContext context, Table table) {
     return list.toString();
   }
 
-  private boolean mayRead(Table owner) {
-    Caller caller = context.caller();
-    Entry entry = context.latestSchema().catalog().find(owner.id());
-    return caller.isAdministrator()
-        || (entry != null && context.rights().allows(entry, Privilege.SELECT));
+  /// A negative position, as that of an index's expression, needs the whole table.
+  private boolean mayRead(Table owner, List<Integer> columns) {
+    Rights rights = context.rights();
+    Entry entry = rights.catalog().find(owner.id());
+    return context.caller().isAdministrator()
+        || (entry != null
+            && columns.stream()
+                .allMatch(
+                    i ->
+                        i < 0
+                            ? rights.allows(entry, Privilege.SELECT)
+                            : rights.allows(
+                                context.caller().user(),
+                                entry,
+                                owner.columns().get(i),
+                                Privilege.SELECT)));
   }
 }

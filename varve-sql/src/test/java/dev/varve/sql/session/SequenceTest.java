@@ -161,12 +161,14 @@ class SequenceTest {
               "SELECT * FROM s",
               "ALTER SEQUENCE s RESTART",
               "DROP SEQUENCE s",
+              "INSERT INTO t (n) VALUES (0)",
+              "INSERT INTO t (id) VALUES (0)",
               "INSERT INTO t DEFAULT VALUES")) {
         assertTrue(outcome(ann, sql).startsWith("!42501"), sql);
       }
       assertEquals("NULL", run(ann, "SELECT max(last_value) FROM pg_sequences"));
-      run(ann, "INSERT INTO t (n) VALUES (0)");
       run(admin, "GRANT USAGE ON ALL SEQUENCES IN SCHEMA public TO ann");
+      run(ann, "INSERT INTO t (n) VALUES (0)");
       assertEquals("2,2", run(ann, "SELECT nextval('s'), currval('s')"));
       assertTrue(outcome(ann, "SELECT setval('s', 1)").startsWith("!42501"));
       run(admin, "GRANT UPDATE ON SEQUENCE s TO ann");

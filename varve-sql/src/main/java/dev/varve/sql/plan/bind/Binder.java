@@ -60,7 +60,9 @@ public final class Binder {
   final Coercion types;
   final RowLocking locking = new RowLocking();
   final Resolver resolver = new Resolver(this);
-  final Set<Use> uses = new LinkedHashSet<>();
+
+  /// One element for each time that a relation is read.
+  final List<Use> uses = new ArrayList<>();
 
   final Set<Write> writes = new LinkedHashSet<>();
   final ColumnUses columnUses = new ColumnUses();
@@ -93,9 +95,6 @@ public final class Binder {
   @Nullable StatementContext statement;
 
   boolean readsFiles;
-
-  /// The ids of the routines and sequences that the statement itself names.
-  final Set<Integer> namedRoutines = new LinkedHashSet<>();
 
   private final Schema schema;
   private final List<SqlType> parameterTypes;
@@ -169,12 +168,6 @@ public final class Binder {
     return callsRoutines;
   }
 
-  /// Returns the ids of the routines and sequences that the statement itself names, and not a view
-  /// that it reads. The caller needs `USAGE` on their schemas.
-  public List<Integer> namedRoutines() {
-    return List.copyOf(namedRoutines);
-  }
-
   /// Binds the default of a routine's parameter.
   Scalar initial(StoredQuery text) {
     Binder own = forExpressions(schema, functions);
@@ -209,7 +202,9 @@ public final class Binder {
                 : bindQuery((Query) statement);
     columnUses.settle(view);
     for (Use use : locking.locked) {
-      writes.add(new Write(use.relation(), Privilege.UPDATE, use.through()));
+      Write need = new Write(use.relation(), Privilege.UPDATE, use.through());
+      writes.add(need);
+      columnUses.addAny(need);
     }
     return nested.isEmpty() ? command : command.with(command.source(), List.copyOf(nested));
   }
@@ -322,7 +317,7 @@ public final class Binder {
 
   /// Returns the tables and views in all `FROM` clauses.
   public List<Use> uses() {
-    return List.copyOf(uses);
+    return uses.stream().distinct().toList();
   }
 
   /// Returns the columns that need privileges.

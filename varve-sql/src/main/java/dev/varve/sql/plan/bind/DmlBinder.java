@@ -3,6 +3,7 @@ package dev.varve.sql.plan.bind;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.JoinType;
@@ -75,21 +76,8 @@ final class DmlBinder {
 
   private Command command(Rel source, Command.Change change) {
     ReturningBinder returning = new ReturningBinder(binder, statement, named, scope);
-    if (!statement.returning().isEmpty()
-        || targetFields.stream().anyMatch(field -> field.column().used())) {
-      named.require(Privilege.SELECT);
-    }
-    // The key of ON CONFLICT reveals values of columns that the statement need not name.
-    boolean upserts =
-        statement instanceof Statement.Insert insert
-            && insert.onConflict() != null
-            && !insert.onConflict().assignments().isEmpty();
-    named.requireOn(
-        Privilege.SELECT,
-        field ->
-            upserts
-                || field.column().used()
-                || returning.versions.stored().contains(field.column()));
+    named.requireSelect(
+        field -> field.column().used() || returning.versions.stored().contains(field.column()));
     return new Command(
         source,
         change,
@@ -107,7 +95,9 @@ final class DmlBinder {
   }
 
   private Command merge(Statement.Merge merge) {
-    named.require(Privilege.SELECT);
+    if (merge.clauses().stream().allMatch(clause -> clause.action() == null)) {
+      named.require(Privilege.SELECT);
+    }
     FromBinder.Source source = from.bind(merge.source(), outer, List.of());
     List<Scope.Field> both = Rels.concat(source.fields(), targetFields);
     scope = new Scope(outer, both);
@@ -162,9 +152,6 @@ final class DmlBinder {
 
   private Rel rows(Query.@Nullable From others, @Nullable Expr where) {
     Rel plan = named.source.plan();
-    if (where != null) {
-      named.require(Privilege.SELECT);
-    }
     if (others != null) {
       FromBinder.Source source = from.bind(others, outer, List.of());
       plan = new Rel.Join(JoinType.INNER, plan, source.plan(), List.of());
@@ -212,7 +199,6 @@ final class DmlBinder {
             target.table().columns().get(ordinal), each.column().position());
       }
       if (!each.path().isEmpty()) {
-        target.columns().get(ordinal).markUsed();
         Scalar part = new ExprBinder(binder, visible).bind(each.value());
         row.set(ordinal, new Paths(binder, visible).assign(row.get(ordinal), each.path(), part));
       } else {
@@ -452,14 +438,11 @@ final class DmlBinder {
   }
 
   private Command.Upsert upsert(Statement.OnConflict clause) {
-    if (!clause.assignments().isEmpty()) {
-      named.require(Privilege.SELECT);
-      if (named.hidesRows()) {
-        throw new SqlException(
-                SqlState.FEATURE_NOT_SUPPORTED,
-                "ON CONFLICT DO UPDATE could reach a row that the view hides; use MERGE")
-            .at(clause.position());
-      }
+    if (!clause.assignments().isEmpty() && named.hidesRows()) {
+      throw new SqlException(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "ON CONFLICT DO UPDATE could reach a row that the view hides; use MERGE")
+          .at(clause.position());
     }
     List<Var> proposed =
         target.table().columns().stream()
@@ -478,11 +461,22 @@ final class DmlBinder {
             ? List.of()
             : newRow(clause.assignments(), visible).stream().map(named::overStoredRow).toList();
     rowSources.values().forEach(source -> named.overStoredRow(source.query()));
-    return new Command.Upsert(
-        Arbiters.of(clause, binder, named, new Scope(null, targetFields)),
-        proposed,
-        row,
+    Scalar condition =
         named.overStoredRow(
-            Scalars.join(Op.AND, new ExprBinder(binder, visible).conditions(clause.where()))));
+            Scalars.join(Op.AND, new ExprBinder(binder, visible).conditions(clause.where())));
+    List<Index> arbiters = Arbiters.of(clause, binder, named, new Scope(null, targetFields));
+    // The key counts as read. Before 0.3.0 that of DO NOTHING did not.
+    boolean readsKey =
+        !clause.assignments().isEmpty()
+            || ((clause.constraint() != null || !clause.key().isEmpty())
+                && binder.schema().entry(target.table().id()).isStrict());
+    named.requireSelect(
+        field ->
+            named.isStored(field)
+                && (proposed.get(field.column().ordinal()).used()
+                    || (readsKey
+                        && arbiters.stream()
+                            .anyMatch(key -> key.columns().contains(field.column().ordinal())))));
+    return new Command.Upsert(arbiters, proposed, row, condition);
   }
 }

@@ -80,9 +80,8 @@ record InsteadBinder(Binder binder, Statement.Dml statement, Entry entry, Scope 
     SelectList returned =
         SelectList.bind(
             statement.returning().items(), binder, new Scope(outer, Rels.concat(stored, others)));
-    if (!statement.returning().isEmpty()) {
-      require(Privilege.SELECT);
-    }
+    requireSelect(stored);
+    assigned.forEach(position -> requireOn(Privilege.UPDATE, position));
     return new Command(
         source,
         new Command.Instead((View) entry.definition(), event, assigned, old, row, result),
@@ -92,6 +91,22 @@ record InsteadBinder(Binder binder, Statement.Dml statement, Entry entry, Scope 
 
   private void require(Privilege privilege) {
     binder.writes.add(new Write(entry.id(), privilege, 0));
+    if (privilege != Privilege.DELETE) {
+      binder.columnUses.addAny(new Write(entry.id(), privilege, 0));
+    }
+  }
+
+  private void requireOn(Privilege privilege, int position) {
+    binder.columnUses.add(new Write(entry.id(), privilege, 0), columns().get(position).name());
+  }
+
+  private void requireSelect(List<Scope.Field> fields) {
+    for (int i = 0; i < fields.size(); i++) {
+      if (fields.get(i).column().used()) {
+        require(Privilege.SELECT);
+        requireOn(Privilege.SELECT, i);
+      }
+    }
   }
 
   private Rel inserted(Statement.Insert insert, List<Scalar> row) {
@@ -119,6 +134,7 @@ record InsteadBinder(Binder binder, Statement.Dml statement, Entry entry, Scope 
       values = rows.columns();
     }
     List<Integer> positions = positions(insert, values.size());
+    positions.forEach(position -> requireOn(Privilege.INSERT, position));
     for (int i = 0; i < columns().size(); i++) {
       row.add(positions.contains(i) ? values.get(positions.indexOf(i)) : Scalars.NULL);
     }
@@ -193,9 +209,7 @@ record InsteadBinder(Binder binder, Statement.Dml statement, Entry entry, Scope 
         assigned.add(position);
       }
     }
-    if (view.fields().stream().anyMatch(field -> field.column().used())) {
-      require(Privilege.SELECT);
-    }
+    requireSelect(view.fields());
     return plan;
   }
 

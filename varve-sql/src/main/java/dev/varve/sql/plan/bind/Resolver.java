@@ -2,7 +2,6 @@ package dev.varve.sql.plan.bind;
 
 import dev.varve.sql.catalog.CounterSequence;
 import dev.varve.sql.catalog.Entry;
-import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.Routine;
@@ -117,9 +116,6 @@ final class Resolver {
   }
 
   void noteRoutine(Name name, Routine routine) {
-    if (pinned == null) {
-      binder.namedRoutines.add(routine.id());
-    }
     note(name, Form.ROUTINE, binder.schema().entry(routine.id()), List.of());
   }
 
@@ -197,9 +193,6 @@ final class Resolver {
                         : binder.schema().relation(name);
     if (entry == null || entry.id() == 0) {
       return null;
-    }
-    if (pinned == null && entry.kind() == EntryKind.SEQUENCE) {
-      binder.namedRoutines.add(entry.id());
     }
     note(type, name, Form.LITERAL, entry, List.of());
     long oid = type ? Oids.ofType(entry.id()) : Oids.of(entry.id());

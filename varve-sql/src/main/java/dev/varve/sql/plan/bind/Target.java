@@ -8,6 +8,7 @@ import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.Write;
 import dev.varve.sql.syntax.Expr;
@@ -58,6 +59,10 @@ final class Target {
     }
     if (!scan.table().isVirtual()) {
       relations.add(scan.table().id());
+    }
+    // A view's owner needs SELECT only if the statement does; see require.
+    for (int i = 1; i < relations.size(); i++) {
+      binder.uses.remove(new Use(relations.get(i), relations.get(i - 1)));
     }
     // What the views read is their owners' concern.
     scan.columns().forEach(Var::clearUsed);
@@ -135,20 +140,43 @@ final class Target {
                 "MERGE and other views cannot change a view with INSTEAD OF triggers")
             .at(name.position());
       }
-      binder.writes.add(new Write(relations.get(i), privilege, i == 0 ? 0 : relations.get(i - 1)));
+      binder.writes.add(need(i, privilege));
+      if (privilege != Privilege.DELETE) {
+        binder.columnUses.addAny(need(i, privilege));
+      }
     }
   }
 
-  /// Records that a privilege on one column, by its position in the table, will do.
-  void requireOn(Privilege privilege, int ordinal) {
-    requireOn(privilege, field -> isStored(field) && field.column().ordinal() == ordinal);
+  private Write need(int level, Privilege privilege) {
+    return new Write(relations.get(level), privilege, level == 0 ? 0 : relations.get(level - 1));
   }
 
-  /// Records that a privilege on some of the target's columns will do.
-  void requireOn(Privilege privilege, Predicate<Scope.Field> needed) {
-    if (!relations.isEmpty()) {
-      Write need = new Write(relations.getFirst(), privilege, 0);
-      fields().stream().filter(needed).forEach(field -> binder.columnUses.add(need, field.name()));
+  /// Records that a column, by its position in the table, is assigned under a privilege.
+  void requireOn(Privilege privilege, int ordinal) {
+    Var column = scan.columns().get(ordinal);
+    for (int i = 0; i < relations.size(); i++) {
+      Write need = need(i, privilege);
+      if (i > 0) {
+        binder.columnUses.add(need, column);
+      } else {
+        fields().stream()
+            .filter(field -> field.column().equals(column))
+            .forEach(field -> binder.columnUses.add(need, field.name()));
+      }
+    }
+  }
+
+  /// Records that the statement reads those of the target's columns that pass a test, if any.
+  void requireSelect(Predicate<Scope.Field> read) {
+    for (Scope.Field field : fields()) {
+      if (!relations.isEmpty() && read.test(field)) {
+        require(Privilege.SELECT);
+        binder.columnUses.add(need(0, Privilege.SELECT), field.name());
+      }
+    }
+    // The address of a row whose key a view does not show.
+    if (scan.columns().getLast().used()) {
+      require(Privilege.SELECT);
     }
   }
 

@@ -23,7 +23,7 @@ public final class Updatability {
           ? Collections.nCopies(entry.definition().columns().size(), true)
           : null;
     }
-    Binder binder = new Binder(schema, functions, List.of());
+    Binder binder = new Binder(schema.unchecked(), functions, List.of());
     Name name = new Name(schema.namespace(entry).name(), entry.name(), 0);
     try {
       Target target =

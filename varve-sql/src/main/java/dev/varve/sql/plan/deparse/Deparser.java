@@ -36,6 +36,11 @@ import java.util.stream.Collectors;
 public record Deparser(
     Schema schema, FunctionRegistry functions, TypeContext session, boolean pretty)
     implements SqlText {
+  /// A reader may see the definitions of objects in schemas that it cannot use.
+  public Deparser {
+    schema = schema.unchecked();
+  }
+
   @Override
   public String name(String name) {
     return Spelling.name(name);
