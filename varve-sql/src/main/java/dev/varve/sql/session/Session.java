@@ -22,7 +22,6 @@ import dev.varve.sql.storage.SqlMemory;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.txn.Activity;
@@ -286,7 +285,7 @@ public final class Session implements AutoCloseable {
     Statement statement = command.statement();
     Controls.verify(this, command);
     if (statement instanceof Statement.Execute execute) {
-      return executePrepared(execute, cancellation, written);
+      return ExecuteStatement.run(this, functions, execute, cancellation, written);
     }
     if (!command.isPlanned()) {
       return runUnplanned(statement);
@@ -324,31 +323,6 @@ public final class Session implements AutoCloseable {
           lastInsertId = context.generatedId();
           return result;
         });
-  }
-
-  private SqlResult executePrepared(
-      Statement.Execute execute, Cancellation cancellation, @Nullable List<Object[]> written) {
-    Command target = commands.named.target(execute);
-    Command arguments = commands.named.arguments(execute);
-    @Nullable Object[] values = {};
-    if (arguments != null) {
-      try (SqlResult result = dispatch(arguments, values, cancellation, null)) {
-        @Nullable Object[] row = PreparedStatements.onlyRow(result);
-        values = run(context -> PreparedStatements.convert(row, result.columns(), target, context));
-      }
-    }
-    return execute.into() == null
-        ? dispatch(target, values, cancellation, written)
-        : fill(execute.into(), target, values);
-  }
-
-  private SqlResult fill(
-      CatalogCommand.CreateFromQuery create, Command query, @Nullable Object[] values) {
-    return FixedResult.count(
-        run(
-            c ->
-                DdlExecutor.create(
-                    c, functions, create, query.plan(c, functions, values), values)));
   }
 
   private SqlResult runUnplanned(Statement statement) {

@@ -10,6 +10,8 @@ import dev.varve.sql.storage.SegmentEncoder.Encoded;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.ModeLock;
 import dev.varve.sql.txn.WriteSet;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +49,7 @@ final class OpenTables {
       known.hold = locks.forStatement(SpaceState.of(known.writes), mode, known.hold);
       return known;
     }
-    SqlTransaction.requireStored(table);
+    requireStored(table);
     SpaceState state = transaction.state(table.space());
     ModeLock.Hold hold = locks.forStatement(state, mode, null);
     WriteSet writes = transaction.writes(state);
@@ -154,5 +156,11 @@ final class OpenTables {
       seriesChanges = new HashMap<>(2);
     }
     return seriesChanges.computeIfAbsent(series, _ -> new SeriesChanges());
+  }
+
+  static void requireStored(Table table) {
+    if (table.isVirtual()) {
+      throw new SqlException(SqlState.WRONG_OBJECT_TYPE, table.name() + " is read-only");
+    }
   }
 }

@@ -145,7 +145,7 @@ public final class SchemaEditor {
   }
 
   private Table lock(Table table, boolean ignoresRefresh) {
-    SqlTransaction.requireStored(table);
+    OpenTables.requireStored(table);
     transaction.nesting.requireUnused(table);
     transaction.deferred.settleBeforeAltering(context, table);
     locks.exclusive(table.id(), false);

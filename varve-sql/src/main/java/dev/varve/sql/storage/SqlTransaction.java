@@ -277,7 +277,6 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
 
   /// Returns the exception to throw when something has changed since the snapshot.
   RuntimeException conflict() {
-
     return hasFixedSnapshot()
         ? new SqlException(
             SqlState.SERIALIZATION_FAILURE,
@@ -361,12 +360,6 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
     return tables.rows(table, schema, mode);
   }
 
-  static void requireStored(Table table) {
-    if (table.isVirtual()) {
-      throw new SqlException(SqlState.WRONG_OBJECT_TYPE, table.name() + " is read-only");
-    }
-  }
-
   @Override
   protected void reserve(long bytes) {
     memory.charge(bytes);
@@ -437,13 +430,7 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
     boolean durable = false;
     try {
       // A procedure commits under its caller's check, which must not stop the commit halfway.
-      var _ =
-          WorkMeter.run(
-              null,
-              () -> {
-                commitChanges();
-                return true;
-              });
+      WorkMeter.runUnchecked(this::commitChanges);
       if (ticket != null) {
         // A message may speak of anything that the transaction has read.
         store.observeAll(interrupts);

@@ -34,7 +34,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -395,20 +394,8 @@ public sealed class StatementContext extends CallingContext implements AutoClose
       return cursor(
           table, spatial.search(this, table, index, function, constants, columns), columns);
     }
-    Set<byte[]> found = new TreeSet<>(Arrays::compareUnsigned);
-    long budget = store().options().memory().bytes() / 32;
-    for (KeyRange terms : indexKind(index).search(index, function, constants)) {
-      try (Entries entries = entries(index.space(), Keys.terms(index, terms), false)) {
-        while (entries.next()) {
-          checkCancelled();
-          budget -= found.add(entries.value().toArray()) ? entries.value().length() + 64 : 0;
-          if (budget < 0) {
-            return scan(table, columns);
-          }
-        }
-      }
-    }
-    return fetch(table, found, columns);
+    Set<byte[]> found = TermKeys.find(this, index, function, constants);
+    return found == null ? scan(table, columns) : fetch(table, found, columns);
   }
 
   /// Returns the registered kind of this name if it is a derived one, or null.

@@ -32,7 +32,7 @@ public final class TransactionLocks {
   /// latest state at any isolation level. Returns false if the table has been replaced.
   public boolean lock(Table table, LockMode mode, boolean wait) {
     transaction.requireOpen();
-    SqlTransaction.requireStored(table);
+    OpenTables.requireStored(table);
     SpaceState state = transaction.store.find(table.space());
     if (state == null) {
       if (isCurrent(table) && transaction.hasFixedSnapshot()) {

@@ -52,6 +52,17 @@ public final class WorkMeter {
     }
   }
 
+  /// Runs work that no check may stop.
+  public static void runUnchecked(Runnable work) {
+    var _ =
+        run(
+            null,
+            () -> {
+              work.run();
+              return true;
+            });
+  }
+
   /// Returns the current thread's check, for another thread that shares the work.
   public static @Nullable Runnable currentCheck() {
     return OWN.get().check;

@@ -1,0 +1,47 @@
+package dev.varve.sql.session;
+
+import dev.varve.sql.ddl.DdlExecutor;
+import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.storage.Cancellation;
+import dev.varve.sql.syntax.CatalogCommand;
+import dev.varve.sql.syntax.Statement;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Runs `EXECUTE`: evaluates its arguments, then runs the prepared statement or fills a new table
+/// with its rows.
+final class ExecuteStatement {
+  private ExecuteStatement() {}
+
+  static SqlResult run(
+      Session session,
+      FunctionRegistry functions,
+      Statement.Execute execute,
+      Cancellation cancellation,
+      @Nullable List<Object[]> written) {
+    Command target = session.commands.named.target(execute);
+    @Nullable Object[] values = arguments(session, execute, target, cancellation);
+    CatalogCommand.CreateFromQuery create = execute.into();
+    if (create == null) {
+      return session.dispatch(target, values, cancellation, written);
+    }
+    return FixedResult.count(
+        session.run(
+            c ->
+                DdlExecutor.create(
+                    c, functions, create, target.plan(c, functions, values), values)));
+  }
+
+  private static @Nullable Object[] arguments(
+      Session session, Statement.Execute execute, Command target, Cancellation cancellation) {
+    Command arguments = session.commands.named.arguments(execute);
+    if (arguments == null) {
+      return new Object[0];
+    }
+    try (SqlResult result = session.dispatch(arguments, new Object[0], cancellation, null)) {
+      @Nullable Object[] row = PreparedStatements.onlyRow(result);
+      return session.run(
+          context -> PreparedStatements.convert(row, result.columns(), target, context));
+    }
+  }
+}
