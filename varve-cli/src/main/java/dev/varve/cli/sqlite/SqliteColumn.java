@@ -10,15 +10,27 @@ import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.math.BigDecimal;
 import java.util.Locale;
-import java.util.regex.Pattern;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A column of a SQLite table. SQLite does not enforce declared types, so a column gets the type
 /// that its declaration suggests only if all its values fit.
 final class SqliteColumn {
   private static final long EXACT_DOUBLE_MAX = 1L << 53;
-  private static final Pattern OFFSET = Pattern.compile(".*:.*(Z|[+-]\\d\\d(:?\\d\\d)?)");
-  private static final Pattern NANOSECONDS = Pattern.compile(".*\\.\\d{6}0*[1-9].*");
+
+  /// Text that is not valid UTF-8, which SQLite stores without complaint.
+  static final class RawText {
+    final byte[] bytes;
+
+    RawText(byte[] bytes) {
+      this.bytes = bytes;
+    }
+
+    @Override
+    public String toString() {
+      return new String(bytes, UTF_8);
+    }
+  }
 
   /// The name in SQLite.
   final String source;
@@ -34,6 +46,14 @@ final class SqliteColumn {
   final String declared;
   boolean hasNull;
   long largest;
+  boolean hasRawText;
+
+  /// The default, if it is of a kind that can be kept.
+  @Nullable SqliteDefault defaultValue;
+
+  /// Whether a timestamp was written in another zone than UTC.
+  private boolean hasOffset;
+
   private boolean hasInteger;
   private boolean hasHugeInteger;
   private boolean hasReal;
@@ -82,22 +102,43 @@ final class SqliteColumn {
         hasText = true;
         ofText = ofText == null ? null : fit(text, ofText);
       }
+      case RawText _ -> {
+        hasText = true;
+        hasRawText = true;
+      }
       default -> hasBlob = true;
     }
   }
 
-  private static @Nullable SqlType fit(String text, SqlType type) {
-    boolean isDate = type.equals(SqlType.DATE) || type.equals(SqlType.TIMESTAMP);
-    SqlType wider =
-        !isDate || !text.contains(":")
-            ? type
-            : OFFSET.matcher(text).matches() ? SqlType.TIMESTAMPTZ : SqlType.TIMESTAMP;
+  /// Lets a default widen a date or time type. One that does not fit leaves the type alone.
+  void observeDefault(@Nullable SqliteDefault given) {
+    defaultValue = given;
+    if (given != null && given.value() instanceof String text && ofText != null) {
+      ofText = Objects.requireNonNullElse(fit(text, ofText), ofText);
+    }
+  }
+
+  private @Nullable SqlType fit(String text, SqlType type) {
     try {
-      var _ = FileValues.parse(text, wider);
-      return !type.isJson() && NANOSECONDS.matcher(text).matches() ? null : wider;
+      SqlType wider = SqliteTimes.isTemporal(type) ? SqliteTimes.widen(text, type) : type;
+      if (wider != null) {
+        var _ = SqliteTimes.parse(text, wider);
+        hasOffset = hasOffset || (SqliteTimes.isTimestamp(wider) && SqliteTimes.isShifted(text));
+      }
+      return wider;
     } catch (SqlException _) {
       return null;
     }
+  }
+
+  /// Returns whether a column of this type keeps only the instant of some value or of the default.
+  boolean losesOffsets(SqlType type) {
+    return hasOffset && SqliteTimes.isTimestamp(type);
+  }
+
+  /// Returns whether a collation, in upper case, changes how the values compare.
+  boolean isAffectedBy(String collation) {
+    return !collation.equals("BINARY") && (hasText || type().equals(SqlType.TEXT));
   }
 
   /// Returns whether the values are of kinds that only text or bytes can hold together.
@@ -107,17 +148,17 @@ final class SqliteColumn {
 
   SqlType type() {
     boolean isBoolean = declared.startsWith("BOOL");
-    if (hasBlob) {
+    if (hasBlob || hasRawText) {
       return SqlType.BYTES;
     }
     if (hasText) {
       return ofText == null || isMixed() ? SqlType.TEXT : ofText;
     }
-    if (declared.matches("(?s)(DEC|NUMERIC|MONEY).*") || (hasReal && hasHugeInteger)) {
-      return hasInfinity ? SqlType.DOUBLE : SqlType.DECIMAL;
+    if (declared.matches("(?s)(DEC|NUMERIC|MONEY).*")) {
+      return hasInfinity && !hasHugeInteger ? SqlType.DOUBLE : SqlType.DECIMAL;
     }
     if (hasReal || declared.matches("(?s).*(REAL|FLOA|DOUB).*")) {
-      return SqlType.DOUBLE;
+      return hasHugeInteger ? SqlType.DECIMAL : SqlType.DOUBLE;
     }
     if (hasInteger || declared.contains("INT")) {
       return isBoolean && onlyBits ? SqlType.BOOLEAN : SqlType.BIGINT;
@@ -125,17 +166,23 @@ final class SqliteColumn {
     return ofText != null ? ofText : declared.contains("BLOB") ? SqlType.BYTES : SqlType.TEXT;
   }
 
-  /// Converts a value of SQLite's driver, and rejects one that an exact type would round.
+  /// Converts a value of SQLite's driver, and rejects one that the type would change.
   static @Nullable Object convert(@Nullable Object value, SqlType type) {
     Object given = value instanceof Integer small ? Long.valueOf(small) : value;
     if (given == null) {
       return null;
     }
+    if (given instanceof RawText raw) {
+      if (!type.equals(SqlType.BYTES)) {
+        throw new SqlException(SqlState.DATA_EXCEPTION, "the text is not valid UTF-8");
+      }
+      return raw.bytes;
+    }
     if (type.equals(SqlType.BYTES)) {
       return given instanceof byte[] ? given : Values.toText(given).getBytes(UTF_8);
     }
     if (given instanceof String text) {
-      return Casts.convert(FileValues.parse(text, type), type);
+      return convertText(text, type);
     }
     if (type.equals(SqlType.BOOLEAN) && given instanceof Long bit && (bit == 0 || bit == 1)) {
       return bit == 1;
@@ -146,8 +193,29 @@ final class SqliteColumn {
         && !type.isFloat()
         && Double.isFinite(real)
         && Values.compare(stored, BigDecimal.valueOf(real)) != 0) {
-      throw new SqlException(SqlState.DATA_EXCEPTION, real + " does not fit type " + type);
+      throw doesNotFit(real, type);
+    }
+    if (given instanceof Long integer
+        && type.isFloat()
+        && stored instanceof Number number
+        && new BigDecimal(number.doubleValue()).compareTo(BigDecimal.valueOf(integer)) != 0) {
+      throw doesNotFit(integer, type);
     }
     return stored;
+  }
+
+  private static Object convertText(String text, SqlType type) {
+    Object parsed = SqliteTimes.parse(text, type);
+    Object stored = Casts.convert(parsed, type);
+    boolean isTemporal = SqliteTimes.isTemporal(type);
+    if (((isTemporal || type.isNumeric()) && Values.compare(parsed, stored) != 0)
+        || (isTemporal && !SqliteTimes.holds(type, text))) {
+      throw doesNotFit(text, type);
+    }
+    return stored;
+  }
+
+  private static SqlException doesNotFit(Object value, SqlType type) {
+    return new SqlException(SqlState.DATA_EXCEPTION, value + " does not fit type " + type);
   }
 }

@@ -7,7 +7,11 @@ import java.io.Reader;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,7 +25,9 @@ final class SqliteDump {
       (int) Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 16);
   private static final Pattern FIRST_WORD = Pattern.compile("[A-Za-z]*");
   private static final Pattern TRIGGER =
-      Pattern.compile("(?i)CREATE\\s+(?:TEMP\\w*\\s+)?TRIGGER\\s+(?:IF NOT EXISTS\\s+)?(\\S+)");
+      Pattern.compile(
+          "(?i)CREATE\\s+(?:TEMP\\w*\\s+)?TRIGGER\\s+(?:IF NOT EXISTS\\s+)?"
+              + "(\"[^\"]*\"|'[^']*'|`[^`]*`|\\[[^]]*]|\\S+)");
   private static final Pattern TRIGGER_END = Pattern.compile("(?i);\\s*END\\s*$");
   private static final Pattern INTERNAL =
       Pattern.compile(
@@ -30,6 +36,10 @@ final class SqliteDump {
   private final Reader in;
   private final String name;
   private final Consumer<String> notes;
+
+  /// The statement that creates each virtual table, by name.
+  private final Map<String, String> virtualTables = new LinkedHashMap<>();
+
   private long line = 1;
   private long firstLine;
   private int ahead = -1;
@@ -68,6 +78,37 @@ final class SqliteDump {
     if (inTransaction) {
       throw invalid("the dump ends before its COMMIT, so it is incomplete");
     }
+    declareVirtualTables(target);
+  }
+
+  /// A dump writes a virtual table into the schema, and fills the tables that store it.
+  private void noteVirtualTable(String insert) {
+    List<SqliteToken> values = SqliteToken.split(SqliteToken.split(insert).getLast().text());
+    List<String> texts =
+        values.stream()
+            .filter(token -> token.kind() == SqliteToken.Kind.QUOTED)
+            .map(SqliteToken::text)
+            .toList();
+    if (texts.size() == 4 && texts.getLast().startsWith("CREATE VIRTUAL TABLE ")) {
+      virtualTables.put(texts.get(1), texts.getLast());
+    } else {
+      notes.accept("warning: left out line " + firstLine + ", which changes SQLite's own schema");
+    }
+  }
+
+  private void declareVirtualTables(Connection target) throws SQLException {
+    try (Statement pragmas = target.createStatement()) {
+      pragmas.execute("PRAGMA writable_schema = ON");
+      try (PreparedStatement insert =
+          target.prepareStatement("INSERT INTO sqlite_schema VALUES ('table', ?1, ?1, 0, ?2)")) {
+        for (Map.Entry<String, String> table : virtualTables.entrySet()) {
+          insert.setString(1, table.getKey());
+          insert.setString(2, table.getValue());
+          insert.execute();
+        }
+      }
+      pragmas.execute("PRAGMA writable_schema = RESET");
+    }
   }
 
   /// These hold no rows, and may need an application's own functions or collations.
@@ -90,8 +131,13 @@ final class SqliteDump {
           return false;
         }
         Matcher internal = INTERNAL.matcher(sql);
-        return !internal.lookingAt()
-            || (internal.group(1).equals("sequence") && !first.equals("CREATE"));
+        if (!internal.lookingAt()) {
+          return true;
+        }
+        if (first.equals("INSERT") && internal.group(1).matches("schema|master")) {
+          noteVirtualTable(sql);
+        }
+        return internal.group(1).equals("sequence") && !first.equals("CREATE");
       }
       default -> throw invalid("this is not a statement of a SQLite dump");
     }

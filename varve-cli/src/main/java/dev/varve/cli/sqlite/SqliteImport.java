@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Loads all tables of a SQLite database or dump, or one of them.
 ///
@@ -53,7 +54,7 @@ public final class SqliteImport {
       try {
         SqliteSchema schema = new SqliteSchema(file, session, listener::note);
         List<Loaded> outcome = new ArrayList<>();
-        for (Map.Entry<String, String> table : choose(file, input.name()).entrySet()) {
+        for (Map.Entry<SqliteObject, String> table : choose(file, input.name()).entrySet()) {
           if (outcome.isEmpty() || outcome.getLast().complete()) {
             outcome.add(load(file, table.getKey(), table.getValue(), schema));
           }
@@ -80,27 +81,24 @@ public final class SqliteImport {
   }
 
   /// Returns the target of each table to load.
-  private Map<String, String> choose(SqliteFile file, String name) throws SQLException {
-    List<List<String>> objects =
-        file.rows(
-            "SELECT s.name, coalesce(l.type, s.type) FROM sqlite_schema s LEFT JOIN"
-                + " pragma_table_list l ON l.schema = 'main' AND l.name = s.name AND s.type ="
-                + " 'table' WHERE s.type <> 'index' AND s.name NOT LIKE 'sqlite!_%' ESCAPE '!'"
-                + " ORDER BY s.rowid");
-    List<String> tables =
-        objects.stream().filter(o -> o.get(1).equals("table")).map(List::getFirst).toList();
+  private Map<SqliteObject, String> choose(SqliteFile file, String name) throws SQLException {
+    List<SqliteObject> objects = SqliteObject.all(file);
+    List<SqliteObject> tables = objects.stream().filter(SqliteObject::hasRows).toList();
     if (tables.isEmpty()) {
+      objects.forEach(this::leaveOut);
       throw new UsageException(name + " has no tables");
     }
     if (settings.table() != null) {
-      return Map.of(find(tables, settings.table(), name), settings.table());
+      SqliteObject table = find(objects, tables, settings.table(), name);
+      objects.stream().filter(object -> object.isTriggerOn(table)).forEach(this::leaveOut);
+      return Map.of(table, settings.table());
     }
-    Map<String, String> targets = new LinkedHashMap<>();
+    Map<SqliteObject, String> targets = new LinkedHashMap<>();
     Set<String> used = new HashSet<>();
-    for (String table : tables) {
-      String target = TableLoader.sqlName(table);
+    for (SqliteObject table : tables) {
+      String target = TableLoader.sqlName(table.name());
       for (int n = 2; !used.add(target); n++) {
-        target = TableLoader.sqlName(table) + "_" + n;
+        target = TableLoader.sqlName(table.name()) + "_" + n;
       }
       if (session.schema().findRelation(new Name(target, -1)) != null) {
         throw new UsageException(
@@ -109,57 +107,77 @@ public final class SqliteImport {
       }
       targets.put(table, target);
     }
-    for (List<String> object : objects) {
-      if (!object.get(1).matches("table|shadow")) {
-        listener.note(
-            "left out the "
-                + object.get(1).replace("virtual", "virtual table")
-                + " "
-                + object.getFirst());
-      }
-    }
+    objects.stream().filter(object -> !object.hasRows()).forEach(this::leaveOut);
     return targets;
   }
 
-  private static String find(List<String> tables, String wanted, String file) {
-    String bare = wanted.substring(wanted.indexOf('.') + 1);
-    int index = RecordReader.indexOf(tables, bare);
-    if (index < 0) {
-      index =
-          tables.size() == 1 ? 0 : tables.stream().map(TableLoader::sqlName).toList().indexOf(bare);
-    }
-    if (index < 0) {
-      throw new UsageException(
-          "%s has no table '%s' (varve import loads all its tables); %s"
-              .formatted(file, bare, Nearest.hint(bare, tables)));
-    }
-    return tables.get(index);
+  private void leaveOut(SqliteObject object) {
+    listener.note("left out " + object.describe());
   }
 
-  private Loaded load(SqliteFile file, String source, String target, SqliteSchema schema)
+  /// Returns the table of that name. A file's only table can be loaded under any other name.
+  private static SqliteObject find(
+      List<SqliteObject> objects, List<SqliteObject> tables, String wanted, String file) {
+    String bare = wanted.substring(wanted.indexOf('.') + 1);
+    SqliteObject table = named(tables, bare);
+    if (table != null) {
+      return table;
+    }
+    SqliteObject other =
+        named(objects.stream().filter(each -> !each.kind().equals("trigger")).toList(), bare);
+    if (other != null) {
+      throw new UsageException(
+          other.describe() + " cannot be loaded; in SQLite, copy its rows to a table first");
+    }
+    List<SqliteObject> ordinary = tables.stream().filter(SqliteObject::isTable).toList();
+    if (ordinary.size() == 1 || tables.size() == 1) {
+      return (ordinary.isEmpty() ? tables : ordinary).getFirst();
+    }
+    throw new UsageException(
+        "%s has no table '%s' (varve import loads all its tables); %s"
+            .formatted(
+                file, bare, Nearest.hint(bare, tables.stream().map(SqliteObject::name).toList())));
+  }
+
+  private static @Nullable SqliteObject named(List<SqliteObject> objects, String wanted) {
+    List<String> names = objects.stream().map(SqliteObject::name).toList();
+    int index = RecordReader.indexOf(names, wanted);
+    if (index < 0) {
+      index = names.stream().map(TableLoader::sqlName).toList().indexOf(wanted);
+    }
+    return index < 0 ? null : objects.get(index);
+  }
+
+  private static List<SqliteColumn> columns(SqliteFile file, String table) throws SQLException {
+    String query =
+        "SELECT name, type, \"notnull\", dflt_value, pk FROM pragma_table_xinfo(?) WHERE hidden <>"
+            + " 1 ORDER BY cid";
+    List<SqliteColumn> columns = new ArrayList<>();
+    for (List<String> c : file.rows(query, table)) {
+      SqliteColumn column =
+          new SqliteColumn(
+              c.get(0), c.get(1), c.get(2).equals("1"), c.get(3), Integer.parseInt(c.get(4)));
+      column.observeDefault(SqliteDefault.of(file, column.defaultSql));
+      columns.add(column);
+    }
+    return columns;
+  }
+
+  private Loaded load(SqliteFile file, SqliteObject object, String target, SqliteSchema schema)
       throws IOException, SQLException {
-    List<SqliteColumn> columns =
-        file
-            .rows(
-                "SELECT name, type, \"notnull\", dflt_value, pk FROM pragma_table_xinfo(?) ORDER BY"
-                    + " cid",
-                source)
-            .stream()
-            .map(
-                c ->
-                    new SqliteColumn(
-                        c.get(0),
-                        c.get(1),
-                        c.get(2).equals("1"),
-                        c.get(3),
-                        Integer.parseInt(c.get(4))))
-            .toList();
+    String source = object.name();
+    List<SqliteColumn> columns = columns(file, source);
+    if (!object.isTable()) {
+      listener.note(
+          "left out the %s index of %s, but not its rows"
+              .formatted(object.module(), object.describe()));
+    }
     Name name = session.schema().typedName(target);
     boolean isNew = session.schema().findTable(name) == null;
     TableLoader loader = new TableLoader(session, target).limit(settings.limit());
     try (SqliteRows rows = new SqliteRows(file, source, columns, listener, rejections)) {
       rows.profile(columns);
-      rows.targets = columns.stream().map(column -> target(column, loader)).toList();
+      rows.targets = columns.stream().map(column -> target(source, column, loader)).toList();
       List<String> names = rows.targets.stream().map(Column::name).toList();
       ResumableRows resumable =
           new ResumableRows(
@@ -173,7 +191,7 @@ public final class SqliteImport {
               listener::note);
       if (isNew && session.schema().findTable(name) != null) {
         created.add(name.sql());
-        schema.add(new SqliteSchema.Created(source, name.sql(), columns, names));
+        schema.add(new SqliteTable(source, name, columns, names, object.rules()));
       }
       return new Loaded(
           loader.table(),
@@ -183,10 +201,19 @@ public final class SqliteImport {
     }
   }
 
-  private Column target(SqliteColumn column, TableLoader loader) {
+  private Column target(String source, SqliteColumn column, TableLoader loader) {
     String name = loader.addColumn(column.source, false);
     SqlType type = loader.existingType(name);
-    if (type == null && column.isMixed()) {
+    if (column.losesOffsets(type == null ? column.type() : type)) {
+      listener.note(
+          "warning: left out the UTC offsets of %s.%s, but not the instants"
+              .formatted(source, column.source));
+    }
+    if (type == null && column.hasRawText) {
+      listener.note(
+          "warning: column %s of %s becomes bytea because some of its text is not valid UTF-8"
+              .formatted(name, loader.table()));
+    } else if (type == null && column.isMixed()) {
       listener.note(
           "column %s of %s becomes %s because its values have several types"
               .formatted(name, loader.table(), column.type()));

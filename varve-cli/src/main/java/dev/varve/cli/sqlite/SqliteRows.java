@@ -7,6 +7,7 @@ import dev.varve.sql.load.Fingerprint;
 import dev.varve.sql.load.ResumableRows;
 import dev.varve.sql.type.SqlException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -75,13 +76,25 @@ final class SqliteRows implements ResumableRows.Source, AutoCloseable {
         return false;
       }
       for (int i = 0; i < row.length; i++) {
-        row[i] = result.getObject(i + 1);
+        row[i] = read(i + 1);
       }
     } catch (SQLException e) {
       throw file.failure(e);
     }
     done++;
     return true;
+  }
+
+  /// The driver replaces bytes that are not UTF-8.
+  private @Nullable Object read(int column) throws SQLException {
+    Object value = result.getObject(column);
+    if (value instanceof String text && text.indexOf('\ufffd') >= 0) {
+      byte[] bytes = result.getBytes(column);
+      return Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8))
+          ? text
+          : new SqliteColumn.RawText(bytes);
+    }
+    return value;
   }
 
   @Override
