@@ -200,7 +200,7 @@ final class ServerFilesTest {
     }
   }
 
-  private record Administrator() implements Principal {
+  record Administrator() implements Principal {
     @Override
     public String name() {
       return "default";

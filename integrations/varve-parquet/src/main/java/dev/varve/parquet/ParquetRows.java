@@ -7,8 +7,8 @@ import dev.varve.kv.UsageException;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlException;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -28,8 +28,10 @@ import org.apache.parquet.hadoop.ParquetFileReader;
 import org.apache.parquet.hadoop.metadata.BlockMetaData;
 import org.apache.parquet.hadoop.metadata.ColumnChunkMetaData;
 import org.apache.parquet.io.ColumnIOFactory;
+import org.apache.parquet.io.InputFile;
 import org.apache.parquet.io.LocalInputFile;
 import org.apache.parquet.io.RecordReader;
+import org.apache.parquet.io.SeekableInputStream;
 import org.apache.parquet.schema.GroupType;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.Type;
@@ -50,19 +52,24 @@ final class ParquetRows implements AutoCloseable {
 
   ParquetRows(Path file) throws IOException {
     this.file = file;
-    checkMagic();
     ParquetReadOptions options =
         ParquetReadOptions.builder(new PlainParquetConfiguration())
             .withCodecFactory(new PageCodecs())
             .withUseHadoopVectoredIo(false)
             .usePageChecksumVerification()
             .build();
-    reader = guarded(() -> ParquetFileReader.open(new LocalInputFile(file), options));
+    // An interrupt would close the channel of an ordinary file.
+    InputFile input =
+        file.getFileSystem().equals(FileSystems.getDefault())
+            ? new LocalInputFile(file)
+            : new ChannelFile(file);
+    checkMagic(input);
+    reader = guarded(() -> ParquetFileReader.open(input, options));
     schema = schema();
     groups = reader.getRowGroups().iterator();
   }
 
-  private void checkMagic() throws IOException {
+  private void checkMagic(InputFile input) throws IOException {
     if (!Files.exists(file)) {
       throw new NoSuchFileException(file.toString());
     }
@@ -73,7 +80,7 @@ final class ParquetRows implements AutoCloseable {
     if (!Files.isReadable(file)) {
       throw new AccessDeniedException(file.toString());
     }
-    try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
+    try (SeekableInputStream in = input.newStream()) {
       String head = magic(in, 0);
       if (head.equals("PARE")) {
         throw new UsageException(file + " uses Parquet's encryption, which is not supported");
@@ -81,13 +88,13 @@ final class ParquetRows implements AutoCloseable {
       if (!head.equals("PAR1")) {
         throw new UsageException(file + " is not a Parquet file: it does not start with PAR1");
       }
-      if (in.length() < 12 || !magic(in, in.length() - 4).equals("PAR1")) {
+      if (input.getLength() < 12 || !magic(in, input.getLength() - 4).equals("PAR1")) {
         throw new UsageException(file + " is incomplete: its Parquet footer is missing");
       }
     }
   }
 
-  private static String magic(RandomAccessFile in, long position) throws IOException {
+  private static String magic(SeekableInputStream in, long position) throws IOException {
     byte[] bytes = new byte[4];
     in.seek(position);
     return new String(bytes, 0, Math.max(0, in.read(bytes)), ISO_8859_1);

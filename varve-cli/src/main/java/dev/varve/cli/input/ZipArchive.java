@@ -1,6 +1,5 @@
 package dev.varve.cli.input;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.varve.cli.text.Nearest;
 import dev.varve.kv.UsageException;
@@ -17,7 +16,6 @@ import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
-import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 
 /// A zip archive whose entries are read as streams. Their names are never used as paths.
@@ -33,24 +31,14 @@ public final class ZipArchive implements Closeable {
           "ppt/presentation.xml", "a PowerPoint presentation",
           "Index/Document.iwa", "a Numbers or Pages document");
 
-  private final ZipFile zip;
+  private final ZipEntries zip;
   private final String name;
 
   /// Opens a file, which messages call `name`.
   public ZipArchive(Path file, String name) throws IOException {
     this.name = name;
-    ZipFile opened;
     try {
-      opened = new ZipFile(file.toFile());
-    } catch (ZipException _) {
-      opened = openWithOldNames(file);
-    }
-    zip = opened;
-  }
-
-  private ZipFile openWithOldNames(Path file) throws IOException {
-    try {
-      return new ZipFile(file.toFile(), ISO_8859_1);
+      zip = ZipEntries.of(file);
     } catch (ZipException e) {
       String reason = String.valueOf(e.getMessage());
       if (reason.contains("encrypted") || reason.contains("compression method")) {
@@ -80,7 +68,7 @@ public final class ZipArchive implements Closeable {
 
   /// Returns the entries that are not directories.
   public List<? extends ZipEntry> files() {
-    return zip.stream().filter(entry -> !entry.isDirectory()).toList();
+    return zip.all().stream().filter(entry -> !entry.isDirectory()).toList();
   }
 
   /// Returns the named entry, or else the only file, or else the only one with a known extension.
@@ -88,7 +76,7 @@ public final class ZipArchive implements Closeable {
   public ZipEntry choose(@Nullable String wanted, Predicate<String> isData) {
     DOCUMENTS.forEach(
         (marker, kind) -> {
-          if (zip.getEntry(marker) != null) {
+          if (files().stream().anyMatch(entry -> entry.getName().equals(marker))) {
             throw new UsageException(name + " is " + kind + "; save its data as xlsx or CSV");
           }
         });
@@ -102,10 +90,10 @@ public final class ZipArchive implements Closeable {
             .filter(wanted == null ? isData : each -> each.endsWith("/" + wanted))
             .toList();
     if (wanted != null && names.contains(wanted)) {
-      return zip.getEntry(wanted);
+      return entry(wanted);
     }
     if (data.size() == 1 || (wanted == null && names.size() == 1)) {
-      return zip.getEntry((data.isEmpty() ? names : data).getFirst());
+      return entry((data.isEmpty() ? names : data).getFirst());
     }
     if (wanted != null) {
       throw new UsageException(
@@ -122,10 +110,15 @@ public final class ZipArchive implements Closeable {
             + (shown.size() > NAMES_SHOWN ? ", ..." : ""));
   }
 
+  /// Of entries with one name, the last counts.
+  private ZipEntry entry(String wanted) {
+    return files().stream().filter(entry -> entry.getName().equals(wanted)).toList().getLast();
+  }
+
   /// Opens an entry. The stream fails at its end if the checksum differs.
   public InputStream open(ZipEntry entry) throws IOException {
     try {
-      return new Verified(zip.getInputStream(entry), entry.getCrc());
+      return new Verified(zip.opener().open(entry), entry.getCrc());
     } catch (ZipException e) {
       throw corrupt(e);
     }
@@ -156,6 +149,6 @@ public final class ZipArchive implements Closeable {
 
   @Override
   public void close() throws IOException {
-    zip.close();
+    zip.file().close();
   }
 }

@@ -10,6 +10,7 @@ import dev.varve.cli.workbook.Workbook;
 import dev.varve.kv.UsageException;
 import dev.varve.mcap.RecordingFormat;
 import dev.varve.server.sql.FileLoader.Listener;
+import dev.varve.server.sql.SpillPath;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -225,8 +226,13 @@ public final class InputFile implements AutoCloseable {
     restart(Files.newInputStream(csv), Files.size(csv), csv);
   }
 
-  /// Returns a new, empty file that is deleted with this input.
+  /// Returns a new, empty file that is deleted with this input. It is encrypted if the input is.
   public Path newFile() throws IOException {
+    if (file instanceof SpillPath upload) {
+      SpillPath another = upload.createAnother();
+      open.addLast(another);
+      return another;
+    }
     if (scratch == null) {
       scratch = TemporaryDirectory.make("varve-load");
       open.addLast(scratch::close);

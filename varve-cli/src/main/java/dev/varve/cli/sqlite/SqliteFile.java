@@ -6,6 +6,7 @@ import dev.varve.cli.input.Inputs;
 import dev.varve.cli.input.Signature;
 import dev.varve.cli.load.InputFile;
 import dev.varve.kv.UsageException;
+import dev.varve.mcap.file.SqliteMemory;
 import dev.varve.server.sql.FileLoader.Listener;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -40,9 +41,11 @@ public final class SqliteFile implements AutoCloseable {
 
   final Connection connection;
   private final InputFile input;
+  private final boolean inMemory;
   private @Nullable RuntimeException stop;
 
-  private SqliteFile(InputFile input, Connection connection) {
+  private SqliteFile(InputFile input, Connection connection, boolean inMemory) {
+    this.inMemory = inMemory;
     this.input = input;
     this.connection = connection;
   }
@@ -56,9 +59,20 @@ public final class SqliteFile implements AutoCloseable {
     byte[] head = Inputs.peek(input.stream(), WRITE_VERSION + 1);
     boolean hasLog = head.length > WRITE_VERSION && head[WRITE_VERSION] == 2;
     Path path = isDatabase ? input.path() : input.newFile();
-    // Opening a database in WAL mode would otherwise create files in its directory.
-    String mode = !isDatabase ? "" : hasLog && !hasPendingLog(path) ? "?immutable=1" : "?mode=ro";
-    SqliteFile file = new SqliteFile(input, connect(path, mode, input.name()));
+    boolean inMemory = SqliteMemory.isNeededFor(path);
+    Connection connection;
+    if (inMemory) {
+      try {
+        connection = isDatabase ? SqliteMemory.copyOf(path) : SqliteMemory.empty();
+      } catch (SQLException e) {
+        throw unreadable(input.name(), e);
+      }
+    } else {
+      // Opening a database in WAL mode would otherwise create files in its directory.
+      String mode = !isDatabase ? "" : hasLog && !hasPendingLog(path) ? "?immutable=1" : "?mode=ro";
+      connection = connect(path, mode, input.name());
+    }
+    SqliteFile file = new SqliteFile(input, connection, inMemory);
     try {
       file.restrict(listener);
       if (!isDatabase) {
@@ -152,9 +166,14 @@ public final class SqliteFile implements AutoCloseable {
 
   /// A dump's statements could generate any amount of data. The limit grows as a pipe is read.
   private void limitSize() throws SQLException {
-    long pages = Math.clamp(input.expansion().limit() / PAGE_BYTES, 1, Integer.MAX_VALUE);
+    long bytes = isLimitedByMemory() ? SqliteMemory.BYTES_MAX : input.expansion().limit();
+    long pages = Math.clamp(bytes / PAGE_BYTES, 1, Integer.MAX_VALUE);
     rows("PRAGMA max_page_count = " + pages);
     rows("PRAGMA temp.max_page_count = " + pages);
+  }
+
+  private boolean isLimitedByMemory() {
+    return inMemory && SqliteMemory.BYTES_MAX < input.expansion().limit();
   }
 
   /// Runs a statement and returns its rows as text, with the empty string for NULL.
@@ -189,6 +208,9 @@ public final class SqliteFile implements AutoCloseable {
       throw stop;
     }
     if (cause.getErrorCode() == SQLiteErrorCode.SQLITE_FULL.code) {
+      if (isLimitedByMemory()) {
+        throw SqliteMemory.tooLarge();
+      }
       throw new UsageException(
           "the temporary directory is full, or " + input.expansion().exceeded().getMessage(),
           cause);

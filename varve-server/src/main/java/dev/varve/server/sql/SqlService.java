@@ -21,6 +21,7 @@ import dev.varve.sql.storage.Storage;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -105,6 +106,11 @@ public final class SqlService implements AutoCloseable {
     files = config.path(Setting.SQL_FILES_DIR);
     clientsMax = config.number(Setting.MAX_SQL_CLIENTS);
     rowBytesMax = config.number(Setting.MAX_CLIENT_BUFFER) / 4 * 3;
+  }
+
+  /// Creates the empty file of an upload.
+  Path createUploadFile() throws IOException {
+    return store.keyId().isPresent() ? new SpillPath(store) : UploadFiles.create();
   }
 
   /// Returns a cluster node's part in the distributed tables.

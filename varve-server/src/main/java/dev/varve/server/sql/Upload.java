@@ -1,5 +1,6 @@
 package dev.varve.server.sql;
 
+import dev.varve.kv.StoreIoException;
 import dev.varve.kv.UsageException;
 import dev.varve.server.sql.FileLoader.Destination;
 import dev.varve.server.sql.FileLoader.Listener;
@@ -14,7 +15,8 @@ import dev.varve.sql.type.SqlState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.nio.channels.Channels;
+import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -24,8 +26,9 @@ import java.util.ServiceLoader;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// A file that a user sends. It is kept in the temporary directory, readable by the server's
-/// account only, until it is closed. Every failure is a [SqlException].
+/// A file that a user sends. Until it is closed, it is kept in the temporary directory, readable by
+/// the server's account only, or as a [SpillPath] if the store is encrypted. Every failure is a
+/// [SqlException].
 ///
 /// @threads one at a time, except for [#cancel] and [#close]; methods block
 public final class Upload implements AutoCloseable {
@@ -58,8 +61,8 @@ public final class Upload implements AutoCloseable {
     this.principal = principal;
     this.name = name;
     try {
-      file = UploadFiles.create();
-    } catch (IOException e) {
+      file = service.createUploadFile();
+    } catch (IOException | StoreIoException e) {
       throw cannotStore(e);
     }
   }
@@ -101,7 +104,8 @@ public final class Upload implements AutoCloseable {
               + " bytes); compress the file, or raise the setting");
     }
     size += count;
-    try (FileChannel out = FileChannel.open(file, StandardOpenOption.APPEND)) {
+    try (WritableByteChannel out =
+        Channels.newChannel(Files.newOutputStream(file, StandardOpenOption.APPEND))) {
       while (bytes.hasRemaining()) {
         var _ = out.write(bytes);
       }
@@ -111,10 +115,10 @@ public final class Upload implements AutoCloseable {
     incomplete = false;
   }
 
-  private static SqlException cannotStore(IOException cause) {
+  private static SqlException cannotStore(Exception cause) {
     return new SqlException(
         SqlState.IO_ERROR,
-        "cannot keep the upload in the server's temporary directory: " + cause.getMessage(),
+        "cannot keep the upload in a temporary file on the server: " + cause.getMessage(),
         cause);
   }
 
@@ -246,7 +250,11 @@ public final class Upload implements AutoCloseable {
     service.uploadedBytes.addAndGet(-size);
     size = 0;
     try {
-      Files.deleteIfExists(file);
+      if (file instanceof SpillPath spill) {
+        spill.close();
+      } else {
+        Files.deleteIfExists(file);
+      }
     } catch (IOException e) {
       LOG.log(System.Logger.Level.WARNING, "Cannot delete " + file, e);
     }

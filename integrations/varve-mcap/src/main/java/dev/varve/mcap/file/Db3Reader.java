@@ -93,6 +93,9 @@ public final class Db3Reader implements RecordSource {
 
   /// Returns the database's write-ahead log if that has content, as after a recorder was killed.
   public static @Nullable Path log(Path file) throws IOException {
+    if (SqliteMemory.isNeededFor(file)) {
+      return null;
+    }
     Path log = Path.of(file.toRealPath() + "-wal");
     return Files.isRegularFile(log) && Files.size(log) > 0 ? log : null;
   }
@@ -103,14 +106,17 @@ public final class Db3Reader implements RecordSource {
     }
   }
 
-  private static Connection connect(Path file) throws IOException, SQLException {
+  private static Connection open(Path file) throws IOException, SQLException {
     // Opening a database in WAL mode would otherwise create files in its directory.
     boolean immutable = header(file).get(WRITE_VERSION) == 2 && log(file) == null;
     SQLiteConfig config = new SQLiteConfig();
     config.setReadOnly(true);
-    Connection connection =
-        config.createConnection(
-            "jdbc:sqlite:" + file.toRealPath().toUri() + (immutable ? "?immutable=1" : "?mode=ro"));
+    return config.createConnection(
+        "jdbc:sqlite:" + file.toRealPath().toUri() + (immutable ? "?immutable=1" : "?mode=ro"));
+  }
+
+  private static Connection connect(Path file) throws IOException, SQLException {
+    Connection connection = SqliteMemory.isNeededFor(file) ? SqliteMemory.copyOf(file) : open(file);
     try (Statement statement = connection.createStatement()) {
       connection
           .unwrap(SQLiteConnection.class)
