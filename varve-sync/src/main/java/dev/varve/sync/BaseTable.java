@@ -6,8 +6,10 @@ import static java.util.stream.Collectors.joining;
 
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.RowIdentity;
@@ -193,7 +195,7 @@ record BaseTable(Statements statements, Shape shape) {
   }
 
   private void index(Shape.Lookup lookup) {
-    if (current().indexes().size() > Shape.INDEXES_MAX) {
+    if (current().indexes().size() > Shape.INDEXES_MAX || !ownerMayIndex()) {
       return;
     }
     // Queries name text and vector indexes, so an index keeps its name if that is free.
@@ -213,6 +215,13 @@ record BaseTable(Statements statements, Shape shape) {
                             option ->
                                 name(option.name()) + " = " + Statements.literal(option.value()))
                         .collect(joining(", ", " WITH (", ")"))));
+  }
+
+  private boolean ownerMayIndex() {
+    Entry table = statements.schema().entry(current().id());
+    Entry home = statements.schema().entry(table.namespace());
+    return !table.isStrict()
+        || statements.caller().rights().allows(table.grants().owner(), home, Privilege.CREATE);
   }
 
   private String part(Shape.Part part) {

@@ -8,6 +8,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.InstalledExtension;
 import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.syntax.CatalogCommand;
@@ -42,6 +43,7 @@ record Extensions(DdlContext ddl) {
       ddl.skipExisting(SqlState.DUPLICATE_OBJECT, "extension", name);
       return;
     }
+    Privileges.requireOnDatabase(ddl.statement(), Privilege.CREATE);
     requireVersion(kind, create.version());
     install(kind, home(name, create.schema()));
   }

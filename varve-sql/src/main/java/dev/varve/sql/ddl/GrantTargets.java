@@ -41,6 +41,7 @@ record GrantTargets(DdlContext ddl, AccessCommand.Grant grant) {
 
   private List<Entry> members(Name name) {
     Schema schema = ddl.schema();
+    var _ = schema.enter(name.text(), name.position());
     return schema
         .catalog()
         .dependents(schema.namespace(name.text(), name.position()).id())

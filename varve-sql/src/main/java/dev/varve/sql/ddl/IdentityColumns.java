@@ -81,6 +81,7 @@ record IdentityColumns(TableDraft draft) {
                 Dependency.ownedBy(draft.original.id(), column.slot()));
     Entry table = draft.ddl.schema().catalog().find(draft.original.id());
     if (table != null) {
+      Privileges.requireNewName(draft.ddl.statement(), table);
       draft.ddl.put(
           draft
               .ddl
@@ -239,6 +240,10 @@ record IdentityColumns(TableDraft draft) {
   /// Restarts the sequences that the table owns.
   void restartAll() {
     for (Sequence sequence : Sequence.ownedBy(draft.ddl.schema(), draft.original)) {
+      Entry entry = draft.ddl.schema().entry(sequence.id());
+      if (entry.isStrict()) {
+        Privileges.requireOwner(draft.ddl.statement(), entry);
+      }
       sequences().restart(sequence, sequence.start());
     }
   }

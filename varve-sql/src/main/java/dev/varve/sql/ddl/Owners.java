@@ -82,6 +82,9 @@ public final class Owners {
       return;
     }
     requireMayGiveTo(role);
+    if (entry.kind() == EntryKind.SCHEMA) {
+      Privileges.requireOnDatabase(ddl.statement(), Privilege.CREATE);
+    }
     Entry home = ddl.schema().catalog().find(entry.namespace());
     if (!ddl.statement().caller().isAdministrator()
         && home != null

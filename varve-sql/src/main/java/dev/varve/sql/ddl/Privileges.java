@@ -4,11 +4,14 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
+import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.plan.Write;
@@ -54,6 +57,7 @@ public final class Privileges {
       Privileges privileges = new Privileges(context);
       privileges.reads(plan, Privilege.SELECT);
       privileges.changes(plan);
+      plan.routines().forEach(id -> context.routines().authorize(context, id));
       context.assigns(plan.columnUses()::assigns);
     }
   }
@@ -64,6 +68,13 @@ public final class Privileges {
       Privileges privileges = new Privileges(context);
       privileges.reads(plan, Privilege.SELECT);
       privileges.changes(plan);
+    }
+  }
+
+  /// Checks that the caller may rename a relation, or give it an index or a sequence.
+  static void requireNewName(StatementContext context, Entry relation) {
+    if (!context.caller().isAdministrator()) {
+      new Privileges(context).newName(relation);
     }
   }
 
@@ -116,6 +127,16 @@ public final class Privileges {
     Privileges privileges = new Privileges(context);
     Set<Integer> known = new HashSet<>();
     Optional.ofNullable(old).ifPresent(each -> each.dependencies().forEach(d -> known.add(d.on())));
+    // A new column needs the privilege even if another has its type.
+    for (Column column : entry.definition().columns()) {
+      List<Dependency> types = UserTypes.dependencies(column.type());
+      if (old != null
+          && old.definition().columns().stream()
+              .filter(each -> each.slot() == column.slot() || each.name().equals(column.name()))
+              .noneMatch(each -> UserTypes.dependencies(each.type()).equals(types))) {
+        types.forEach(type -> known.remove(type.on()));
+      }
+    }
     for (Dependency dependency : entry.dependencies()) {
       Entry type = context.schema().catalog().find(dependency.on());
       if (type != null && type.kind().isDeclaredType() && known.add(type.id())) {
@@ -185,10 +206,12 @@ public final class Privileges {
     switch (statement) {
       case Ddl.CreateTable create -> {
         create.constraints().forEach(this::reference);
-        create.likes().forEach(like -> require(Privilege.SELECT, like.source()));
+        create.likes().forEach(like -> copy(like.source()));
       }
-
-      case Ddl.CreateIndex create -> require(Privilege.OWNER, create.table());
+      case Ddl.CreateIndex create -> {
+        require(Privilege.OWNER, create.table());
+        newName(schema.findOccupant(false, create.table()));
+      }
       case Ddl.Drop drop when drop.kind() == Ddl.ObjectKind.INDEX ->
           drop.names().forEach(name -> require(Privilege.OWNER, name));
       case Ddl.Alter alter -> alter(alter);
@@ -204,18 +227,43 @@ public final class Privileges {
   private void alter(Ddl.Alter alter) {
     require(Privilege.OWNER, alter.name());
     for (Ddl.Change change : alter.changes()) {
-      if (change instanceof Ddl.AddConstraint add) {
-        reference(add.constraint());
-      } else if (change instanceof Ddl.AddColumn add) {
-        add.constraints().forEach(this::reference);
+      List<Ddl.Constraint> added =
+          switch (change) {
+            case Ddl.AddConstraint add -> List.of(add.constraint());
+            case Ddl.AddColumn add -> add.constraints();
+            default -> List.of();
+          };
+      added.forEach(this::reference);
+      if (change instanceof Ddl.RenameTo || added.stream().anyMatch(Ddl.Key.class::isInstance)) {
+        newName(schema.findOccupant(false, alter.name()));
       }
     }
+  }
+
+  private void newName(@Nullable Entry relation) {
+    if (relation != null
+        && relation.id() != 0
+        && !schema.isTemporary(relation)
+        && (relation.isStrict() || relation.kind() == EntryKind.VIEW)) {
+      require(user, Privilege.CREATE, schema.entry(relation.namespace()));
+    }
+  }
+
+  private void copy(Name source) {
+    Entry entry = schema.findRelation(source);
+    require(
+        entry != null && entry.kind() == EntryKind.COMPOSITE ? Privilege.USAGE : Privilege.SELECT,
+        source);
   }
 
   private void reference(Ddl.Constraint constraint) {
     if (constraint instanceof Ddl.ForeignKey key) {
       Entry parent = schema.findRelation(key.parent());
       List<String> names = key.parentColumns().stream().map(Name::text).toList();
+      if (names.isEmpty() && parent != null && parent.definition() instanceof Table table) {
+        Index primary = table.declaredPrimaryKey();
+        names = primary == null ? names : table.columnNames(primary.columns());
+      }
       if (parent == null
           || parent.id() == 0
           || names.isEmpty()

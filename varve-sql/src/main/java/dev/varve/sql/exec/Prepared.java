@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Access;
+import dev.varve.sql.plan.CalledRoutines;
 import dev.varve.sql.plan.ColumnUses;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.CurrentRow;
@@ -89,6 +90,7 @@ public final class Prepared {
   private final List<Size> sizes = new ArrayList<>();
   private final IdentityHashMap<Rel, Double> estimates;
   private final ColumnUses columnUses;
+  private final List<Integer> routines;
   private @Nullable Execution reusable;
 
   private Prepared(Statement statement, StatementContext context, Binder binder, boolean runs) {
@@ -129,6 +131,7 @@ public final class Prepared {
     uses = binder.uses();
     writes = binder.writes();
     columnUses = binder.columnUses();
+    routines = reader != null && binder.callsRoutines() ? CalledRoutines.of(command) : List.of();
     unpopulated = binder.unpopulated();
     isQuery = statement instanceof Query;
     parameterTypes = binder.parameterTypes();
@@ -280,6 +283,11 @@ public final class Prepared {
   /// Returns the tables and views in all `FROM` clauses.
   public List<Use> uses() {
     return uses;
+  }
+
+  /// Returns the ids of the users' functions that the plan calls, or none for an administrator.
+  public List<Integer> routines() {
+    return routines;
   }
 
   /// Returns the columns that need privileges.

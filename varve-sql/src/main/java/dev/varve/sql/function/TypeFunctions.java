@@ -91,7 +91,8 @@ final class TypeFunctions {
     try {
       return kind.parse(a.text(0), a.context());
     } catch (SqlException e) {
-      if (e.state() == SqlState.SYNTAX_ERROR && kind.equals(ObjectIdType.REGTYPE)) {
+      if (e.state() == SqlState.INSUFFICIENT_PRIVILEGE
+          || (e.state() == SqlState.SYNTAX_ERROR && kind.equals(ObjectIdType.REGTYPE))) {
         throw e;
       }
       return null;

@@ -8,6 +8,7 @@ import dev.varve.sql.catalog.Grants;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.View;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Statement;
@@ -52,12 +53,15 @@ final class TableLocking {
 
   /// The holder that this waits for may drop the table or give it new storage.
   private void lock(Name name) {
-    Caller caller = session.interrupts.caller();
-    String user = caller.isAdministrator() ? null : caller.user();
-    while (!lock(session.schema().relation(name), user)) {
+    while (!lock(session.schema().relation(name), caller())) {
       session.interrupts.check();
       views.clear();
     }
+  }
+
+  private @Nullable String caller() {
+    Caller caller = session.interrupts.caller();
+    return caller.isAdministrator() ? null : caller.user();
   }
 
   private Rights rights() {
@@ -86,10 +90,14 @@ final class TableLocking {
     if (entry.definition() instanceof Table table) {
       return transaction.locks().lock(table, mode, !statement.nowait());
     }
+    String reader =
+        entry.definition() instanceof View view && view.securityInvoker()
+            ? caller()
+            : grants.owner();
     if (views.add(entry.id())) {
       for (Dependency dependency : entry.dependencies()) {
         Entry read = session.schema().catalog().find(dependency.on());
-        if (read != null && isLockable(read) && !lock(read, grants.owner())) {
+        if (read != null && isLockable(read) && !lock(read, reader)) {
           return false;
         }
       }

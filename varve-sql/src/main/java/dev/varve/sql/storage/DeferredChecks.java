@@ -203,10 +203,10 @@ final class DeferredChecks {
 
   /// Returns the tables that have a constraint of this name, in the first schema that has any.
   private static List<Table> tablesWith(Schema schema, Name name, boolean mustBeDeferrable) {
-    List<Namespace> path =
-        name.schema() == null
-            ? schema.searchedSchemas(true)
-            : List.of(schema.namespace(name.schema(), name.position()));
+    if (name.schema() != null) {
+      var _ = schema.namespace(name.schema(), name.position());
+    }
+    List<Namespace> path = schema.candidates(name);
     List<Table> found = new ArrayList<>();
     for (int i = 0; i < path.size() && found.isEmpty(); i++) {
       for (int id : schema.catalog().dependents(path.get(i).id()).keySet()) {

@@ -1,0 +1,85 @@
+## new names need CREATE on the schema
+CREATE ROLE pd1 => ok
+CREATE SCHEMA s => ok
+GRANT USAGE, CREATE ON SCHEMA s TO pd1 => ok
+SET ROLE pd1 => ok
+CREATE TABLE s.t (id serial PRIMARY KEY, a int NOT NULL) => ok
+CREATE VIEW s.v AS SELECT 1 AS n => ok
+RESET ROLE => ok
+REVOKE CREATE ON SCHEMA s FROM pd1 => ok
+SET ROLE pd1 => ok
+CREATE INDEX ON s.t (a) => error 42501
+ALTER TABLE s.t ADD UNIQUE (a) => error 42501
+ALTER TABLE s.t ADD b int UNIQUE => error 42501
+ALTER TABLE s.t ADD b serial => error 42501
+ALTER TABLE s.t ALTER a ADD GENERATED ALWAYS AS IDENTITY => error 42501
+ALTER TABLE s.t RENAME TO n => error 42501
+ALTER INDEX s.t_pkey RENAME TO n => error 42501
+ALTER SEQUENCE s.t_id_seq RENAME TO n => error 42501
+ALTER VIEW s.v RENAME TO n => error 42501
+ALTER TABLE s.t ADD c int => ok
+ALTER TABLE s.t RENAME c TO d => ok
+TRUNCATE s.t RESTART IDENTITY => ok
+CREATE TEMP TABLE tmp (a int) => ok
+CREATE INDEX ON tmp (a) => ok
+RESET ROLE => ok
+
+## schemas, the database and sequences
+CREATE ROLE pd2 => ok
+CREATE ROLE pd3 => ok
+GRANT pd3 TO pd2 => ok
+CREATE SCHEMA mine AUTHORIZATION pd2 => ok
+CREATE SCHEMA shut => ok
+CREATE TABLE shut.t (a int CONSTRAINT k UNIQUE DEFERRABLE) => ok
+CREATE TYPE shut.e AS ENUM () => ok
+CREATE TABLE mine.t (id serial) => ok
+CREATE SEQUENCE mine.q => ok
+GRANT ALL ON shut.t, mine.t, mine.t_id_seq TO pd2 => ok
+SET ROLE pd2 => ok
+TRUNCATE mine.t => ok
+TRUNCATE mine.t RESTART IDENTITY => error 42501
+GRANT SELECT ON ALL TABLES IN SCHEMA shut TO pd3 => error 42501
+SET CONSTRAINTS shut.k IMMEDIATE => error 42501
+CREATE EXTENSION citext SCHEMA mine => error 42501
+ALTER SCHEMA mine OWNER TO pd3 => error 42501
+SELECT to_regclass('shut.t') => error 42501
+SELECT to_regtype('shut.e') => error 42501
+SELECT to_regproc('shut.f') => error 42501
+SELECT to_regprocedure('shut.f()') => error 42501
+SELECT to_regclass('mine.absent') IS NULL => t
+SELECT sequence_name FROM information_schema.sequences => t_id_seq
+RESET ROLE => ok
+
+## functions, types, references and locks
+CREATE ROLE pd4 => ok
+CREATE SCHEMA m AUTHORIZATION pd4 => ok
+CREATE FUNCTION m.f(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN 1; END' => ok
+CREATE TYPE m.e AS ENUM ('a') => ok
+CREATE TYPE m.c AS (x int) => ok
+CREATE TABLE m.t (a int, e m.e) => ok
+CREATE TABLE m.p (id int PRIMARY KEY, b int) => ok
+CREATE VIEW m.v AS SELECT a, m.f(a) FROM m.t => ok
+CREATE VIEW m.i WITH (security_invoker) AS SELECT id FROM m.p => ok
+ALTER TABLE m.t OWNER TO pd4 => ok
+GRANT ALL ON m.v, m.i TO pd4 => ok
+GRANT REFERENCES (id) ON m.p TO pd4 => ok
+REVOKE ALL ON FUNCTION m.f FROM PUBLIC => ok
+REVOKE ALL ON TYPE m.e FROM PUBLIC => ok
+SET ROLE pd4 => ok
+SELECT m.f(a) FROM m.t => error 42501
+SELECT count(*) FROM m.t WHERE a IN (SELECT m.f(a) FROM m.t) => error 42501
+UPDATE m.t SET a = m.f(a) => error 42501
+WITH d AS (DELETE FROM m.t WHERE m.f(a) = 1) SELECT 1 => error 42501
+SELECT f FROM m.v => error 42501
+SELECT sum(f) FROM m.v => error 42501
+SELECT count(a) FROM m.v => 0
+ALTER TABLE m.t ADD z m.e => error 42501
+ALTER TABLE m.t ALTER a TYPE m.e USING NULL => error 42501
+ALTER TABLE m.t RENAME e TO g => ok
+ALTER TABLE m.t ADD y int REFERENCES m.p => ok
+CREATE TABLE m.l (LIKE m.c) => ok
+BEGIN => ok
+LOCK m.v => ok
+LOCK m.i => error 42501
+ROLLBACK => ok
+RESET ROLE => ok
