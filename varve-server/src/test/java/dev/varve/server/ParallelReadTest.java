@@ -1,6 +1,5 @@
 package dev.varve.server;
 
-import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,29 +7,23 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.Varve;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
+import dev.varve.server.session.Shards;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.LocalCommitter;
+import dev.varve.server.shard.Shard;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /// Reads that an event loop answers while another thread evaluates commands.
 class ParallelReadTest {
-  /// The first reads of a JVM are so slow that they look like those of a disk, which turns parallel
-  /// reads off. Many fast reads turn them on again.
-  private static void warmUp(TestServer server) {
-    TestClient client = server.connect();
-    for (int round = 0; round < 20; round++) {
-      String prefix = " none-" + round + "-";
-      whileBusy(server, () -> server.sendAndAwaitArrival(client, "exists none"));
-      assertEquals("0", client.read());
-      client.expect(
-          IntStream.range(0, 600).mapToObj(i -> prefix + i).collect(joining("", "exists", "")),
-          "0");
-    }
+  /// On a busy machine, reads look like those of a disk, which pauses parallel reads. A read would
+  /// then wait for the evaluator that the test holds.
+  private static void makeReadsFast(TestServer server) {
+    Shards.of(server.service()).timeReadsWith(() -> 0);
   }
 
   /// Runs an action while another task holds the evaluator.
@@ -74,7 +67,7 @@ class ParallelReadTest {
               "set once v")
           .forEach(client::call);
       List<String> usual = reads.stream().map(client::call).toList();
-      warmUp(server);
+      makeReadsFast(server);
       client.expect("config resetstat", "OK");
       client.expect("object freq once", "5");
       whileBusy(
@@ -92,13 +85,30 @@ class ParallelReadTest {
   }
 
   @Test
+  void slow_reads_pause_parallel_reads_for_a_while() {
+    try (TestServer server = new TestServer()) {
+      TestClient client = server.connect();
+      client.expect("set k v", "OK");
+      Shard shard = Shards.of(server.service());
+      AtomicLong now = new AtomicLong();
+      AtomicLong step = new AtomicLong(1_000_000);
+      shard.timeReadsWith(() -> now.addAndGet(step.get()));
+      client.expect("exists a b c d e f g h", "0");
+      step.set(0);
+      assertFalse(shard.canReadApplied());
+      now.addAndGet(1_000_000_000);
+      whileBusy(server, () -> client.expect("get k", "v"));
+    }
+  }
+
+  @Test
   void a_pipeline_keeps_its_order_around_writes_and_errors() {
     try (TestServer server = new TestServer()) {
       TestClient writer = server.connect();
       TestClient failing = server.connect();
       writer.expect("set k old", "OK");
       failing.expect("set other v", "OK");
-      warmUp(server);
+      makeReadsFast(server);
       whileBusy(
           server,
           () -> {
@@ -154,7 +164,7 @@ class ParallelReadTest {
     try (TestServer server = new TestServer(store, committer)) {
       TestClient client = server.connect();
       client.expect("set k v", "OK");
-      warmUp(server);
+      makeReadsFast(server);
       whileBusy(
           server,
           () -> {

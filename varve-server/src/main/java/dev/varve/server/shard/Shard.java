@@ -12,6 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -141,6 +142,11 @@ public final class Shard implements Executor, AutoCloseable {
   /// the disk. Any thread may ask.
   public boolean canReadApplied() {
     return committer.appliesImmediately() && !view.reads.wereSlowLately() && !evaluator.isClosing();
+  }
+
+  /// Replaces the clock that tells slow reads from fast ones, for tests.
+  public void timeReadsWith(LongSupplier nanos) {
+    view.reads.useClock(nanos);
   }
 
   /// Returns what the store has applied, which may not be durable yet. Any thread may ask.

@@ -1,6 +1,7 @@
 package dev.varve.server.shard;
 
 import dev.varve.kv.KeyspaceView;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Times the reads that reach the store, to tell whether the next may wait for the disk. A read
@@ -23,11 +24,18 @@ final class StoreReads {
   private volatile int score;
 
   private volatile long slowAt = System.nanoTime();
+  private volatile LongSupplier clock = System::nanoTime;
+
+  /// Starts again with another source of nanoseconds.
+  void useClock(LongSupplier nanos) {
+    clock = nanos;
+    score = 0;
+  }
 
   /// Like [#areSlow], but only for a while. The score stays high if the cache serves all later
   /// reads.
   boolean wereSlowLately() {
-    return areSlow() && System.nanoTime() - slowAt < LATELY_NANOS;
+    return areSlow() && clock.getAsLong() - slowAt < LATELY_NANOS;
   }
 
   boolean areSlow() {
@@ -35,9 +43,9 @@ final class StoreReads {
   }
 
   byte @Nullable [] get(KeyspaceView keyspace, byte[] key) {
-    long began = System.nanoTime();
+    long began = clock.getAsLong();
     byte[] value = keyspace.get(key);
-    long waited = System.nanoTime() - began - (value == null ? 0 : NANOS_PER_BYTE * value.length);
+    long waited = clock.getAsLong() - began - (value == null ? 0 : NANOS_PER_BYTE * value.length);
     long change = waited < SLOW_NANOS ? -1 : Math.min(SLOW_WEIGHT_MAX, waited / HAND_OFF_NANOS);
     if (change > 0) {
       slowAt = began + waited;

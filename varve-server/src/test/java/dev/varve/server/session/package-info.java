@@ -1,0 +1,5 @@
+/// Tests.
+@NullMarked
+package dev.varve.server.session;
+
+import org.jspecify.annotations.NullMarked;
