@@ -1,5 +1,6 @@
 package dev.varve.sql.exec;
 
+import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Source;
 import dev.varve.sql.exec.batch.Spool;
@@ -13,6 +14,7 @@ import dev.varve.sql.exec.operator.OperatorBuilder;
 import dev.varve.sql.exec.operator.Scatter;
 import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.Command;
+import dev.varve.sql.plan.Effect;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// One instance of a plan, with its operators and buffers. A statement that reads, changes or
 /// inserts one row by its key needs no operators and takes a direct path.
 final class Execution {
-  final Environment environment = new Environment();
+  final Environment environment;
   private final OperatorBuilder builder;
   private final Supplier<Result> body;
   private @Nullable Operator root;
@@ -43,9 +45,11 @@ final class Execution {
   /// run.
   Execution(
       Command command,
+      Catalog catalog,
       @Nullable IdentityHashMap<Rel, Measurement> measurements,
       Runnable onUnusable) {
     this.onUnusable = onUnusable;
+    environment = new Environment(hasSideEffects(command, catalog));
     builder = new OperatorBuilder(environment, measurements);
     if (command.source() instanceof Rel.Gather gather && gather.change() != null) {
       body = onShards(command, gather, gather.change());
@@ -59,6 +63,12 @@ final class Execution {
             : command.change() == null && command.nested().isEmpty()
                 ? query(command)
                 : change(command);
+  }
+
+  private static boolean hasSideEffects(Command command, Catalog catalog) {
+    return Effect.of(command.source()).and(Effect.of(command.expressions())) == Effect.CHANGES
+        || StatementTriggers.mayFire(command.change(), catalog)
+        || command.nested().stream().anyMatch(each -> hasSideEffects(each.command(), catalog));
   }
 
   boolean isIdle() {

@@ -95,7 +95,7 @@ public final class Fragments {
     return new Plan(
         context.schema().catalog(),
         reader.inputs(),
-        new Execution(command, null, () -> {}),
+        new Execution(command, context.schema().catalog(), null, () -> {}),
         optimizer.tableRows());
   }
 

@@ -364,6 +364,6 @@ public final class Prepared {
   }
 
   private Execution instantiate() {
-    return new Execution(command, null, () -> reusable = null);
+    return new Execution(command, schema.catalog(), null, () -> reusable = null);
   }
 }

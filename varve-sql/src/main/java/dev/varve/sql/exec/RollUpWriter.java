@@ -91,7 +91,9 @@ public final class RollUpWriter implements RollUps.Writer {
         values.stream().map(value -> new ResultColumn("", value.type(), "", true)).toList();
     Command query =
         new Optimizer(context, functions).optimize(new Command(rows, null, values, columns));
-    try (Result result = new Execution(query, null, () -> {}).run(context, new Object[0])) {
+    try (Result result =
+        new Execution(query, context.schema().catalog(), null, () -> {})
+            .run(context, new Object[0])) {
       for (@Nullable Object[] row = result.next(); row != null; row = result.next()) {
         consumer.accept(row);
       }

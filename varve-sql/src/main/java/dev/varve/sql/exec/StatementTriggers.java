@@ -1,5 +1,6 @@
 package dev.varve.sql.exec;
 
+import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Rel;
@@ -29,6 +30,21 @@ final class StatementTriggers {
     if (target != null) {
       assigned = target.columns().stream().filter(Var::isAssigned).map(Var::ordinal).toList();
     }
+  }
+
+  /// Returns whether the target of a change has any triggers.
+  static boolean mayFire(Command.@Nullable Change change, Catalog catalog) {
+    Rel.Scan changed =
+        switch (change) {
+          case Command.Insert c -> c.target();
+          case Command.Update c -> c.target();
+          case Command.Delete c -> c.target();
+          case Command.Merge c -> c.target();
+          case null, default -> null;
+        };
+    return changed == null
+        ? change instanceof Command.Instead
+        : !catalog.triggers(changed.table().id()).isEmpty();
   }
 
   private void add(Command.@Nullable Change change) {

@@ -73,6 +73,9 @@ final class Builtins {
     if (ofSession && (all.contains(STABLE) || all.contains(VOLATILE))) {
       all.add(SESSION);
     }
+    if (all.contains(VOLATILE) && !all.contains(SESSION)) {
+      all.add(ScalarFunction.Trait.INDEPENDENT);
+    }
     ScalarFunction function =
         new ScalarFunction(
             type(declaration.substring(close + 2)), parameters, required, Set.copyOf(all), body);

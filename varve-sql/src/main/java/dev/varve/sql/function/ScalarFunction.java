@@ -27,7 +27,10 @@ public record ScalarFunction(
     TRANSACTIONAL,
     /// The body reads the session, the catalog or tables, or changes a setting. In a cluster it
     /// runs on the coordinator, and never on the shard that has the row.
-    SESSION
+    SESSION,
+    /// The calls of a volatile function neither affect nor observe other calls, so their order does
+    /// not matter and they can run in batches.
+    INDEPENDENT
   }
 
   /// Computes the result. It must be thread-safe and must not change its arguments.

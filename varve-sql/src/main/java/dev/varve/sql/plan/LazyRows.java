@@ -11,7 +11,7 @@ public final class LazyRows extends AbstractList<List<Scalar>> implements Random
   private final IntFunction<List<Scalar>> row;
   private final List<Scalar> sample;
 
-  /// Creates the rows. `sample` has one of their volatile expressions, if there is any.
+  /// Creates the rows. `sample` has their expression with the greatest [Effect], if any has one.
   public LazyRows(int size, IntFunction<List<Scalar>> row, List<Scalar> sample) {
     this.size = size;
     this.row = row;

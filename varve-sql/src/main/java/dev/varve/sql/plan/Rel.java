@@ -173,8 +173,8 @@ public sealed interface Rel {
   /// Skips `offset` rows and returns `count` rows. A null value means no restriction.
   record Limit(Rel input, Scalar count, Scalar offset) implements Unary {}
 
-  /// Returns the rows whose keys equal values of the enclosing query. When it runs repeatedly, it
-  /// builds a hash table of its input.
+  /// Returns at least the rows whose keys equal values of the enclosing query. When it runs
+  /// repeatedly, it builds a hash table of its input.
   record HashLookup(Rel input, List<Scalar> keys, List<Scalar> values) implements Unary {}
 
   /// A join for which no algorithm has been chosen. Its type is never one of the right-hand ones.

@@ -28,6 +28,7 @@ public final class Subquery implements Scalar {
   private final List<Scalar> args;
   private final Set<Var> correlation;
   private final boolean isVolatile;
+  private final Effect effect;
   private final Rel logical;
   private @Nullable Rel optimized;
 
@@ -40,6 +41,7 @@ public final class Subquery implements Scalar {
     logical = plan;
     correlation = Rels.correlation(plan);
     isVolatile = Rels.isVolatile(plan);
+    effect = Effect.of(plan);
   }
 
   /// Returns `EXISTS (plan)`.
@@ -82,6 +84,11 @@ public final class Subquery implements Scalar {
   /// Returns whether the plan calls a function such as `random()`.
   public boolean isVolatile() {
     return isVolatile;
+  }
+
+  /// Returns the effect of running the plan.
+  public Effect effect() {
+    return effect;
   }
 
   /// Returns the plan as bound.

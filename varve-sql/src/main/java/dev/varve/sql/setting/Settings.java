@@ -354,6 +354,11 @@ public final class Settings implements TypeContext {
     return seeded != null ? seeded : ThreadLocalRandom.current();
   }
 
+  /// Returns whether [#random] is repeatable.
+  public boolean isSeeded() {
+    return seeded != null;
+  }
+
   /// Makes [#random] repeatable. A rollback does not undo this.
   public void seed(double seed) {
     seeded = new SeededRandom(seed);

@@ -49,6 +49,8 @@ public final class RowRules {
     REWRITE
   }
 
+  private static final Object[] NO_COLUMNS = {};
+
   /// The indexes other than the primary key.
   final IndexKeys[] secondary;
 
@@ -183,23 +185,36 @@ public final class RowRules {
   boolean supply(StatementContext context, WriteSet rows, @Nullable Object[] row, Purpose purpose) {
     boolean hasNull = false;
     for (int i = 0; i < columns.length; i++) {
-      Column column = columns[i];
-      if (column.sequenceId() != 0) {
-        row[i] = number(context, column, row[i], purpose);
-      } else if (column.autoIncrement()) {
-        row[i] = count(context, rows, column, row[i], purpose);
-      } else if (column.generatedSql() != null) {
-        row[i] = null;
-      } else {
-        row[i] =
-            convert(
-                context,
-                row[i] == TableWriter.DEFAULT ? defaults[i].evaluate(context, row) : row[i],
-                column);
-      }
-      hasNull |= row[i] == null && column.rejectsNull();
+      row[i] = supplied(context, rows, i, row[i], purpose);
+      hasNull |= row[i] == null && columns[i].rejectsNull();
     }
     return hasNull;
+  }
+
+  @Nullable Object defaultOf(StatementContext context, WriteSet rows, int ordinal) {
+    return supplied(context, rows, ordinal, TableWriter.DEFAULT, Purpose.INSERT);
+  }
+
+  private @Nullable Object supplied(
+      StatementContext context,
+      WriteSet rows,
+      int ordinal,
+      @Nullable Object given,
+      Purpose purpose) {
+    Column column = columns[ordinal];
+    if (column.sequenceId() != 0) {
+      return number(context, column, given, purpose);
+    }
+    if (column.autoIncrement()) {
+      return count(context, rows, column, given, purpose);
+    }
+    if (column.generatedSql() != null) {
+      return null;
+    }
+    return convert(
+        context,
+        given == TableWriter.DEFAULT ? defaults[ordinal].evaluate(context, NO_COLUMNS) : given,
+        column);
   }
 
   /// Returns whether a column's sequence takes the place of a null, and continues after a greater

@@ -94,6 +94,11 @@ public final class TableWriter {
             .anyMatch(key -> key.deferral().deferrable() || key.parentId() == table.id());
   }
 
+  /// Evaluates a column's default, which may take a value from its sequence.
+  public @Nullable Object defaultOf(int column) {
+    return rows.rules.defaultOf(context, rows.writes, column);
+  }
+
   /// Fires the triggers before an insert, which may change the row. Returns false to skip it.
   public boolean admits(@Nullable Object[] row) {
     if (triggers == null || !triggers.hasBefore(Event.INSERT)) {

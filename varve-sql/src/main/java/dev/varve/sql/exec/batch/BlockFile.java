@@ -72,7 +72,11 @@ final class BlockFile {
       pendingBytes = 0;
     }
 
+    /// Returns a block. The one after the last on disk is still being filled.
     Batch block(int index) {
+      if (index == blocks) {
+        return pending;
+      }
       if (index != cachedBlock) {
         load(offsets[index], cached);
         cachedBlock = index;

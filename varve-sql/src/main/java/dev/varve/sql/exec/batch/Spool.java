@@ -4,12 +4,13 @@ import dev.varve.sql.type.SqlType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Rows that are written once and then read any number of times, in memory while they fit.
+/// Rows that are written once and read any number of times, in memory while they fit.
 public final class Spool {
   private final Workspace workspace;
   private final Workspace.Account memory;
   private final List<SqlType> types;
   private Batch rows;
+  private long size;
   private long bytes;
   private @Nullable BlockFile file;
   private BlockFile.@Nullable Run run;
@@ -23,6 +24,7 @@ public final class Spool {
 
   /// Appends one row.
   public void add(Batch batch, int row) {
+    size++;
     if (run != null) {
       run.add(batch, row);
       return;
@@ -54,6 +56,37 @@ public final class Spool {
   /// Reads from the start.
   public Source read() {
     return run == null ? rows.read() : run.read();
+  }
+
+  /// Reads from the start, and appends the next batch of `more` whenever it reaches the end.
+  /// Several such readers can take turns.
+  public Source readExtending(Source more) {
+    Batch out = new Batch(types);
+    return new Source() {
+      private long at;
+      private int block;
+      private long blockStart;
+
+      @Override
+      public @Nullable Batch next() {
+        Batch added = at < size ? null : more.next();
+        for (int row = 0; added != null && row < added.size; row++) {
+          add(added, row);
+        }
+        if (at == size) {
+          return null;
+        }
+        Batch part = run == null ? rows : run.block(block);
+        while (run != null && at >= blockStart + part.size) {
+          blockStart += part.size;
+          part = run.block(++block);
+        }
+        int first = (int) (at - blockStart);
+        int count = Math.min(Batch.MAX_ROWS, part.size - first);
+        at += count;
+        return out.clear().append(part, first, count);
+      }
+    };
   }
 
   /// Releases the memory and the file.

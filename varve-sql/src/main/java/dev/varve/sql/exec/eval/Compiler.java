@@ -2,6 +2,7 @@ package dev.varve.sql.exec.eval;
 
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.function.BoundFunction;
+import dev.varve.sql.plan.Effect;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
@@ -326,8 +327,9 @@ public final class Compiler {
   }
 
   private Evaluator call(BoundFunction function, Evaluator[] args) {
-    impureParts += function.stable() && function.routine() == 0 ? 0 : 1;
-    varyingParts += function.stable() ? 0 : 1;
+    boolean varies = !function.stable() || environment.orders(Effect.of(function));
+    impureParts += varies || function.routine() != 0 ? 1 : 0;
+    varyingParts += varies ? 1 : 0;
     boolean builds = ValueBuilder.applies(function.type(), args);
     Evaluator.Body body =
         (batch, row) -> {
@@ -456,7 +458,8 @@ public final class Compiler {
                 v ->
                     (v.type().isSame(type) || (v.type().isInteger() && type.isInteger()))
                         && Scalars.columns(List.of(v)).isEmpty()
-                        && !Scalars.isVolatile(v));
+                        && !Scalars.isVolatile(v)
+                        && !environment.orders(Effect.of(v)));
     if (!hashable) {
       return apply(Op.IN, SqlType.BOOLEAN, args);
     }

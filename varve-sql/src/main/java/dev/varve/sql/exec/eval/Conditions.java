@@ -82,9 +82,8 @@ final class Conditions {
     @Override
     public @Nullable Object value(Batch batch, int row) {
       if (set.isEmpty()) {
-        for (int i = 1; i < args.length; i++) {
-          set.add(hashKey(args[i].value()));
-        }
+        // A value that fails must leave the set empty.
+        set.addAll(Arrays.stream(args).skip(1).map(arg -> hashKey(arg.value())).toList());
       }
       Object wanted = hashKey(args[0].value(batch, row));
       boolean found = set.contains(wanted);

@@ -6,6 +6,7 @@ import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.function.FunctionContext;
+import dev.varve.sql.plan.Effect;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.ColumnVector;
@@ -32,6 +33,7 @@ public final class Environment {
   @Nullable Object[] parameters = NO_PARAMETERS;
   private final Map<Var, Slot> slots = new HashMap<>();
   private final List<Runnable> resets = new ArrayList<>();
+  private final boolean changes;
   private @Nullable FunctionContext context;
   private long bytesSeen;
 
@@ -39,11 +41,28 @@ public final class Environment {
   private long lastRowBytes;
 
   public Environment() {
+    this(false);
+  }
+
+  /// @param changes whether the plan has side effects that its expressions could observe
+  public Environment(boolean changes) {
+    this.changes = changes;
     workspace = new Workspace(this::statement);
   }
 
   private Environment(Workspace workspace) {
     this.workspace = workspace;
+    changes = false;
+  }
+
+  /// Returns whether expressions with this effect must run row by row, and again for each row.
+  public boolean orders(Effect effect) {
+    return effect == Effect.CHANGES || (changes && effect != Effect.NONE);
+  }
+
+  /// Like [#orders], for the current run, in which random numbers may be repeatable.
+  public boolean ordersNow(Effect effect) {
+    return orders(effect) || (effect == Effect.RANDOM && functions().settings().isSeeded());
   }
 
   /// Returns the environment for one of several threads of the run. It shares the workspace, and

@@ -78,12 +78,17 @@ public abstract class Evaluator {
           try {
             return value(batch, row);
           } catch (SqlException e) {
-            if (DATA_ERRORS.contains(e.state().code().substring(0, 2))) {
+            if (isDataError(e)) {
               return null;
             }
             throw e;
           }
         });
+  }
+
+  /// Returns whether an error comes from the values of a row, so that another row may not have it.
+  public static boolean isDataError(SqlException error) {
+    return DATA_ERRORS.contains(error.state().code().substring(0, 2));
   }
 
   /// Returns the position of the input column that this is, or -1.

@@ -69,7 +69,11 @@ final class PerValue extends Evaluator {
     }
     byte[] state = states;
     int unknown = findMissing(code, rows, count);
+    // If the function fails, the states that were marked as known must not be used again.
+    int described = purpose;
+    purpose = 0;
     int hits = unknown == 0 ? 0 : function.select(wanted, batch, missing, unknown, missing);
+    purpose = described;
     for (int i = 0; i < hits; i++) {
       state[code[missing[i]]] = SELECTED;
     }
@@ -99,7 +103,9 @@ final class PerValue extends Evaluator {
     ColumnVector known = results;
     int unknown = findMissing(code, rows, count);
     if (unknown > 0) {
+      purpose = 0;
       ColumnVector computed = function.vector(batch, missing, unknown);
+      purpose = 1;
       for (int i = 0; i < unknown; i++) {
         Vectors.copyValue(computed, missing[i], known, code[missing[i]]);
         if (known.layout == SqlType.Layout.OBJECT) {

@@ -6,6 +6,7 @@ import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.exec.eval.Evaluator;
 import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.SqlException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ final class Filter extends Operator.Pipe {
   /// The input columns that the condition does not read.
   private final boolean[] unread;
 
+  private final LateFailure failure = new LateFailure();
   private boolean started;
   private boolean inputDefers;
   private boolean[] deferred = NONE;
@@ -44,6 +46,7 @@ final class Filter extends Operator.Pipe {
   @Override
   public void open(long expectedRows) {
     super.open(expectedRows);
+    failure.open(expectedRows);
     started = false;
     deferred = NONE;
   }
@@ -76,9 +79,13 @@ final class Filter extends Operator.Pipe {
       started = true;
       inputDefers = input.defer(unread);
     }
-    for (Batch batch = input.next(); batch != null; batch = input.next()) {
-      selected = Batch.fit(selected, batch.size);
-      int count = condition.select(batch, Batch.allRows(), batch.size, selected);
+    while (true) {
+      failure.raise();
+      Batch batch = input.next();
+      if (batch == null) {
+        return null;
+      }
+      int count = select(batch);
       if (count > 0) {
         current = batch;
         buffers.reserve(count);
@@ -94,7 +101,18 @@ final class Filter extends Operator.Pipe {
         return out;
       }
     }
-    return null;
+  }
+
+  private int select(Batch batch) {
+    selected = Batch.fit(selected, batch.size);
+    try {
+      return condition.select(batch, Batch.allRows(), batch.size, selected);
+    } catch (SqlException e) {
+      int valid =
+          failure.validRows(
+              e, batch.size, row -> condition.select(batch, new int[] {row}, 1, selected));
+      return condition.select(batch, Batch.allRows(), valid, selected);
+    }
   }
 
   private boolean isLate(int column) {

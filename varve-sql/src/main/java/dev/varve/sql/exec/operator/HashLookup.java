@@ -1,66 +1,86 @@
 package dev.varve.sql.exec.operator;
 
 import dev.varve.sql.exec.batch.Batch;
-import dev.varve.sql.exec.batch.RowOrder;
 import dev.varve.sql.exec.batch.Source;
 import dev.varve.sql.exec.batch.TemporaryIndex;
 import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
+import dev.varve.sql.type.SqlException;
 import org.jspecify.annotations.Nullable;
 
-/// Returns the rows whose leading columns equal values of the enclosing query. The input is read
-/// once for each run of the statement.
+/// Returns at least the rows whose keys equal values of the enclosing query. A filter above tests
+/// the equalities again.
+///
+/// The first lookup may be the only one, so it returns all rows; the second builds an index. A
+/// lookup also returns all rows if a key or a value fails, since the filter may never need it.
 final class HashLookup extends Operator.Pipe {
   private final Workspace workspace;
+  private final Operator keyed;
   private final Evaluator[] values;
   private final Batch key;
+  private final Batch out;
   private @Nullable TemporaryIndex index;
-  private Source matches = EMPTY;
-  private boolean repeated;
+  private @Nullable Source matches;
+  private int lookups;
 
-  HashLookup(Environment environment, Operator input, Evaluator[] values) {
+  /// @param keyed reads `input`, and puts the keys before its columns
+  HashLookup(Environment environment, Operator input, Operator keyed, Evaluator[] values) {
     super(input, input.types);
     workspace = environment.workspace;
+    this.keyed = keyed;
     this.values = values;
-    key = new Batch(types.subList(0, values.length));
+    key = new Batch(keyed.types.subList(0, values.length));
+    out = new Batch(types.size());
     environment.onFinish(
         () -> {
           index = null;
-          matches = EMPTY;
-          repeated = false;
+          matches = null;
+          lookups = 0;
         });
   }
 
   @Override
   public void open(long expectedRows) {
     workspace.checkCancelled();
-    key.clear().appendValues(Evaluator.values(values));
-    if (index == null) {
-      input.open(ALL_ROWS);
-      index = repeated ? new TemporaryIndex(workspace, types, values.length, input) : null;
+    matches = find();
+    if (matches == null) {
+      input.open(expectedRows);
     }
-    repeated = true;
-    matches = key.hasNull(0) ? EMPTY : index == null ? this::scan : index.find(key);
   }
 
-  /// The first lookup may be the only one, so it builds no index.
-  private @Nullable Batch scan() {
-    Batch out = new Batch(types);
-    RowOrder order = RowOrder.ofLeading(values.length);
-    Batch batch;
-    while (out.size == 0 && (batch = input.next()) != null) {
-      for (int row = 0; row < batch.size; row++) {
-        if (order.compare(batch, row, key, 0) == 0) {
-          out.appendRow(batch, row);
-        }
+  private @Nullable Source find() {
+    try {
+      if (lookups < 2 && ++lookups == 2) {
+        keyed.open(ALL_ROWS);
+        index = new TemporaryIndex(workspace, keyed.types, values.length, keyed);
+        keyed.close();
       }
+      if (index == null) {
+        return null;
+      }
+      key.clear().appendValues(Evaluator.values(values));
+      return key.hasNull(0) ? EMPTY : index.find(key);
+    } catch (SqlException e) {
+      if (!Evaluator.isDataError(e)) {
+        throw e;
+      }
+      keyed.close();
+      return null;
     }
-    return out.size == 0 ? null : out;
   }
 
   @Override
   public @Nullable Batch next() {
-    return matches.next();
+    if (matches == null) {
+      return input.next();
+    }
+    Batch batch = matches.next();
+    if (batch == null) {
+      return null;
+    }
+    System.arraycopy(batch.columns, values.length, out.columns, 0, out.columns.length);
+    out.size = batch.size;
+    return out;
   }
 }

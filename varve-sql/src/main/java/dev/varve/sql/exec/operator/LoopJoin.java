@@ -4,6 +4,7 @@ import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.Rels;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the right input once for each left row. With an index on the right, this is the index join.
@@ -11,6 +12,7 @@ final class LoopJoin extends Operator.Pipe {
   private final JoinType type;
   private final Operator right;
   private final Correlation correlation;
+  private final BooleanSupplier single;
   private final Batch out;
   private @Nullable Batch outer;
   private int outerRow;
@@ -18,10 +20,17 @@ final class LoopJoin extends Operator.Pipe {
   private int innerRow;
   private int wanted;
 
-  LoopJoin(JoinType type, Operator left, Operator right, Correlation correlation) {
+  /// @param single says whether a run must return each row before it computes the next
+  LoopJoin(
+      JoinType type,
+      Operator left,
+      Operator right,
+      Correlation correlation,
+      BooleanSupplier single) {
     super(left, Rels.concat(left.types, right.types));
     this.type = type;
     this.right = right;
+    this.single = single;
     this.correlation = correlation;
     out = new Batch(types);
   }
@@ -38,6 +47,7 @@ final class LoopJoin extends Operator.Pipe {
   @Override
   public @Nullable Batch next() {
     out.clear();
+    wanted = single.getAsBoolean() ? 1 : wanted;
     for (long bytes = 0; outer != null && out.size < wanted && bytes < Batch.TARGET_BYTES; ) {
       if (outerRow < outer.size) {
         int before = out.size;
@@ -64,10 +74,12 @@ final class LoopJoin extends Operator.Pipe {
       }
     }
     if (inner != null && type.returnsPairs()) {
-      emit(left, inner, Math.min(inner.size - innerRow, wanted - out.size));
       if (innerRow == inner.size) {
         inner = right.next();
         innerRow = 0;
+      }
+      if (inner != null) {
+        emit(left, inner, Math.min(inner.size - innerRow, wanted - out.size));
       }
     }
     if (inner == null || !type.returnsPairs()) {

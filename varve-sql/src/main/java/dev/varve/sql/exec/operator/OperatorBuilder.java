@@ -12,6 +12,7 @@ import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
 import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.CommonTable;
+import dev.varve.sql.plan.Effect;
 import dev.varve.sql.plan.LazyRows;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
@@ -36,7 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -129,7 +130,7 @@ public final class OperatorBuilder {
                     !(v instanceof Var)
                         && v.type().layout() == SqlType.Layout.OBJECT
                         && !v.type().isNumeric());
-    Operator input = OneByOne.before(values, node.operator);
+    Operator input = OneByOne.before(environment, values, node.operator);
     return wide
         ? new Pipes.WideProject(environment, input, compiled)
         : new Pipes.Project(input, compiled);
@@ -171,7 +172,12 @@ public final class OperatorBuilder {
           case Rel.Compute r -> compute(r, needed);
           case Rel.Rows r ->
               new Node(
-                  Sources.rows(environment, types(r.columns()), r.rows().size(), values(r.rows())),
+                  Sources.rows(
+                      environment,
+                      types(r.columns()),
+                      r.rows().size(),
+                      Effect.of(r),
+                      values(r.rows())),
                   r.columns());
           case Rel.Functions r -> functions(r, among(r.columns(), needed));
           case Rel.Aggregate r -> aggregate(r, needed);
@@ -197,11 +203,11 @@ public final class OperatorBuilder {
           case Rel.WorkScan r ->
               replay(
                   r.columns(),
-                  () -> ((Spool) requireNonNull(environment.slot(r.iteration()).value)).read());
+                  _ -> ((Spool) requireNonNull(environment.slot(r.iteration()).value)).read());
           case Rel.Returned r ->
               replay(
                   r.columns(),
-                  () -> ((Spool) requireNonNull(environment.slot(r.rows()).value)).read());
+                  _ -> ((Spool) requireNonNull(environment.slot(r.rows()).value)).read());
           case Rel.Recursive r ->
               new Node(
                   new Recursion(
@@ -299,7 +305,7 @@ public final class OperatorBuilder {
     return new Node(project(node, Rels.<Scalar>concat(keys, carried)), carried);
   }
 
-  private Node replay(List<Var> columns, Supplier<Source> opener) {
+  private Node replay(List<Var> columns, LongFunction<Source> opener) {
     return new Node(new Sources.Replay(environment, types(columns), opener), columns);
   }
 
@@ -318,7 +324,9 @@ public final class OperatorBuilder {
             ? input.operator
             : new Pipes.Gate(
                 input.operator, compiler(List.of()).compile(Scalars.join(Op.AND, fixed)));
-    rows = OneByOne.before(filter.conditions(), rows);
+    rows =
+        OneByOne.before(
+            environment, filter.conditions(), guarded(rows, filter, input.layout, fixed));
     List<Var> layout = input.layout;
     List<List<Scalar>> stages = FilterStages.of(filter);
     for (int i = 0; i < stages.size(); i++) {
@@ -334,6 +342,27 @@ public final class OperatorBuilder {
     return new Node(rows, layout);
   }
 
+  /// Skips the input if a condition on the enclosing query's row is not true, since that condition
+  /// may guard an index key. The filter raises the error of such a condition, if a row reaches it.
+  private Operator guarded(
+      Operator input, Rel.Filter filter, List<Var> layout, List<Scalar> tested) {
+    List<Scalar> guards =
+        filter.conditions().stream()
+            .filter(
+                c ->
+                    !tested.contains(c)
+                        && !Scalars.reads(c, layout)
+                        && Effect.of(c) == Effect.NONE
+                        && Scalars.subqueries(List.of(c)).isEmpty())
+            .toList();
+    if (guards.isEmpty()) {
+      return input;
+    }
+    Scalar all = Scalars.test(Op.COALESCE, Scalars.join(Op.AND, guards), Scalars.FALSE);
+    Evaluator holds = compiler(List.of()).compile(all).orNull();
+    return new Pipes.Gate(input, () -> !(holds.value() instanceof Boolean value) || value);
+  }
+
   private Node barrier(Rel.Barrier barrier, Set<Var> needed) {
     Evaluator gate = compiler(List.of()).compile(Scalars.join(Op.AND, barrier.gate()));
     boolean enclosing = hidden;
@@ -344,13 +373,13 @@ public final class OperatorBuilder {
   }
 
   private Node compute(Rel.Compute compute, Set<Var> needed) {
-    // A volatile routine runs even if nothing reads its result.
+    // A volatile function runs even if nothing reads its result.
     List<Var> columns =
         IntStream.range(0, compute.columns().size())
             .filter(
                 i ->
                     needed.contains(compute.columns().get(i))
-                        || OneByOne.hasEffects(compute.values().get(i)))
+                        || Scalars.isVolatile(compute.values().get(i)))
             .mapToObj(compute.columns()::get)
             .toList();
     Node node =
@@ -464,21 +493,23 @@ public final class OperatorBuilder {
     List<Var> passed = List.copyOf(Rels.correlation(join.right()));
     Node left = narrow(join.left(), plus(needed, passed));
     Node right = narrow(join.right(), needed);
+    Effect effect = Effect.of(join);
     return new Node(
         new LoopJoin(
             join.type(),
             left.operator,
             right.operator,
-            new Correlation(environment, passed, left.layout)),
+            new Correlation(environment, passed, left.layout),
+            () -> environment.ordersNow(effect)),
         Rels.concat(left.layout, right.layout));
   }
 
   private Node hashLookup(Rel.HashLookup lookup, Set<Var> needed) {
-    Node input = keyed(lookup.input(), lookup.keys(), needed);
-    List<Var> keys = lookup.keys().stream().map(key -> new Var("key", key.type())).toList();
+    Node input = narrow(lookup.input(), plus(needed, lookup.keys()));
+    Operator keyed = project(input, Rels.<Scalar>concat(lookup.keys(), input.layout));
     return new Node(
-        new HashLookup(environment, input.operator, constants(lookup.values())),
-        Rels.concat(keys, input.layout));
+        new HashLookup(environment, input.operator, keyed, constants(lookup.values())),
+        input.layout);
   }
 
   private Node union(Rel.Union union, Set<Var> needed) {
@@ -504,41 +535,12 @@ public final class OperatorBuilder {
     if (stored == null) {
       stored =
           new StoredTable(
+              workspace,
               planOf(table.query()),
               new Correlation(environment, table.query().correlation(), List.of()));
       environment.onFinish(stored::reset);
       commonTables.put(table, stored);
     }
     return stored;
-  }
-
-  /// The rows of a `WITH` query, computed for its first reader.
-  private final class StoredTable {
-    private final Operator plan;
-    private final Correlation correlation;
-    private @Nullable Spool rows;
-
-    StoredTable(Operator plan, Correlation correlation) {
-      this.plan = plan;
-      this.correlation = correlation;
-    }
-
-    Source read() {
-      if (correlation.changed() || rows == null) {
-        reset();
-        plan.open(Operator.ALL_ROWS);
-        rows = new Spool(workspace, plan.types).addAll(plan);
-        plan.close();
-      }
-      return rows.read();
-    }
-
-    void reset() {
-      plan.close();
-      if (rows != null) {
-        rows.close();
-      }
-      rows = null;
-    }
   }
 }

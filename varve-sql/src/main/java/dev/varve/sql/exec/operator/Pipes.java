@@ -11,6 +11,7 @@ import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The simple operators with one input.
@@ -21,11 +22,18 @@ final class Pipes {
   static final class Project extends Operator.Pipe {
     private final Evaluator[] values;
     private final Batch out;
+    private final LateFailure failure = new LateFailure();
 
     Project(Operator input, Evaluator[] values) {
       super(input, Arrays.stream(values).map(value -> value.type).toList());
       this.values = values;
       out = new Batch(values.length);
+    }
+
+    @Override
+    public void open(long expectedRows) {
+      failure.open(expectedRows);
+      super.open(expectedRows);
     }
 
     @Override
@@ -74,16 +82,28 @@ final class Pipes {
 
     @Override
     public @Nullable Batch next() {
+      failure.raise();
       Batch batch = input.next();
-      if (batch == null) {
-        return null;
-      }
-      for (int i = 0; i < values.length; i++) {
-        out.columns[i] = values[i].vector(batch, Batch.allRows(), batch.size);
-      }
-      out.size = batch.size;
-      return out;
+      return batch == null ? null : project(values, batch, out, failure);
     }
+  }
+
+  private static Batch project(Evaluator[] values, Batch batch, Batch out, LateFailure failure) {
+    try {
+      return project(values, batch, Batch.allRows(), batch.size, out);
+    } catch (SqlException e) {
+      int valid =
+          failure.validRows(e, batch.size, row -> project(values, batch, new int[] {row}, 1, out));
+      return project(values, batch, Batch.allRows(), valid, out);
+    }
+  }
+
+  private static Batch project(Evaluator[] values, Batch batch, int[] rows, int count, Batch out) {
+    for (int i = 0; i < values.length; i++) {
+      out.columns[i] = values[i].vector(batch, rows, count);
+    }
+    out.size = count;
+    return out;
   }
 
   /// Computes columns that can be much larger than their input, in slices of bounded size.
@@ -92,6 +112,7 @@ final class Pipes {
     private final Batch slice;
     private final Environment environment;
     private final Batch out;
+    private final LateFailure failure = new LateFailure();
     private @Nullable Batch batch;
     private int at;
     private int rows = 1;
@@ -107,6 +128,7 @@ final class Pipes {
     @Override
     public void open(long expectedRows) {
       super.open(expectedRows);
+      failure.open(expectedRows);
       batch = null;
       rows = 1;
     }
@@ -124,6 +146,7 @@ final class Pipes {
 
     @Override
     public @Nullable Batch next() {
+      failure.raise();
       if (batch == null || at == batch.size) {
         batch = input.next();
         at = 0;
@@ -134,9 +157,7 @@ final class Pipes {
       out.size = Math.min(rows, batch.size - at);
       Batch part = out.size == batch.size ? batch : slice.clear().append(batch, at, out.size);
       at += out.size;
-      for (int i = 0; i < values.length; i++) {
-        out.columns[i] = values[i].vector(part, Batch.allRows(), part.size);
-      }
+      project(values, part, out, failure);
       rows =
           Math.clamp(
               (long) out.size * Batch.TARGET_BYTES / out.bytes(0, out.size), 1, nextBatch(rows));
@@ -146,17 +167,21 @@ final class Pipes {
 
   /// Runs its input only if a condition that reads no columns holds.
   static final class Gate extends Operator.Transparent {
-    private final Evaluator condition;
+    private final BooleanSupplier condition;
     private boolean passes;
 
     Gate(Operator input, Evaluator condition) {
+      this(input, () -> condition.value() instanceof Boolean holds && holds);
+    }
+
+    Gate(Operator input, BooleanSupplier condition) {
       super(input);
       this.condition = condition;
     }
 
     @Override
     public void open(long expectedRows) {
-      passes = condition.value() instanceof Boolean holds && holds;
+      passes = condition.getAsBoolean();
       if (passes) {
         super.open(expectedRows);
       }

@@ -51,7 +51,9 @@ final class SubqueryEvaluator extends Evaluator {
     this.plan = plan;
     this.correlation = correlation;
     this.operands = operands;
-    repeatable = !subquery.isVolatile() || subquery.correlation().isEmpty();
+    repeatable =
+        subquery.correlation().isEmpty()
+            || !(subquery.isVolatile() || environment.orders(subquery.effect()));
     key = new Batch(plan.types);
     environment.onFinish(this::reset);
   }

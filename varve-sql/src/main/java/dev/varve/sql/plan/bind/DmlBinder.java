@@ -1,5 +1,6 @@
 package dev.varve.sql.plan.bind;
 
+import static dev.varve.sql.plan.bind.EagerDefaults.DEFAULT;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Column;
@@ -14,7 +15,6 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
-import dev.varve.sql.storage.TableWriter;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Query;
@@ -39,8 +39,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Binds one `INSERT`, `UPDATE`, `DELETE` or `MERGE`.
 final class DmlBinder {
-  private static final Scalar DEFAULT = new Scalar.Constant(TableWriter.DEFAULT, SqlType.NULL);
-
   private final Binder binder;
   private final Statement.Dml statement;
   private final FromBinder from;
@@ -63,6 +61,10 @@ final class DmlBinder {
   }
 
   Command bind() {
+    return EagerDefaults.in(change(), target.table());
+  }
+
+  private Command change() {
     return switch (statement) {
       case Statement.Insert s -> insert(s);
       case Statement.Update s ->

@@ -1,8 +1,8 @@
 package dev.varve.sql.plan.bind;
 
+import dev.varve.sql.plan.Effect;
 import dev.varve.sql.plan.LazyRows;
 import dev.varve.sql.plan.Scalar;
-import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,7 +32,7 @@ final class LongList {
         }
         Scalar value = values.get(i);
         columns.get(i).putIfAbsent(new Kind(value.type(), Coercion.isUntyped(value)), value);
-        if (sample.isEmpty() && Scalars.isVolatile(value)) {
+        if (Effect.of(value).compareTo(Effect.of(sample)) > 0) {
           sample = List.of(value);
         }
       }

@@ -1,5 +1,6 @@
 package dev.varve.sql.plan.bind;
 
+import dev.varve.sql.plan.Effect;
 import dev.varve.sql.plan.PlanText;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
@@ -31,6 +32,9 @@ final class Projection {
     Var column = known.get(value);
     if (column == null || Scalars.isVolatile(value)) {
       column = new Var(PlanText.label(value), value.type());
+      if (Effect.of(value) == Effect.CHANGES) {
+        known.keySet().removeIf(earlier -> Effect.of(earlier) == Effect.OBSERVES);
+      }
       known.put(value, column);
       columns.add(column);
       values.add(value);

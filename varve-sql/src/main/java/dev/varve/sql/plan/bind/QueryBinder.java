@@ -74,9 +74,10 @@ final class QueryBinder {
             Op.COALESCE,
             List.of(new Scalar.Apply(Op.ADD, List.of(count, skipped), SqlType.BIGINT), all),
             SqlType.BIGINT);
+    Rel.Sort sort = (Rel.Sort) (input instanceof Rel.Compute late ? late.input() : input);
     // The limit still rejects a negative count, and returns nothing for 0.
     return new Rel.Limit(
-        Windows.upToRank((Rel.Sort) input, last),
+        Rels.replace(input, sort, Windows.upToRank(sort, last)),
         Scalars.when(Scalars.test(Op.LE, count, Scalars.ZERO), count, all),
         offset);
   }
@@ -270,7 +271,7 @@ final class QueryBinder {
     Scalar series = binder.call("generate_series", List.of(Scalars.ONE, copies));
     return new Rel.LoopJoin(
         JoinType.INNER,
-        counted,
+        new Rel.Filter(counted, List.of(Scalars.test(Op.GT, copies, Scalars.ZERO))),
         new Rel.Functions(List.of(TableCall.of(series, new Var("copy", SqlType.BIGINT))), null));
   }
 

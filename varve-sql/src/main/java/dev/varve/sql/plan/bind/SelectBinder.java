@@ -1,5 +1,6 @@
 package dev.varve.sql.plan.bind;
 
+import dev.varve.sql.plan.Effect;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
@@ -64,7 +65,19 @@ final class SelectBinder {
     Rel grouped = gaps.over(group(), grouping, list.values(), windows);
     Rel plan = sets.over(windows.over(sets.over(grouped, windows.reads())));
     Projection projection = new Projection(plan);
-    List<Var> columns = list.values().stream().map(projection::add).toList();
+    // As in PostgreSQL, volatile values that are no keys are computed in the order of the result.
+    Projection late = new Projection(plan);
+    boolean postpones =
+        !select.distinct()
+            && !(sortEntries.isEmpty() && distinctEntries.isEmpty())
+            && list.values().stream().anyMatch(Scalars::isVolatile);
+    List<Var> columns = new ArrayList<>();
+    for (Scalar value : list.values()) {
+      boolean key =
+          sortEntries.contains(columns.size()) || distinctEntries.contains(columns.size());
+      columns.add(
+          (postpones && !key && Effect.of(value) != Effect.NONE ? late : projection).add(value));
+    }
     plan = projection.over(plan);
     List<SortKey> keys = new ArrayList<>();
     for (Query.Order key : order) {
@@ -78,7 +91,7 @@ final class SelectBinder {
       plan = Windows.firstOfEach(plan, distinctEntries.stream().map(columns::get).toList(), keys);
     }
     return new Relation(
-        keys.isEmpty() ? plan : new Rel.Sort(plan, keys),
+        late.over(keys.isEmpty() ? plan : new Rel.Sort(plan, keys)),
         columns.subList(0, list.names().size()),
         list.names());
   }

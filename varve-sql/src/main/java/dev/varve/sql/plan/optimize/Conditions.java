@@ -1,5 +1,6 @@
 package dev.varve.sql.plan.optimize;
 
+import dev.varve.sql.plan.Effect;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
@@ -31,7 +32,7 @@ final class Conditions {
   static List<Scalar> simplify(List<Scalar> conditions) {
     List<Scalar> result = new ArrayList<>();
     for (Scalar condition : conditions) {
-      if (condition.is(Op.OR) && !Scalars.isVolatile(condition)) {
+      if (condition.is(Op.OR) && !Effect.of(condition).isVolatile()) {
         Set<Scalar> common = new LinkedHashSet<>(Scalars.split(Op.AND, condition.arg(0)));
         condition.args().forEach(branch -> common.retainAll(Scalars.split(Op.AND, branch)));
         result.addAll(common);

@@ -135,6 +135,7 @@ final class Decorrelation {
     }
     if (keys.isEmpty()
         || !equalities.rest().isEmpty()
+        || Preconditions.mayFail(grouped)
         || !equalities.left().stream().allMatch(key -> key instanceof Var)
         || !Collections.disjoint(Rels.correlation(grouped), outer)) {
       return false;

@@ -84,12 +84,14 @@ final class Estimates {
         input.ordered());
   }
 
+  /// Sorts conditions into the order of evaluation. A plain comparison guards one that may fail.
   static List<Scalar> cheapFirst(List<Scalar> conditions) {
     List<Scalar> sorted = new ArrayList<>(conditions);
     sorted.sort(
         Comparator.comparing(Scalars::isCorrelated)
             .thenComparing(
-                c -> c instanceof Scalar.Call call && call.name().equals(Scalar.Call.MATCHES)));
+                c -> c instanceof Scalar.Call call && call.name().equals(Scalar.Call.MATCHES))
+            .thenComparing(c -> Preconditions.mayFail(c) || Scalars.isVolatile(c)));
     return sorted;
   }
 

@@ -130,20 +130,6 @@ final class FirstsPlanner {
         : optimizer.plan(Rels.replace(input, filtered, optimizer.pin(best)), List.of(), Goal.NONE);
   }
 
-  /// Returns whether a condition holds for all rows of a group or for none.
-  private static boolean isOnGroups(Scalar condition, Rel.Scan scan, List<Var> keys) {
-    List<Var> others = new ArrayList<>(scan.columns());
-    // Equal values of these types cannot be told apart, unlike 1.0 and 1.00.
-    keys.stream()
-        .filter(
-            key ->
-                key.type().layout() == SqlType.Layout.LONG
-                    || key.type().isSame(SqlType.TEXT)
-                    || Scalars.cannotFail(condition))
-        .forEach(others::remove);
-    return !Scalars.reads(condition, others);
-  }
-
   private @Nullable Candidate newest(Rel.Scan scan) {
     Table table = scan.table();
     if (table.series() == null
@@ -165,7 +151,7 @@ final class FirstsPlanner {
           find(Restriction.of(condition, scan.columns()), order.column(), Op.GT, Op.GE);
       if (low != null && low.values().getFirst().type().isSame(order.column().type())) {
         earliest = low.values();
-      } else if (!isOnGroups(condition, scan, group)) {
+      } else if (!Preconditions.isOnGroups(condition, scan.columns(), group)) {
         return null;
       }
     }
@@ -196,7 +182,9 @@ final class FirstsPlanner {
     Restriction high = order == null ? null : find(restrictions, order.column(), Op.LT, Op.LE);
     List<Scalar> onRows = new ArrayList<>(conditions);
     List<Scalar> onGroups =
-        Conditions.take(onRows, c -> Scalars.cannotFail(c) && isOnGroups(c, scan, grouped));
+        Conditions.take(
+            onRows,
+            c -> Scalars.cannotFail(c) && Preconditions.isOnGroups(c, scan.columns(), grouped));
     Access.Range range =
         new Access.Range(
             index,

@@ -140,6 +140,7 @@ final class JoinOrder {
               term ->
                   leavesOf(term) == leaf
                       && term instanceof Scalar.Apply
+                      && !Preconditions.mayFail(term)
                       && term.args().stream()
                           .allMatch(arg -> arg.args().isEmpty() && !(arg instanceof Subquery)));
       leaves.get(i).filters.addAll(Conditions.simplify(List.of(implied)));

@@ -52,7 +52,13 @@ final class JoinPlanner {
         Conditions.take(after, f -> !full && !Scalars.reads(f, rightColumns));
     Candidate loopSide = full ? null : probe(join.right(), on, leftColumns);
     List<Scalar> rightFilters =
-        Conditions.take(on, c -> !full && !Scalars.reads(c, leftColumns) && !Scalars.isVolatile(c));
+        Conditions.take(
+            on,
+            c ->
+                !full
+                    && !Scalars.reads(c, leftColumns)
+                    && !Scalars.isVolatile(c)
+                    && (type.returnsPairs() || !Preconditions.mayFail(c, rightColumns)));
     for (int i = 0; !full && (loopSide == null || !isPlain(join.right())) && i < on.size(); i++) {
       rightFilters.addAll(Conditions.carriedOver(on.get(i), leftFilters, rightColumns));
     }

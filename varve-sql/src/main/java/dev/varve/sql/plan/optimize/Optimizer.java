@@ -26,7 +26,9 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Turns a logical plan into an executable one in a single top-down pass. Filters and the wanted
@@ -92,12 +94,16 @@ public final class Optimizer {
 
   private void optimizeSubqueries(List<Scalar> expressions) {
     for (Subquery subquery : Scalars.subqueries(expressions)) {
-      Goal goal = subquery.kind() == Subquery.Kind.EXISTS ? new Goal(List.of(), 1) : Goal.NONE;
+      boolean exists = subquery.kind() == Subquery.Kind.EXISTS;
+      Goal goal = exists ? new Goal(List.of(), 1) : Goal.NONE;
       subquery.optimize(
-          logical ->
-              subquery.correlation().isEmpty()
-                  ? optimize(logical, goal)
-                  : repeatedly(() -> optimize(logical, goal)));
+          logical -> {
+            // EXISTS does not evaluate its select list, even if that is volatile.
+            Rel rows = exists && logical instanceof Rel.Compute list ? list.input() : logical;
+            return subquery.correlation().isEmpty()
+                ? optimize(rows, goal)
+                : repeatedly(() -> optimize(rows, goal));
+          });
     }
   }
 
@@ -278,7 +284,7 @@ public final class Optimizer {
 
   private Candidate barrier(Rel.Barrier barrier, List<Scalar> filters, Goal goal) {
     BarrierPlanner planner = new BarrierPlanner(this, estimates, barrier);
-    return Rels.isVolatile(barrier)
+    return Rels.isVolatile(barrier) || Preconditions.mayFail(barrier)
         ? planner.plan(filters, goal)
         : withLookup(
             List.copyOf(Rels.columns(barrier)),
@@ -305,15 +311,18 @@ public final class Optimizer {
       return direct;
     }
     List<Scalar> fixed = new ArrayList<>(filters);
-    Conditions.Keys keys =
-        Conditions.keys(
-            Conditions.take(fixed, f -> Scalars.reads(f, outer)), new HashSet<>(columns), outer);
+    // The index also holds rows that no lookup asks for, so what may fail is tested afterwards.
+    List<Scalar> later =
+        Conditions.take(fixed, f -> Scalars.reads(f, outer) || Preconditions.mayFail(f));
+    Conditions.Keys keys = Conditions.keys(later, new HashSet<>(columns), outer);
     if (keys.left().isEmpty()) {
       return direct;
     }
     Rel lookup = new Rel.HashLookup(planner.apply(fixed).plan(), keys.left(), keys.right());
     return estimates.filter(
-        estimates.candidate(lookup, direct.rows(), direct.rows(), false), keys.rest());
+        estimates.candidate(lookup, direct.rows(), direct.rows(), false),
+        later,
+        direct.rows() * estimates.selectivity(keys.rest()));
   }
 
   private Candidate filter(Rel.Filter filter, List<Scalar> filters, Goal goal) {
@@ -345,16 +354,42 @@ public final class Optimizer {
     List<Scalar> after = new ArrayList<>(filters);
     List<Scalar> before = Conditions.take(after, f -> !Scalars.reads(f, compute.columns()));
     List<Scalar> values = new ArrayList<>(compute.values());
+    // Volatile values are computed in the order of their own query, and for all its rows.
+    boolean isVolatile = values.stream().anyMatch(Scalars::isVolatile);
     Goal passed =
-        Collections.disjoint(SortKey.columns(goal.order()), compute.columns())
-                || estimates.computed.mayOrder(compute)
+        (goal.order().isEmpty() || !isVolatile)
+                && (Collections.disjoint(SortKey.columns(goal.order()), compute.columns())
+                    || estimates.computed.mayOrder(compute))
             ? goal
             : Goal.NONE;
     Candidate input =
         plan(decorrelate(compute, compute.input(), values, before, passed), before, passed);
-    Rel plan = new Rel.Compute(input.plan(), compute.columns(), values);
-    return estimates.filter(
-        estimates.candidate(plan, input.rows(), input.cost(), input.ordered()), after);
+    // A value that may fail waits for the conditions, unless they read it.
+    Set<Var> read = Scalars.columns(after);
+    IntPredicate waits =
+        i ->
+            !after.isEmpty()
+                && !isVolatile
+                && !read.contains(compute.columns().get(i))
+                && Preconditions.mayFail(values.get(i));
+    Candidate filtered =
+        estimates.filter(computed(input, compute.columns(), values, waits.negate()), after);
+    return computed(filtered, compute.columns(), values, waits);
+  }
+
+  /// Adds the columns at some positions.
+  private Candidate computed(
+      Candidate input, List<Var> columns, List<Scalar> values, IntPredicate wanted) {
+    List<Integer> positions = IntStream.range(0, columns.size()).filter(wanted).boxed().toList();
+    if (positions.isEmpty()) {
+      return input;
+    }
+    Rel plan =
+        new Rel.Compute(
+            input.plan(),
+            positions.stream().map(columns::get).toList(),
+            positions.stream().map(values::get).toList());
+    return estimates.candidate(plan, input.rows(), input.cost(), input.ordered());
   }
 
   private Candidate lateral(Rel.LoopJoin join, List<Scalar> filters, Goal goal) {
@@ -380,15 +415,13 @@ public final class Optimizer {
   }
 
   private Candidate aggregate(Rel.Aggregate aggregate, List<Scalar> filters) {
-    List<Var> results = Rels.results(aggregate.calls());
     List<Scalar> after = new ArrayList<>(filters);
     List<Scalar> before =
-        Conditions.take(
+        Preconditions.takeOnGroups(
             after,
-            f ->
-                !aggregate.keys().isEmpty()
-                    && !Scalars.reads(f, results)
-                    && !Scalars.isCorrelated(f));
+            Rels.concat(aggregate.keys(), Rels.results(aggregate.calls())),
+            aggregate.keys(),
+            f -> !aggregate.keys().isEmpty() && !Scalars.isCorrelated(f));
     Candidate input =
         Goal.NONE.cheaper(plan(aggregate.input(), before, Goal.NONE), extremes(aggregate));
     input = Goal.NONE.cheaper(input, FirstsPlanner.ofAggregate(this, estimates, aggregate, before));
@@ -450,10 +483,10 @@ public final class Optimizer {
   }
 
   private Candidate window(Rel.Window window, List<Scalar> filters) {
-    Set<Var> varying = Rels.columns(window);
-    window.spec().partition().forEach(varying::remove);
     List<Scalar> after = new ArrayList<>(filters);
-    List<Scalar> before = Conditions.take(after, f -> !Scalars.reads(f, varying));
+    List<Scalar> before =
+        Preconditions.takeOnGroups(
+            after, Rels.columns(window), window.spec().partition(), _ -> true);
     Candidate input =
         FirstsPlanner.keepsFirsts(window, after)
             ? FirstsPlanner.ofWindow(this, estimates, window, before)
@@ -488,11 +521,13 @@ public final class Optimizer {
     if (finished != null) {
       return finished;
     }
-    // Columns that the sort does not need are computed only for the rows within the limit.
+    // Columns that the sort does not need are computed only for the rows within the limit. Volatile
+    // ones are also computed for the rows that a sort or an offset drops.
     Rel.Sort sort = limit.input() instanceof Rel.Sort s ? s : null;
     if ((sort == null ? limit.input() : sort.input()) instanceof Rel.Compute compute
-        && (sort == null
-            || Collections.disjoint(SortKey.columns(sort.keys()), compute.columns()))) {
+        && (sort == null || Collections.disjoint(SortKey.columns(sort.keys()), compute.columns()))
+        && ((sort == null && limit.offset() == Scalars.NULL)
+            || compute.values().stream().noneMatch(Scalars::isVolatile))) {
       Rel limited =
           new Rel.Limit(
               sort == null ? compute.input() : new Rel.Sort(compute.input(), sort.keys()),
@@ -522,11 +557,10 @@ public final class Optimizer {
 
   /// A condition on the keys removes whole groups, so it can apply before their gaps are filled.
   private Candidate gapFill(Rel.GapFill fill, List<Scalar> filters) {
-    Set<Var> varying = Rels.columns(fill);
-    fill.keys().forEach(varying::remove);
     List<Scalar> after = new ArrayList<>(filters);
     List<Scalar> before =
-        Conditions.take(after, f -> !fill.keys().isEmpty() && !Scalars.reads(f, varying));
+        Preconditions.takeOnGroups(
+            after, Rels.columns(fill), fill.keys(), _ -> !fill.keys().isEmpty());
     Candidate input = plan(fill.input(), before, Goal.NONE);
     return estimates.filter(
         estimates.candidate(

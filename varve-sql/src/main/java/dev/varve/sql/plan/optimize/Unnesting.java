@@ -87,7 +87,10 @@ final class Unnesting {
     }
     if (rel instanceof Rel.Filter filter) {
       List<Scalar> kept = Conditions.simplify(filter.conditions());
-      lifted.addAll(Conditions.take(kept, condition -> Scalars.reads(condition, outer)));
+      List<Scalar> correlated = Conditions.take(kept, c -> Scalars.reads(c, outer));
+      lifted.addAll(correlated);
+      // What may fail is tested only for the rows that some outer row refers to.
+      lifted.addAll(Conditions.take(kept, c -> !correlated.isEmpty() && Preconditions.mayFail(c)));
       return Rels.filter(filter.input(), kept);
     }
     return rel;
