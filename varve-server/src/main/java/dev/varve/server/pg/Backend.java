@@ -3,6 +3,7 @@ package dev.varve.server.pg;
 import dev.varve.server.config.Setting;
 import dev.varve.server.session.ExternalSession;
 import dev.varve.server.session.Service;
+import dev.varve.server.sql.SessionObjects;
 import dev.varve.server.sql.SqlClient;
 import dev.varve.server.sql.Tags;
 import dev.varve.sql.catalog.PgType;
@@ -31,12 +32,12 @@ import org.jspecify.annotations.Nullable;
 /// After an error in an explicit one, only its rollback is accepted.
 final class Backend {
   private static final System.Logger LOG = System.getLogger(Backend.class.getName());
-  private static final Object[] NO_VALUES = {};
   private static final int SMALL_TEXT_BYTES = 16 << 10;
 
   private final Service service;
   private final ExternalSession session;
   private final SqlClient client;
+  private final SessionObjects objects;
   private final InterruptibleInput input;
   private final MessageReader in;
   private final MessageWriter out;
@@ -75,6 +76,7 @@ final class Backend {
     this.in = in;
     this.out = out;
     notifier = new Notifier(client, out, service.sql().workers());
+    objects = new SessionObjects(client);
     functions = new FunctionCalls(client);
     handover = new Handover(service.sql(), client, in, out);
     client
@@ -238,11 +240,13 @@ final class Backend {
     client.activity().startRequest(text);
     holdText();
     forget("");
+    closePortal("");
     offset = 0;
     if (Splitter.isSingle(text)) {
       recordedStatement(text, true);
       return;
     }
+    Script.checkSyntax(client, text, start -> offset = start);
     Splitter script = new Splitter(text);
     if (!script.hasNext()) {
       requireSession();
@@ -273,18 +277,19 @@ final class Backend {
     try {
       simpleStatement(
           shared == null ? client.prepare(sql) : shared.command(),
-          shared == null ? NO_VALUES : shared.values(),
+          shared == null ? Arguments.NONE : new Arguments(shared.values(), List.of()),
           last);
     } catch (SqlException e) {
       if (shared == null || e.position() < 0) {
         throw e;
       }
       // Planning failed. The client's own text gives the error its true position.
-      simpleStatement(client.prepare(sql), NO_VALUES, last);
+      simpleStatement(client.prepare(sql), Arguments.NONE, last);
     }
   }
 
-  private void simpleStatement(Command command, Object[] values, boolean last) throws IOException {
+  private void simpleStatement(Command command, Arguments arguments, boolean last)
+      throws IOException {
     if (command.sql().length() == text.length()) {
       releaseText();
     }
@@ -292,13 +297,13 @@ final class Backend {
     String tag;
     if (command.returnsRows()) {
       Statement statement = command.target().statement();
-      try (SqlResult result = start(command, values, last)) {
+      try (SqlResult result = start(command, arguments, last)) {
         RowFormat format = RowFormat.of(result.columns(), isBinaryFetch(statement));
         format.describe(out, true);
-        tag = Tags.counting(statement).apply(sendRows(result, format, 0));
+        tag = Tags.counting(statement).apply(format.send(out, result, 0, client.settings()));
       }
     } else {
-      tag = runWithoutRows(command, values, last);
+      tag = runWithoutRows(command, arguments, last);
     }
     if (last) {
       client.commitImplicit();
@@ -339,18 +344,18 @@ final class Backend {
   }
 
   /// @param last whether the implicit transaction would end after this statement
-  private SqlResult start(Command command, @Nullable Object[] values, boolean last) {
+  private SqlResult start(Command command, Arguments arguments, boolean last) {
     Statement statement = command.target().statement();
     // A change commits only after the rows that it returns have been sent.
     boolean returning = statement.changesRows() && command.returnsRows();
     if (returning || (!last && !client.standsAlone(statement))) {
       client.beginImplicit();
     }
-    return client.execute(command, values);
+    return arguments.execute(client, command);
   }
 
   /// Returns the statement's tag.
-  private String runWithoutRows(Command command, @Nullable Object[] values, boolean last)
+  private String runWithoutRows(Command command, Arguments arguments, boolean last)
       throws IOException {
     Statement statement = command.target().statement();
     long count = 0;
@@ -370,18 +375,18 @@ final class Backend {
           forget(name.text());
       case Statement.Commit commit when failed -> {
         Command rollback = client.prepare(commit.chain() ? "ROLLBACK AND CHAIN" : "ROLLBACK");
-        client.execute(rollback, NO_VALUES).close();
+        Arguments.NONE.execute(client, rollback).close();
         statement = rollback.statement();
       }
       default -> {
-        try (SqlResult result = start(command, values, last)) {
+        try (SqlResult result = start(command, arguments, last)) {
           count = result.updateCount();
         }
       }
     }
     if ((statement instanceof Statement.Discard discard && discard.what().equals("all"))
         || (statement instanceof Statement.Deallocate all && all.name() == null)) {
-      List.copyOf(statements.keySet()).forEach(this::forget);
+      statements.keySet().stream().filter(name -> !name.isEmpty()).toList().forEach(this::forget);
     }
     if (statement instanceof Statement.Commit || statement instanceof Statement.Rollback) {
       failed = false;
@@ -402,21 +407,6 @@ final class Backend {
     }
   }
 
-  /// Sends up to `limit` rows, or all if that is not positive, and returns their number.
-  private long sendRows(SqlResult result, RowFormat format, int limit) throws IOException {
-    long count = 0;
-    for (; limit <= 0 || count < limit; count++) {
-      Object[] row = result.next();
-      if (row == null) {
-        break;
-      }
-      format.write(out.begin('D'), result.columns(), row, client.settings());
-      out.end();
-      out.flushIfFull();
-    }
-    return count;
-  }
-
   private void parse() {
     String name = in.string();
     text = client.standard(in.string());
@@ -428,7 +418,7 @@ final class Backend {
           SqlState.DUPLICATE_PREPARED_STATEMENT,
           "prepared statement " + Names.quote(name) + " already exists");
     }
-    List<@Nullable PgType> given = PreparedQuery.readTypes(in);
+    List<@Nullable PgType> given = PreparedQuery.readTypes(in, objects);
     holdText();
     Command command =
         Splitter.isSingle(text) || new Splitter(text).hasNext()
@@ -466,7 +456,7 @@ final class Backend {
   private void describe() {
     if (namesPortal()) {
       String name = in.string();
-      List<ResultColumn> cursor = portals.containsKey(name) ? null : client.findCursor(name);
+      List<ResultColumn> cursor = portals.containsKey(name) ? null : objects.findCursor(name);
       (cursor != null ? RowFormat.of(cursor, false) : portal(name).format)
           .describe(out, cursor != null || portal(name).query.isQuery());
       return;
@@ -520,14 +510,17 @@ final class Backend {
         throw new SqlException(
             SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "the portal has already run");
       }
-      complete(runWithoutRows(command, portal.values, last));
+      complete(runWithoutRows(command, portal.arguments, last));
       return;
     }
     if (first) {
       portal.tag = Tags.counting(command.target().statement());
-      portal.result = start(command, portal.values, last);
+      portal.result = start(command, portal.arguments, last);
     }
-    long count = portal.result == null ? 0 : sendRows(portal.result, portal.format, limit);
+    long count =
+        portal.result == null
+            ? 0
+            : portal.format.send(out, portal.result, limit, client.settings());
     if (limit > 0 && count == limit) {
       out.begin('s').end();
     } else {
@@ -547,7 +540,7 @@ final class Backend {
 
   private PreparedQuery statement(String name) {
     PreparedQuery query = statements.get(name);
-    Command prepared = query == null ? client.findPrepared(name) : null;
+    Command prepared = query == null ? objects.findPrepared(name) : null;
     if (prepared != null) {
       return PreparedQuery.describe(client, prepared.sql(), prepared, new ArrayList<>());
     }

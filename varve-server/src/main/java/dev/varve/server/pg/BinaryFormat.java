@@ -1,6 +1,7 @@
 package dev.varve.server.pg;
 
 import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.type.EnumType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -21,7 +22,7 @@ final class BinaryFormat {
   static Object decode(byte[] bytes, int offset, int length, PgType type, TypeContext context) {
     ByteBuffer in = ByteBuffer.wrap(bytes, offset, length);
     try {
-      if (type.length() < 0 || type.length() == length || type.typeName().equals("name")) {
+      if (type.length() < 0 || type.length() == length || isText(type.type())) {
         Object value = read(in, type, context);
         if (!in.hasRemaining()) {
           return value;
@@ -34,6 +35,12 @@ final class BinaryFormat {
         | DateTimeException _) {
       throw invalid(type);
     }
+  }
+
+  /// Names and enums have a fixed length in the catalog, but travel as text.
+  private static boolean isText(SqlType type) {
+    return type.definition() instanceof EnumType
+        || type.definition().identity().name().equals("name");
   }
 
   private static Object read(ByteBuffer in, PgType type, TypeContext context) {

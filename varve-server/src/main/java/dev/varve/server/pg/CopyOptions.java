@@ -8,14 +8,13 @@ import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.ClientText;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
@@ -115,7 +114,9 @@ record CopyOptions(
     require(copy.in() || !(matches || defaultText != null), "DEFAULT and MATCH need COPY FROM");
     Charset encoding =
         options.containsKey("encoding") ? encoding(options.get("encoding")) : ofClient;
-    require(format != Format.BINARY || encoding.equals(UTF_8), "the format binary needs UTF8");
+    require(
+        format != Format.BINARY || encoding.equals(ofClient),
+        "the format binary uses the client's encoding");
     return new CopyOptions(
         format,
         delimiter,
@@ -145,14 +146,7 @@ record CopyOptions(
 
   /// Converts the text of a field, and rejects a character that one of the encodings lacks.
   static byte[] recode(byte[] text, int length, Charset from, Charset to) {
-    try {
-      ByteBuffer converted =
-          to.newEncoder().encode(from.newDecoder().decode(ByteBuffer.wrap(text, 0, length)));
-      return Arrays.copyOf(converted.array(), converted.limit());
-    } catch (CharacterCodingException e) {
-      throw new SqlException(
-          SqlState.UNTRANSLATABLE_CHARACTER, "text in " + from + " has no equivalent in " + to, e);
-    }
+    return ClientText.recode(ByteBuffer.wrap(text, 0, length), from, to);
   }
 
   private static BitSet positions(Statement.Copy copy, String option, List<ResultColumn> columns) {

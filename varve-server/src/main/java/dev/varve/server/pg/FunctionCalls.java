@@ -51,7 +51,7 @@ final class FunctionCalls {
         encoded =
             format == 1
                 ? BinaryFormat.encode(row[0], type, client.settings())
-                : TextFormat.encode(row[0], type, client.settings());
+                : out.recoded(TextFormat.encode(row[0], type, client.settings()));
       }
     }
     client.commitImplicit();

@@ -21,7 +21,7 @@ final class Portal implements AutoCloseable {
   static final String STALE = "cached plan must not change result type";
 
   final PreparedQuery query;
-  final @Nullable Object[] values;
+  final Arguments arguments;
   final RowFormat format;
 
   /// An estimate of its memory.
@@ -39,7 +39,8 @@ final class Portal implements AutoCloseable {
   Portal(PreparedQuery query, MessageReader in, TypeContext context) {
     this.query = query;
     int received = in.remaining();
-    values = readValues(query, in, context);
+    @Nullable Object[] values = readValues(query, in, context);
+    arguments = new Arguments(values, query.types());
     List<ResultColumn> columns = query.description().columns();
     format = new RowFormat(columns, formats(in, columns.size()));
     in.finish();
@@ -63,7 +64,7 @@ final class Portal implements AutoCloseable {
       if (length != -1 && i < values.length) {
         PgType type = query.parameters().get(i);
         byte[] field = in.array();
-        if (!in.encoding.equals(UTF_8) && (!binary[i] || type.type().isString())) {
+        if (!in.encoding.equals(UTF_8) && !binary[i]) {
           field = in.recoded(offset, length);
           offset = 0;
           length = field.length;

@@ -1,5 +1,6 @@
 package dev.varve.server.pg;
 
+import dev.varve.server.sql.SessionObjects;
 import dev.varve.server.sql.SqlClient;
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.plan.ResultColumn;
@@ -35,15 +36,20 @@ record PreparedQuery(
   /// The type of a parameter that stands for an output. Its value is null.
   private static final PgType VOID = new PgType(2278, "void", 4, SqlType.NULL);
 
-  /// A parameter of a user-defined type gets the type of its context.
   private static final int FIRST_USER_OID = 16_384;
 
   /// Reads the rest of a Parse message.
-  static List<@Nullable PgType> readTypes(MessageReader in) {
+  static List<@Nullable PgType> readTypes(MessageReader in, SessionObjects objects) {
     List<@Nullable PgType> given = new ArrayList<>();
     for (int left = in.unsignedShort(); left > 0; left--) {
       int oid = in.integer();
       PgType type = oid == VOID.oid() ? VOID : PgType.find(oid);
+      if (type == null && oid >= FIRST_USER_OID) {
+        // A client may remember a type that was dropped and created again. The context then
+        // decides.
+        SqlType defined = objects.findType(oid);
+        type = defined == null ? null : PgType.of(defined);
+      }
       if (type == null && oid != 0 && oid != UNKNOWN_OID && oid < FIRST_USER_OID) {
         throw new SqlException(
             SqlState.FEATURE_NOT_SUPPORTED,
@@ -70,7 +76,10 @@ record PreparedQuery(
     int used = command == null ? 0 : command.parameterCount();
     given.addAll(Collections.nCopies(Math.max(0, used - given.size()), null));
     List<SqlType> declared =
-        given.stream().limit(used).map(type -> type == null ? SqlType.NULL : type.type()).toList();
+        given.stream()
+            .limit(used)
+            .map(type -> type == null ? SqlType.NULL : type.declared())
+            .toList();
     Description description =
         command == null
             ? new Description(List.of(), List.of())
@@ -109,6 +118,19 @@ record PreparedQuery(
         : new PreparedQuery(sql, command, declared, current, description, time);
   }
 
+  /// Returns the types of the parameters that the statement uses.
+  List<SqlType> types() {
+    SqlType[] types = new SqlType[declared.size()];
+    for (int i = 0; i < types.length; i++) {
+      PgType type = parameters.get(i);
+      types[i] =
+          declared.get(i).equals(SqlType.NULL) || type.oid() >= FIRST_USER_OID
+              ? type.type()
+              : declared.get(i);
+    }
+    return List.of(types);
+  }
+
   /// Estimates the memory of the text and the description. The SQL session accounts for the plan.
   long bytes() {
     return 1024 + Values.size(sql) + 64L * (parameters.size() + description.columns().size());
@@ -119,7 +141,7 @@ record PreparedQuery(
         name,
         sql,
         time.truncatedTo(ChronoUnit.MICROS),
-        parameters.stream().map(PgType::type).toList(),
+        parameters.stream().map(PgType::declared).toList(),
         isQuery() ? description.columns().stream().map(ResultColumn::type).toList() : null,
         false);
   }

@@ -2,11 +2,13 @@ package dev.varve.server.pg;
 
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +43,23 @@ record RowFormat(List<ResultColumn> columns, boolean[] binary) {
     out.end();
   }
 
-  /// Adds a row's fields to the open message. A plan's types follow its parameter values, so they
-  /// may be wider than the ones described.
+  /// Sends up to `limit` rows, or all if that is not positive, and returns their number.
+  long send(MessageWriter out, SqlResult result, int limit, TypeContext context)
+      throws IOException {
+    long count = 0;
+    for (; limit <= 0 || count < limit; count++) {
+      Object[] row = result.next();
+      if (row == null) {
+        break;
+      }
+      write(out.begin('D'), result.columns(), row, context);
+      out.end();
+      out.flushIfFull();
+    }
+    return count;
+  }
+
+  /// Adds a row's fields to the open message, converted to the described types.
   void write(
       MessageWriter out, List<ResultColumn> actual, @Nullable Object[] row, TypeContext context) {
     if (row.length != binary.length) {
@@ -61,12 +78,9 @@ record RowFormat(List<ResultColumn> columns, boolean[] binary) {
       out.field(
           value == null
               ? null
-              : binary[i] && !type.isString()
+              : binary[i]
                   ? BinaryFormat.encode(value, type, context)
-                  : out.recoded(
-                      binary[i]
-                          ? BinaryFormat.encode(value, type, context)
-                          : TextFormat.encode(value, type, context)));
+                  : out.recoded(TextFormat.encode(value, type, context)));
     }
   }
 }

@@ -7,7 +7,6 @@ import dev.varve.sql.catalog.Accounts;
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Role;
-import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Description;
 import dev.varve.sql.session.Session;
@@ -494,14 +493,16 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     return session().schema().relation(relation).definition().columns();
   }
 
-  /// Returns the statement that `PREPARE` gave this name, or null.
-  public @Nullable Command findPrepared(String name) {
-    return session == null ? null : session.findPrepared(name);
+  /// Returns the session, once its catalog is as new as a statement would see it.
+  Session current() {
+    authorize();
+    Session open = session();
+    catchUp();
+    return open;
   }
 
-  /// Returns the columns of the cursor with this name, or null if there is none.
-  public @Nullable List<ResultColumn> findCursor(String name) {
-    return session == null ? null : session.findCursor(name);
+  @Nullable Session sessionIfOpen() {
+    return session;
   }
 
   /// Returns what other sessions see of this one.
@@ -557,9 +558,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
 
   /// Returns the session for a load, whose statements bypass [#execute].
   FileLoader.Destination destination() {
-    authorize();
-    Session open = session();
-    catchUp();
+    Session open = current();
     SqlService.Tables opened = requireNonNull(tables);
     return new FileLoader.Destination(
         opened.database().store(), open, opened.replication() != null);

@@ -2,6 +2,7 @@ package dev.varve.sql.session;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.exec.Prepared;
@@ -13,13 +14,17 @@ import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parsed;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Datum;
+import dev.varve.sql.type.DomainType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A parsed statement with its cached plan. It belongs to the session that prepared it.
@@ -59,6 +64,12 @@ public final class Command {
   private @Nullable List<SqlType> fixedTypes;
 
   private @Nullable Schema fixedSchema;
+
+  /// The types of the current execution's parameters, and those that the plan was made for. They
+  /// are empty if the values decide.
+  private List<SqlType> declaredTypes = List.of();
+
+  private List<SqlType> declaredForPlan = List.of();
 
   private record Described(Schema schema, List<SqlType> declared, Description description) {}
 
@@ -167,6 +178,16 @@ public final class Command {
     return executes != null || fetches;
   }
 
+  /// Runs an execution of this command whose parameters have these types, whatever their values.
+  public SqlResult withTypes(List<SqlType> types, Supplier<SqlResult> execution) {
+    declaredTypes = types;
+    try {
+      return execution.get();
+    } finally {
+      declaredTypes = List.of();
+    }
+  }
+
   void fixTypes(List<SqlType> types) {
     fixedTypes = List.copyOf(types);
   }
@@ -203,22 +224,49 @@ public final class Command {
   /// rows with different nulls share one plan.
   Prepared plan(
       StatementContext context, FunctionRegistry functions, @Nullable Object[] parameters) {
-    if (plan != null && fits(parameters) && plan.isCurrent(context)) {
+    for (int i = 0; i < declaredTypes.size(); i++) {
+      checkDomains(parameters[i], declaredTypes.get(i), context);
+    }
+    if (plan != null
+        && declaredTypes.equals(declaredForPlan)
+        && fits(parameters)
+        && plan.isCurrent(context)) {
       context.charge(plan.bytes()); // An open result keeps the plan, even if the cache does not.
       return plan;
     }
+    boolean fresh = plan == null || !declaredTypes.equals(declaredForPlan);
     for (int i = 0; i < parameters.length; i++) {
-      if (parameters[i] != null || plan == null) {
+      if (parameters[i] != null || fresh) {
         plannedClasses[i] = parameters[i] == null ? Void.class : parameters[i].getClass();
         plannedTypes[i] = narrow ? SqlType.INTEGER : Values.typeOf(parameters[i]);
       }
     }
-    if (fixedTypes != null) {
+    declaredForPlan = declaredTypes;
+    if (!declaredTypes.isEmpty()) {
+      Arrays.setAll(plannedTypes, declaredTypes::get);
+    } else if (fixedTypes != null) {
       Arrays.setAll(plannedTypes, fixedTypes(context.schema())::get);
     }
     plan = null;
     plan = Prepared.prepare(statement(), context, functions, List.of(plannedTypes));
     return plan;
+  }
+
+  /// A client's values are read without a catalog, so their domains are checked here.
+  private static void checkDomains(@Nullable Object value, SqlType type, StatementContext context) {
+    if (UserTypes.id(type) == 0) {
+      return;
+    }
+    DomainType domain = type.domain();
+    if (value != null && UserTypes.anyPart(type.base(), part -> part.domain() != null)) {
+      // Reading the text checks each member.
+      var _ =
+          Casts.convert(
+              Values.output(value, type, context), SqlType.TEXT, type.base(), false, context);
+    }
+    if (domain != null) {
+      context.checkDomain(domain, value);
+    }
   }
 
   /// Returns the last description if it is still valid.
@@ -231,11 +279,22 @@ public final class Command {
   Description describe(
       StatementContext context, FunctionRegistry functions, List<SqlType> declared) {
     List<SqlType> given =
-        fixedTypes == null ? declared : fixedTypes(context.schema()).subList(0, declared.size());
+        fixedTypes == null
+            ? declared.stream().map(type -> UserTypes.current(context.schema(), type)).toList()
+            : fixedTypes(context.schema()).subList(0, declared.size());
     Prepared typed = Prepared.prepare(statement(), context, functions, given);
+    List<SqlType> inferred = typed.parameterTypes();
     List<SqlType> types =
-        typed.parameterTypes().stream()
-            .map(type -> type.equals(SqlType.NULL) ? SqlType.TEXT : type.unconstrained())
+        IntStream.range(0, inferred.size())
+            .mapToObj(
+                i ->
+                    i < given.size()
+                            && !given.get(i).equals(SqlType.NULL)
+                            && given.get(i).equals(PgType.of(given.get(i)).declared())
+                        ? given.get(i)
+                        : inferred.get(i).equals(SqlType.NULL)
+                            ? SqlType.TEXT
+                            : inferred.get(i).unconstrained())
             .toList();
     if (!types.equals(given)) {
       typed = Prepared.prepare(statement(), context, functions, types);

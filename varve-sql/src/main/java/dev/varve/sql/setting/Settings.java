@@ -16,6 +16,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Zone;
+import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -157,6 +158,11 @@ public final class Settings implements TypeContext {
   /// Returns a setting's value.
   public <T> T get(Setting<T> setting) {
     return state.current.get(setting);
+  }
+
+  @Override
+  public Charset encoding() {
+    return get(SettingTable.CLIENT_ENCODING).charset();
   }
 
   @Override

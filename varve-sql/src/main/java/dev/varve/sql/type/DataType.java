@@ -217,13 +217,13 @@ public abstract class DataType {
 
   /// Returns PostgreSQL's binary form.
   public byte[] send(Object value, SqlType type, TypeContext context) {
-    return ValueCodec.utf8(output(value, context));
+    return ClientText.send(ValueCodec.utf8(output(value, context)), context);
   }
 
   /// Reads PostgreSQL's binary form from the rest of a buffer. An underflow of the buffer or an
   /// `IllegalArgumentException` is reported as invalid input.
   public Object receive(ByteBuffer in, TypeContext context) {
-    return Casts.parse(ValueCodec.text(in), type(), context);
+    return Casts.parse(ClientText.receive(in, context), type(), context);
   }
 
   /// Returns how the type appears through JDBC.

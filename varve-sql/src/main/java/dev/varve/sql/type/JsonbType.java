@@ -83,7 +83,7 @@ public final class JsonbType extends DataType {
 
   @Override
   public byte[] send(Object value, SqlType type, TypeContext context) {
-    return ValueCodec.utf8((char) WIRE_VERSION + text(value, context));
+    return ClientText.send(ValueCodec.utf8((char) WIRE_VERSION + text(value, context)), context);
   }
 
   @Override

@@ -61,7 +61,9 @@ public final class NameType extends DataType {
 
   @Override
   public byte[] send(Object value, SqlType type, TypeContext context) {
-    return isByte() ? new byte[] {toByte((String) value)} : toBytes(value);
+    return isByte()
+        ? new byte[] {toByte((String) value)}
+        : ClientText.send(toBytes(value), context);
   }
 
   @Override

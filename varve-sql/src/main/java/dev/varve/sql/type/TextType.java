@@ -111,7 +111,7 @@ final class TextType extends DataType {
 
   @Override
   public Object receive(ByteBuffer in, TypeContext context) {
-    return ValueCodec.text(in);
+    return ClientText.receive(in, context);
   }
 
   @Override
@@ -126,7 +126,7 @@ final class TextType extends DataType {
 
   @Override
   public byte[] send(Object value, SqlType type, TypeContext context) {
-    return ((String) value).getBytes(UTF_8);
+    return ClientText.send(((String) value).getBytes(UTF_8), context);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.varve.sql.type;
 
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,11 @@ public interface TypeContext {
   /// Returns the session's `extra_float_digits`.
   default int extraFloatDigits() {
     return 1;
+  }
+
+  /// Returns the encoding of the text in binary values.
+  default Charset encoding() {
+    return StandardCharsets.UTF_8;
   }
 
   /// Returns the current time.

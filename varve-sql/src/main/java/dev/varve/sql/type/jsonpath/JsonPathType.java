@@ -2,6 +2,7 @@ package dev.varve.sql.type.jsonpath;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.sql.type.ClientText;
 import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -48,7 +49,7 @@ public final class JsonPathType extends DataType {
 
   @Override
   public byte[] send(Object value, SqlType type, TypeContext context) {
-    return toBytes(value);
+    return ClientText.send(toBytes(value), context);
   }
 
   @Override
