@@ -8,6 +8,7 @@ import dev.varve.kv.UsageException;
 import dev.varve.sql.session.Database;
 import dev.varve.sync.Sync;
 import dev.varve.sync.SyncException;
+import dev.varve.sync.TableCheck;
 import dev.varve.sync.TableStatus;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -15,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -43,6 +46,16 @@ final class SyncCommand implements Callable<Integer> {
       description = "Stop noting the changes of the given tables, instead of sending them.")
   private boolean forget;
 
+  @Option(
+      names = "--check",
+      description = "Send what is waiting, compare with the base, and exit with 1 if they differ.")
+  private boolean check;
+
+  @Option(
+      names = "--repair",
+      description = "With --check: send differing rows again, and delete the base's extra rows.")
+  private boolean repair;
+
   SyncCommand(VarveCommand root) {
     this.root = root;
   }
@@ -52,6 +65,9 @@ final class SyncCommand implements Callable<Integer> {
     if (root.directory() == null) {
       throw new UsageException("sync needs the device's directory. Run: varve -d DIR sync");
     }
+    if (repair && !check) {
+      throw new UsageException("--repair needs --check");
+    }
     if (forget) {
       return forget();
     }
@@ -60,12 +76,12 @@ final class SyncCommand implements Callable<Integer> {
     try (StoreAccess.Lease lease = root.access().existing();
         Database database = Database.on(lease.store());
         Sync sync = builder.open(database)) {
-      return once ? once(sync) : follow(sync);
+      return check ? check(sync) : once ? once(sync) : follow(sync);
     }
   }
 
   private int forget() {
-    if (choice.tables().isEmpty() || choice.hasBase() || once) {
+    if (choice.tables().isEmpty() || choice.hasBase() || once || check) {
       throw new UsageException("usage: sync --forget --table T...");
     }
     try (StoreAccess.Lease lease = root.access().existing();
@@ -84,22 +100,100 @@ final class SyncCommand implements Callable<Integer> {
   }
 
   private int once(Sync sync) {
-    CompletableFuture<List<TableStatus>> done =
+    CompletableFuture<List<TableStatus>> done = await(sync, sync::once);
+    print(sync.status());
+    List<TableStatus> tables = result(done);
+    if (tables == null) {
+      return ExitCode.FAILED;
+    }
+    return tables.stream().anyMatch(table -> table.rejected() > 0)
+        ? ExitCode.DIFFERS
+        : ExitCode.DONE;
+  }
+
+  private int check(Sync sync) {
+    List<TableCheck> tables = result(await(sync, repair ? sync::repair : sync::check));
+    if (tables != null && repair && tables.stream().anyMatch(TableCheck::differs)) {
+      for (TableCheck each : tables) {
+        if (each.differs()) {
+          root.console()
+              .note(
+                  "%s had %s missing, %s changed and %s extra rows before the repair"
+                      .formatted(
+                          each.table(),
+                          Amounts.count(each.missing()),
+                          Amounts.count(each.changed()),
+                          Amounts.count(each.extra())));
+        }
+      }
+      tables = result(await(sync, sync::check));
+    }
+    if (tables == null) {
+      return ExitCode.FAILED;
+    }
+    printChecks(tables);
+    reportRejected(sync.status());
+    return tables.stream().anyMatch(TableCheck::differs) ? ExitCode.DIFFERS : ExitCode.DONE;
+  }
+
+  /// Runs a task to its end, unless the user interrupts.
+  private <T> CompletableFuture<T> await(Sync sync, Supplier<T> task) {
+    CompletableFuture<T> done =
         CompletableFuture.supplyAsync(
-            sync::once, task -> Thread.ofPlatform().name("varve-sync").start(task));
+            task, run -> Thread.ofPlatform().name("varve-sync").start(run));
     watch(sync, done::isDone);
     root.console().interruption().check();
-    print(sync.status());
+    return done;
+  }
+
+  /// Returns null after reporting a failure of the sync.
+  private <T> @Nullable T result(CompletableFuture<T> done) {
     try {
-      var _ = done.join();
-      return ExitCode.DONE;
+      return done.join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof SyncException failure) {
         root.console().error(String.valueOf(failure.getMessage()));
-        return ExitCode.FAILED;
+        return null;
       }
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
+  }
+
+  private void reportRejected(List<TableStatus> tables) {
+    for (TableStatus each : tables) {
+      if (each.rejected() > 0) {
+        root.console()
+            .error(
+                "the base has rejected %s rows of %s (%s); see varve_sync.rejected there"
+                    .formatted(Amounts.count(each.rejected()), each.table(), each.rejection()));
+      }
+    }
+  }
+
+  private void printChecks(List<TableCheck> tables) {
+    Console console = root.console();
+    Table text = new Table("", "lrrrr").row("table", "rows", "missing", "changed", "extra");
+    for (TableCheck each : tables) {
+      if (console.isJson()) {
+        console.json(
+            new JsonLine()
+                .put("table", each.table())
+                .put("rows", each.rows())
+                .put("missing", each.missing())
+                .put("changed", each.changed())
+                .put("extra", each.extra()));
+      }
+      text.row(
+          each.table(),
+          Amounts.count(each.rows()),
+          Amounts.count(each.missing()),
+          Amounts.count(each.changed()),
+          Amounts.count(each.extra()));
+    }
+    if (!console.isJson()) {
+      console.table(text);
+    }
+    console.flush();
   }
 
   /// Reports the progress when it has changed, until the condition holds or the user interrupts.
@@ -143,7 +237,8 @@ final class SyncCommand implements Callable<Integer> {
                 .put("pending", each.pending())
                 .put("lost", each.lost())
                 .put("lagMillis", each.lag().toMillis())
-                .put("problem", each.problem()));
+                .put("problem", each.problem())
+                .put("rejected", each.rejected()));
       }
       text.row(
           each.table(),
@@ -156,5 +251,6 @@ final class SyncCommand implements Callable<Integer> {
       console.table(text);
     }
     console.flush();
+    reportRejected(tables);
   }
 }

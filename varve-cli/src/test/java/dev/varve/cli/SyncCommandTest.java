@@ -132,6 +132,11 @@ final class SyncCommandTest {
       assertEquals("[[2000, 49000.0]]", onBase("SELECT count(*), sum(ax) FROM imu"));
       assertTrue(link.uploaded.get() < 2000 * 4, link.uploaded::toString);
 
+      onBase("DELETE FROM imu WHERE ax = 7");
+      assertEquals(ExitCode.DIFFERS, once(PASSWORD, host, "--check").code());
+      assertEquals(ExitCode.DONE, once(PASSWORD, host, "--check", "--repair").code());
+      assertEquals("[[2000]]", onBase("SELECT count(*) FROM imu"));
+
       assertFails(ExitCode.FAILED, "asks for a password", once(Map.of(), host));
       assertFails(
           ExitCode.FAILED, "authentication failed", once(Map.of("VARVE_PASSWORD", "x"), host));

@@ -67,7 +67,7 @@ final class BaseRows {
     placed = rowsOf(context, table, shape);
   }
 
-  private static PlacedRows rowsOf(StatementContext context, Table table, Shape shape) {
+  static PlacedRows rowsOf(StatementContext context, Table table, Shape shape) {
     if (Distribution.of(table) instanceof Distribution(int column)
         && column != table.columnIndex(Shape.DEVICE)) {
       throw new SqlException(
@@ -186,7 +186,10 @@ final class BaseRows {
 
   private byte @Nullable [] findByKey(Outbox.Change change) {
     List<@Nullable Object> key = new ArrayList<>(List.of(shape.device()));
-    shape.key().forEach(position -> key.add(change.row()[position]));
+    for (int field : shape.key()) {
+      SqlType type = table.columns().get(positions[field]).type().base();
+      key.add(Casts.assign(change.row()[field], type, context));
+    }
     if (shape.hasSyncId()) {
       key.add(change.syncId());
     }

@@ -21,6 +21,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The base's table for a [Shape]. It is created and extended, but never loses anything.
@@ -71,11 +72,13 @@ record BaseTable(Statements statements, Shape shape) {
     return names;
   }
 
-  /// Creates the table with its indexes, or the columns that it lacks.
+  /// Creates the table with its indexes, or adds and widens columns.
   ///
   /// @param owns whether the caller may also index an existing table. That blocks other devices
   ///   while it is built, and slows all their later writes.
-  Table follow(List<Shape.Lookup> lookups, boolean owns) {
+  /// @param known whether the device has synced with this table before. Otherwise a type of another
+  ///   family is more likely a mistake than a migration.
+  Table follow(List<Shape.Lookup> lookups, boolean owns, boolean known) {
     boolean isNew = find(statements.schema()) == null;
     if (isNew) {
       create();
@@ -84,6 +87,8 @@ record BaseTable(Statements statements, Shape shape) {
     for (Shape.Field field : shape.fields()) {
       if (current().columnIndex(field.name()) < 0) {
         statements.execute("ALTER TABLE " + sqlName() + " ADD COLUMN " + declaration(field));
+      } else {
+        widen(field, known);
       }
     }
     var _ = positions(statements.schema(), current());
@@ -94,6 +99,36 @@ record BaseTable(Statements statements, Shape shape) {
       }
     }
     return current();
+  }
+
+  private void widen(Shape.Field field, boolean known) {
+    Column column = current().columns().get(current().columnIndex(field.name()));
+    SqlType sent = type(statements.schema(), field);
+    if (column.generatedSql() == null
+        && column.type().domain() == null
+        && !Widening.holds(column.type(), sent)
+        && Widening.holds(sent, column.type())
+        && (known || Widening.isSameFamily(sent, column.type()))) {
+      statements.execute(
+          "ALTER TABLE %s ALTER COLUMN %s TYPE %s".formatted(sqlName(), name(field.name()), sent));
+    }
+  }
+
+  /// Returns the table, which a greeting has created.
+  Table require(Schema schema) {
+    Table table = find(schema);
+    if (table == null) {
+      throw DevicePosition.stale("the base's table " + shape.name() + " was dropped");
+    }
+    return table;
+  }
+
+  /// Returns the built-in type in which the table stores each field.
+  List<SqlType> types(Schema schema) {
+    Table table = require(schema);
+    return IntStream.of(positions(schema, table))
+        .mapToObj(position -> Shape.sent(table.columns().get(position).type()))
+        .toList();
   }
 
   private Table current() {
@@ -158,7 +193,7 @@ record BaseTable(Statements statements, Shape shape) {
           "the base's table " + shape.name() + " has no column " + Names.quote(name));
     }
     Column column = table.columns().get(position);
-    if (column.generatedSql() != null || !holds(column.type().base(), sent)) {
+    if (column.generatedSql() != null || !Widening.holds(column.type().base(), sent)) {
       throw mismatch(
           "cannot store %s in its column %s, which is %s"
               .formatted(
@@ -167,15 +202,6 @@ record BaseTable(Statements statements, Shape shape) {
                   column.generatedSql() != null ? "generated" : column.type()));
     }
     return position;
-  }
-
-  /// Returns whether a column keeps every value of a type as it is.
-  private static boolean holds(SqlType column, SqlType sent) {
-    return column.equals(sent)
-        || column.equals(sent.unconstrained())
-        || (column.isInteger() && sent.isInteger() && column.equals(SqlType.common(column, sent)))
-        || (column.equals(SqlType.DOUBLE) && sent.isFloat())
-        || (column.equals(SqlType.TEXT) && sent.isString());
   }
 
   private SqlException mismatch(String problem) {

@@ -94,6 +94,12 @@ final class Bytes {
       return text;
     }
 
+    void requireEnd() {
+      if (buffer.hasRemaining()) {
+        throw invalid("it goes on after its end");
+      }
+    }
+
     <T> List<T> list(int max, Supplier<T> element) {
       List<T> values = new ArrayList<>();
       for (int left = count(max); left > 0; left--) {

@@ -5,11 +5,14 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableWriter;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The row of `varve_sync.positions_v1` for one device and table, as one statement reads it.
+/// The row of `varve_sync.positions_v1` or `sources_v1` for one device and table, as one statement
+/// reads it.
 final class DevicePosition {
   private final StatementContext context;
   private final Table table;
@@ -17,8 +20,12 @@ final class DevicePosition {
   private final byte @Nullable [] key;
 
   DevicePosition(StatementContext context, Shape shape) {
+    this(context, shape, "positions_v1");
+  }
+
+  private DevicePosition(StatementContext context, Shape shape, String name) {
     this.context = context;
-    table = Registry.table(context, "positions_v1");
+    table = Registry.table(context, name);
     int width = table.columns().size();
     int[] columns =
         IntStream.rangeClosed(0, width).map(i -> i < width ? i : Table.ROW_KEY).toArray();
@@ -31,6 +38,33 @@ final class DevicePosition {
       set("device", shape.device());
       set("table_name", shape.name());
     }
+  }
+
+  /// Reads which of the device's tables the base has under the name.
+  static DevicePosition source(StatementContext context, Shape shape) {
+    return new DevicePosition(context, shape, "sources_v1");
+  }
+
+  /// Reads the position, and throws unless the table and the session are those of the last
+  /// greeting.
+  static DevicePosition inSession(StatementContext context, BaseTable base, long session) {
+    DevicePosition position = new DevicePosition(context, base.shape());
+    String name = base.shape().name();
+    if (position.get("table_id") != base.require(context.schema()).id()) {
+      throw stale("the base's table " + name + " was replaced");
+    }
+    if (position.get("session") != session) {
+      throw stale("another connection syncs " + name + " under this device's name");
+    }
+    return position;
+  }
+
+  static SqlException stale(String message) {
+    return new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, message);
+  }
+
+  boolean exists() {
+    return key != null;
   }
 
   long get(String column) {
@@ -47,7 +81,9 @@ final class DevicePosition {
 
   /// Stores the row, and so locks it until the transaction ends.
   void save() {
-    set("last_contact", context.now());
+    if (table.columnIndex("last_contact") >= 0) {
+      set("last_contact", context.now());
+    }
     TableWriter writer = context.writer(table);
     if (key == null) {
       writer.insert(row);

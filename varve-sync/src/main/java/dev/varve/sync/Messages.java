@@ -2,7 +2,9 @@ package dev.varve.sync;
 
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.Outbox;
+import dev.varve.sql.storage.RejectedRows;
 import dev.varve.sql.storage.RowIdentity;
+import dev.varve.sql.storage.SyncGeneration;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -17,9 +19,13 @@ import org.jspecify.annotations.Nullable;
 /// The messages that a device passes to `sync_receive`, and the replies. A message is a version, a
 /// kind, the length of its body, and the body in zlib format.
 final class Messages {
-  static final int VERSION = 1;
+  static final int VERSION = 2;
   static final int HELLO = 1;
   static final int BATCH = 2;
+  static final int RETRY = 3;
+  static final int SUMS = 4;
+  static final int LIST = 5;
+  static final int REMOVE = 6;
   static final int ROWS_MAX = 65_536;
   static final List<Outbox.Action> ACTIONS =
       List.of(Outbox.Action.STORE, Outbox.Action.DELETE, Outbox.Action.DELETE_AT);
@@ -38,17 +44,68 @@ final class Messages {
   /// The reply to a greeting.
   ///
   /// @param session later batches carry it, and those of earlier sessions are rejected
-  record Welcome(long session, Outbox.Position position) {
-    byte[] encode() {
-      Bytes.Out out = new Bytes.Out().number(VERSION).number(session).number(position.stream());
-      return out.number(position.batches()).number(position.token()).toByteArray();
+  /// @param sweep whether the base has rows of an earlier generation. The device must remove those
+  ///   that it lacks, and greet again.
+  /// @param history the time through which a time series' rows need not be on the device
+  /// @param types the type of each field on the base
+  record Welcome(
+      long session,
+      Outbox.Position position,
+      boolean sweep,
+      long history,
+      List<String> types,
+      RejectedRows rejected) {
+    byte[] encode(int version) {
+      Bytes.Out out = new Bytes.Out().number(version).number(session).number(position.stream());
+      out.number(position.batches()).number(position.token());
+      if (version > 1) {
+        write(out.number(sweep ? 1 : 0).number(history).list(types, out::text), rejected);
+      }
+      return out.toByteArray();
     }
 
     static Welcome decode(byte[] reply) {
-      Bytes.In in = new Bytes.In(ByteBuffer.wrap(reply));
-      requireVersion(in.number());
-      return new Welcome(in.number(), new Outbox.Position(in.number(), in.number(), in.number()));
+      Bytes.In in = openReply(reply);
+      return new Welcome(
+          in.number(),
+          new Outbox.Position(in.number(), in.number(), in.number()),
+          in.count(1) == 1,
+          in.number(),
+          in.list(Table.COLUMNS_MAX, in::text),
+          readRejected(in));
     }
+  }
+
+  /// The part of a greeting that says which of the device's tables has the name.
+  record Claim(long origin, SyncGeneration generation) {
+    static Claim read(Bytes.In in) {
+      return new Claim(in.number(), new SyncGeneration(in.number(), in.count(1) == 1, in.number()));
+    }
+  }
+
+  static Bytes.Out reply() {
+    return new Bytes.Out().number(VERSION);
+  }
+
+  static Bytes.In openReply(byte[] reply) {
+    Bytes.In in = new Bytes.In(ByteBuffer.wrap(reply));
+    var _ = requireVersion(in.number());
+    return in;
+  }
+
+  static Bytes.Out write(Bytes.Out out, RejectedRows rejected) {
+    return out.number(rejected.count()).text(rejected.reason());
+  }
+
+  static RejectedRows readRejected(Bytes.In in) {
+    return new RejectedRows(in.upTo(COUNT_MAX), in.text());
+  }
+
+  /// Starts the body of a message in a session.
+  static Bytes.Out request(Shape shape, long session) {
+    Bytes.Out body = new Bytes.Out();
+    shape.write(body);
+    return body.number(session);
   }
 
   /// The part of a batch before its rows.
@@ -67,20 +124,22 @@ final class Messages {
   }
 
   /// A message whose body has been decompressed.
-  record Opened(int kind, Bytes.In body) {}
+  record Opened(int version, int kind, Bytes.In body) {}
 
-  static byte[] hello(Shape shape, Table table) {
+  static byte[] hello(Shape shape, Table table, Claim claim) {
     Bytes.Out body = new Bytes.Out();
     shape.write(body);
-    return seal(HELLO, body.list(Shape.lookups(table), lookup -> Shape.write(body, lookup)));
+    body.list(Shape.lookups(table), lookup -> Shape.write(body, lookup));
+    SyncGeneration generation = claim.generation;
+    body.number(claim.origin).number(generation.number()).number(generation.replaces() ? 1 : 0);
+    return seal(HELLO, body.number(generation.keptThrough()));
   }
 
   static byte[] batch(Shape shape, long session, Outbox.Batch batch) {
     List<Outbox.Change> changes = batch.changes();
     int rows = changes.size();
-    Bytes.Out body = new Bytes.Out();
-    shape.write(body);
-    body.number(session).number(batch.origin()).number(batch.token()).number(batch.lost());
+    Bytes.Out body = request(shape, session);
+    body.number(batch.origin()).number(batch.token()).number(batch.lost());
     body.number(batch.progress().pending());
     body.number(Math.clamp(batch.progress().lag().toMillis(), 0, COUNT_MAX)).number(rows);
     changes.forEach(change -> body.number(ACTIONS.indexOf(change.action())));
@@ -124,8 +183,8 @@ final class Messages {
   /// @param memory is charged with the body before that is allocated
   static Opened open(byte[] message, LongConsumer memory) {
     Bytes.In in = new Bytes.In(ByteBuffer.wrap(message));
-    requireVersion(in.number());
-    int kind = in.count(BATCH);
+    int version = requireVersion(in.number());
+    int kind = in.count(version == 1 ? BATCH : REMOVE);
     int length = (int) in.upTo(Math.min(BODY_BYTES_MAX, (long) RATIO_MAX * message.length));
     memory.accept(length);
     // The spare byte lets zlib reach its checksum, and shows a body that is too long.
@@ -138,14 +197,15 @@ final class Messages {
     } catch (DataFormatException e) {
       throw Bytes.invalid(String.valueOf(e.getMessage()));
     }
-    return new Opened(kind, new Bytes.In(ByteBuffer.wrap(body, 0, length)));
+    return new Opened(version, kind, new Bytes.In(ByteBuffer.wrap(body, 0, length)));
   }
 
-  private static void requireVersion(long version) {
-    if (version != VERSION) {
+  private static int requireVersion(long version) {
+    if (version < 1 || version > VERSION) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED,
           "expected sync protocol " + VERSION + ", found " + version + "; upgrade the base first");
     }
+    return (int) version;
   }
 }

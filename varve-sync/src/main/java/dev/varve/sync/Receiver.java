@@ -1,15 +1,14 @@
 package dev.varve.sync;
 
-import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.Outbox;
 import dev.varve.sql.storage.RowIdentity;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
+import dev.varve.sql.storage.SyncGeneration;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -18,15 +17,20 @@ final class Receiver {
   /// Estimates the memory of a decoded value apart from its contents.
   private static final int VALUE_BYTES = 32;
 
+  /// One message tries this many rejected rows again.
+  private static final int RETRIED_MAX = 256;
+
   private final Statements statements;
   private final Bytes.In in;
   private final Shape shape;
   private final BaseTable base;
   private final int size;
+  private final int version;
 
-  private Receiver(StatementContext caller, Bytes.In in, int size) {
+  private Receiver(StatementContext caller, Messages.Opened message, int size) {
     statements = new Statements(caller);
-    this.in = in;
+    in = message.body();
+    version = message.version();
     this.size = size;
     shape = Shape.read(in);
     base = new BaseTable(statements, shape);
@@ -35,71 +39,159 @@ final class Receiver {
   static byte[] receive(StatementContext caller, byte[] message) {
     // The body is held once as it is, and once decoded.
     Messages.Opened opened = Messages.open(message, bytes -> caller.charge(2 * bytes));
-    Receiver receiver = new Receiver(caller, opened.body(), message.length);
+    Receiver receiver = new Receiver(caller, opened, message.length);
     Registry registry = new Registry(receiver.statements);
     registry.authorize(receiver.shape);
     registry.install();
     return switch (opened.kind()) {
-      case Messages.HELLO -> receiver.hello().encode();
+      case Messages.HELLO -> receiver.hello().encode(opened.version());
       case Messages.BATCH -> receiver.batch();
+      case Messages.RETRY -> receiver.retry();
+      case Messages.SUMS, Messages.LIST -> receiver.compare(opened.kind());
+      case Messages.REMOVE -> receiver.remove();
       default -> throw Bytes.invalid("its kind is unknown");
     };
   }
 
   private Messages.Welcome hello() {
     List<Shape.Lookup> lookups = in.list(Shape.INDEXES_MAX, () -> shape.readLookup(in));
-    requireEnd();
+    Messages.Claim claim = version == 1 ? null : Messages.Claim.read(in);
+    in.requireEnd();
     boolean owns = base.isOwnedByCaller();
-    var _ = statements.as(base.owner(), () -> base.follow(lookups, owns));
-    return statements.as(null, () -> statements.run(this::startSession));
+    Table table = base.find(statements.schema());
+    boolean known =
+        table != null
+            && statements.runAs(
+                null, c -> new DevicePosition(c, shape).get("table_id") == table.id());
+    var _ = statements.as(base.owner(), () -> base.follow(lookups, owns, known));
+    boolean sweep = statements.runAs(null, context -> startSession(context, claim));
+    return statements.runAs(null, context -> welcome(context, sweep));
   }
 
-  private Messages.Welcome startSession(StatementContext context) {
-    Table table = table(context.schema());
+  /// Returns whether the device has to remove the rows of an earlier generation first.
+  private boolean startSession(StatementContext context, Messages.@Nullable Claim claim) {
+    Table table = base.require(context.schema());
     DevicePosition position = new DevicePosition(context, shape);
     if (position.get("table_id") != table.id()) {
       position.set("table_id", (long) table.id());
       position.set("stream", ThreadLocalRandom.current().nextLong() | 1);
       position.set("newest", BaseRows.newest(context, table, shape));
     }
+    boolean sweep = claim != null && !adopt(context, position, claim);
     position.set("session", ThreadLocalRandom.current().nextLong() | 1);
     position.add("bytes", size);
-    Messages.Welcome welcome =
-        new Messages.Welcome(
-            position.get("session"),
-            new Outbox.Position(
-                position.get("stream"), position.get("batches"), position.get("token")));
     position.save();
-    return welcome;
+    return sweep;
   }
 
-  private Table table(Schema schema) {
-    Table table = base.find(schema);
-    if (table == null) {
-      throw stale("the base's table " + shape.name() + " was dropped");
+  /// Records which of the device's tables has the name, unless the rows of an earlier one have to
+  /// go first.
+  private boolean adopt(StatementContext context, DevicePosition position, Messages.Claim claim) {
+    DevicePosition source = DevicePosition.source(context, shape);
+    SyncGeneration generation = claim.generation();
+    boolean follows = generation.follows(source.get("generation"));
+    if (follows && generation.replaces() && position.exists()) {
+      return false;
     }
-    return table;
+    boolean same = generation.number() == source.get("generation");
+    if (same && source.exists() && source.get("origin") == claim.origin()) {
+      return true;
+    }
+    long kept = follows ? generation.keptThrough() : Long.MAX_VALUE;
+    if (!same || source.exists()) {
+      // Another stream makes the device send all rows.
+      position.set("stream", ThreadLocalRandom.current().nextLong() | 1);
+      if (shape.identity() != RowIdentity.SERIES || kept != Long.MAX_VALUE) {
+        new Rejections(context, shape).clear();
+      }
+    }
+    long earlier = position.get("batches") == 0 ? Long.MIN_VALUE : position.get("newest");
+    long history = source.exists() ? source.get("history") : Long.MIN_VALUE;
+    source.set("history", Math.max(history, Math.min(kept, earlier)));
+    source.set("origin", claim.origin());
+    source.set("generation", generation.number());
+    source.save();
+    return true;
   }
 
-  private static SqlException stale(String message) {
-    return new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, message);
+  private Messages.Welcome welcome(StatementContext context, boolean sweep) {
+    DevicePosition position = new DevicePosition(context, shape);
+    DevicePosition source = DevicePosition.source(context, shape);
+    return new Messages.Welcome(
+        position.get("session"),
+        new Outbox.Position(position.get("stream"), position.get("batches"), position.get("token")),
+        sweep,
+        // Without a record, nothing is known of what retention has removed on the device.
+        source.exists() ? source.get("history") : position.get("newest"),
+        base.types(context.schema()).stream().map(SqlType::toString).toList(),
+        new Rejections(context, shape).report());
   }
 
   private byte[] batch() {
     Messages.Header header = Messages.Header.read(in);
     List<Outbox.Change> changes = statements.as(null, () -> readChanges(header.rows()));
-    requireEnd();
-    long newest = statements.as(null, () -> statements.run(context -> claim(context, header)));
-    if (!changes.isEmpty()) {
-      SeriesPlaces places =
-          statements.as(
-              null,
-              () -> statements.run(c -> new SeriesPlaces(c, shape, header.origin(), changes)));
-      BaseRows rows =
-          statements.as(base.owner(), () -> statements.run(c -> apply(c, changes, newest, places)));
-      var _ = statements.as(null, () -> statements.run(c -> count(c, changes, rows, places)));
+    in.requireEnd();
+    long newest = statements.runAs(null, context -> claim(context, header));
+    BatchWriter writer = new BatchWriter(base, header.origin(), newest);
+    if (version == 1) {
+      // Such a device could not be told of rows that were set aside.
+      writer.apply(changes);
+      return new byte[] {1};
     }
-    return new byte[] {Messages.VERSION};
+    writer.applyOrSetAside(changes, false);
+    return report().toByteArray();
+  }
+
+  private Bytes.Out report() {
+    return Messages.write(
+        Messages.reply(), statements.runAs(null, c -> new Rejections(c, shape).report()));
+  }
+
+  private byte[] retry() {
+    long session = in.number();
+    long origin = in.number();
+    long from = in.number();
+    in.requireEnd();
+    long newest = lock(session);
+    Rejections.Page page =
+        statements.runAs(null, c -> new Rejections(c, shape).read(from, RETRIED_MAX));
+    new BatchWriter(base, origin, newest).applyOrSetAside(page.changes(), true);
+    return report().number(Objects.requireNonNullElse(page.next(), Long.MIN_VALUE)).toByteArray();
+  }
+
+  private byte[] compare(int kind) {
+    long session = in.number();
+    BaseRanges ranges = new BaseRanges(base, RangeSums.readRanges(in));
+    in.requireEnd();
+    var _ = statements.runAs(null, c -> DevicePosition.inSession(c, base, session));
+    return statements.runAs(base.owner(), kind == Messages.SUMS ? ranges::sums : ranges::list);
+  }
+
+  private byte[] remove() {
+    long session = in.number();
+    BaseRanges ranges = new BaseRanges(base, RangeSums.readRanges(in));
+    List<Long> ids = in.list(Messages.ROWS_MAX, in::number);
+    in.requireEnd();
+    long newest = lock(session);
+    List<Outbox.Change> deletions = statements.runAs(base.owner(), c -> ranges.deletions(c, ids));
+    if (shape.identity() == RowIdentity.SERIES) {
+      // A row that did not come from the device can be later than all of its own.
+      newest = deletions.stream().mapToLong(shape::time).reduce(newest, Math::max);
+    }
+    new BatchWriter(base, 0, newest).applyOrSetAside(deletions, false);
+    return report().toByteArray();
+  }
+
+  /// Locks the position, and returns the device's latest time.
+  private long lock(long session) {
+    return statements.runAs(
+        null,
+        context -> {
+          DevicePosition position = DevicePosition.inSession(context, base, session);
+          position.add("bytes", size);
+          position.save();
+          return position.get("newest");
+        });
   }
 
   private List<Outbox.Change> readChanges(int count) {
@@ -140,22 +232,10 @@ final class Receiver {
     return changes;
   }
 
-  private void requireEnd() {
-    if (in.buffer().hasRemaining()) {
-      throw Bytes.invalid("it goes on after its end");
-    }
-  }
-
   /// Locks the position, so that a batch that was delayed on an old connection cannot overtake
   /// those of a new one. Returns the device's latest time.
   private long claim(StatementContext context, Messages.Header header) {
-    DevicePosition position = new DevicePosition(context, shape);
-    if (position.get("table_id") != table(context.schema()).id()) {
-      throw stale("the base's table " + shape.name() + " was replaced");
-    }
-    if (position.get("session") != header.session()) {
-      throw stale("another connection syncs " + shape.name() + " under this device's name");
-    }
+    DevicePosition position = DevicePosition.inSession(context, base, header.session());
     if (header.token() != 0 && header.token() != position.get("token")) {
       position.set("token", header.token());
       position.add("batches", 1);
@@ -167,25 +247,5 @@ final class Receiver {
     long newest = position.get("newest");
     position.save();
     return newest;
-  }
-
-  private BaseRows apply(
-      StatementContext context, List<Outbox.Change> changes, long newest, SeriesPlaces places) {
-    Table table = table(context.schema());
-    BaseRows rows =
-        new BaseRows(context, shape, table, base.positions(context.schema(), table), newest);
-    rows.apply(changes, places);
-    return rows;
-  }
-
-  private boolean count(
-      StatementContext context, List<Outbox.Change> changes, BaseRows rows, SeriesPlaces places) {
-    places.moves.save(context, changes);
-    places.save(context, rows.removed, rows.stored);
-    DevicePosition position = new DevicePosition(context, shape);
-    position.add("received", rows.added);
-    position.set("newest", rows.newest);
-    position.save();
-    return true;
   }
 }

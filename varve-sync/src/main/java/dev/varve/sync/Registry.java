@@ -54,6 +54,26 @@ record Registry(Statements statements) {
           "GRANT USAGE ON SCHEMA varve_sync TO pg_monitor",
           "GRANT SELECT ON varve_sync.status TO pg_monitor");
 
+  /// What protocol 2 adds to a schema of release 0.2.0.
+  private static final List<String> UPGRADE =
+      List.of(
+          """
+          CREATE TABLE varve_sync.sources_v1 (device text, table_name text,
+            origin bigint NOT NULL, generation bigint NOT NULL, history bigint NOT NULL,
+            PRIMARY KEY (device, table_name))\
+          """,
+          """
+          CREATE TABLE varve_sync.rejected_v1 (device text, table_name text, id bigint,
+            action bigint NOT NULL, sync_id bigint NOT NULL, first_time bigint,
+            names text[] NOT NULL, texts text[] NOT NULL, code text NOT NULL, error text NOT NULL,
+            rejected_at timestamptz NOT NULL, PRIMARY KEY (device, table_name, id))\
+          """,
+          """
+          CREATE VIEW varve_sync.rejected AS
+            SELECT device, table_name, action <> 0 AS deletion, names, texts,
+              code, error, rejected_at FROM varve_sync.rejected_v1\
+          """);
+
   /// Returns one of the schema's tables.
   static Table table(StatementContext context, String name) {
     Schema schema = context.schema();
@@ -67,17 +87,25 @@ record Registry(Statements statements) {
     return table;
   }
 
-  /// Creates the schema if it is missing. The caller is an administrator.
+  /// Creates what the schema lacks. The caller is an administrator, or has a grant.
   void install() {
     if (!isInstalled()) {
-      var _ =
-          statements.as(
-              null,
-              () -> {
-                DEFINITION.forEach(statements::execute);
-                return true;
-              });
+      define(DEFINITION);
     }
+    if (Statements.find(statements.schema(), SCHEMA, "sources_v1") == null) {
+      var _ = statements.run(context -> table(context, "grants"));
+      define(UPGRADE);
+    }
+  }
+
+  private void define(List<String> definition) {
+    var _ =
+        statements.as(
+            null,
+            () -> {
+              definition.forEach(statements::execute);
+              return true;
+            });
   }
 
   private boolean isInstalled() {

@@ -2,7 +2,9 @@ package dev.varve.sync;
 
 import dev.varve.kv.StoreClosedException;
 import dev.varve.sql.storage.Outbox;
+import dev.varve.sql.type.SqlException;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -146,6 +148,33 @@ final class Sender {
       table.due = retryTime(failure, table.failures++);
     }
     return false;
+  }
+
+  /// An exchange with the base outside the schedule.
+  interface Exchange<T> {
+    T run(TableSender table, Link link) throws SQLException;
+  }
+
+  /// Runs an exchange for each table, and throws [SyncException] if one fails.
+  ///
+  /// @param verb says in an error what was tried
+  <T> List<T> forEach(String verb, Exchange<T> exchange) {
+    List<T> results = new ArrayList<>();
+    for (TableSender table : tables) {
+      Failure failure;
+      try {
+        results.add(exchange.run(table, link));
+        continue;
+      } catch (SQLException e) {
+        failure = Failure.ofBase(e);
+      } catch (SqlException e) {
+        failure = Failure.ofDevice(e);
+      }
+      link.disconnect();
+      tables.forEach(TableSender::disconnected);
+      throw new SyncException("cannot " + verb + " " + table.name + ": " + failure.message());
+    }
+    return results;
   }
 
   /// The delays are random, so that a fleet does not return all at once.

@@ -54,6 +54,11 @@ record Statements(StatementContext caller) {
     }
   }
 
+  /// Runs a statement as a role, or as the administrators if it is null.
+  <T> T runAs(@Nullable String role, Function<StatementContext, T> statement) {
+    return as(role, () -> run(statement));
+  }
+
   void execute(String sql) {
     Ddl.Source block = new Ddl.Source("BEGIN EXECUTE " + literal(sql) + "; END", 0);
     ((RoutineRunner) caller.routines())

@@ -74,14 +74,14 @@ public final class Sync implements AutoCloseable {
   }
 
   private void run() {
-    Map<String, Long> losses = new LinkedHashMap<>();
+    Map<String, TableStatus> earlier = new LinkedHashMap<>();
     long checked = System.nanoTime() - LOSS_REPORT_NANOS;
     try {
       for (long wait = 0; !closing.await(wait, TimeUnit.NANOSECONDS); ) {
         wait = locked(true, sender::step);
         if (System.nanoTime() - checked >= LOSS_REPORT_NANOS) {
           checked = System.nanoTime();
-          status().forEach(table -> reportLoss(table, losses.put(table.table(), table.lost())));
+          status().forEach(table -> report(table, earlier.put(table.table(), table)));
         }
       }
     } catch (InterruptedException | StoreClosedException _) {
@@ -89,13 +89,19 @@ public final class Sync implements AutoCloseable {
     }
   }
 
-  private static void reportLoss(TableStatus table, @Nullable Long before) {
-    if (table.lost() > (before == null ? 0 : before)) {
-      System.getLogger(Sync.class.getName())
-          .log(
-              System.Logger.Level.WARNING,
-              "retention has removed %d rows of %s before they were sent"
-                  .formatted(table.lost(), table.table()));
+  private static void report(TableStatus table, @Nullable TableStatus before) {
+    System.Logger log = System.getLogger(Sync.class.getName());
+    if (table.lost() > (before == null ? 0 : before.lost())) {
+      log.log(
+          System.Logger.Level.WARNING,
+          "retention has removed %d rows of %s before they were sent"
+              .formatted(table.lost(), table.table()));
+    }
+    if (table.rejected() > (before == null ? 0 : before.rejected())) {
+      log.log(
+          System.Logger.Level.WARNING,
+          "the base has rejected %d rows of %s: %s"
+              .formatted(table.rejected(), table.table(), table.rejection()));
     }
   }
 
@@ -109,22 +115,70 @@ public final class Sync implements AutoCloseable {
     }
   }
 
-  /// Returns when the base has everything that was committed before the call.
+  /// Returns when the base has everything that was committed before the call, apart from the rows
+  /// that it has [rejected][TableStatus#rejected].
   ///
   /// @throws SyncException if the base rejects the login or a table, or if nothing has arrived for
   ///   the [timeout][Builder#timeout]. The other tables are sent first.
   public List<TableStatus> once() {
-    long start = System.nanoTime();
     return locked(
         false,
         () -> {
-          try {
-            sendThrough(start);
-          } finally {
-            sender.tables.forEach(TableSender::flush);
-          }
+          catchUp();
           return status();
         });
+  }
+
+  /// Sends what is waiting, as [#once] does, and compares each table with the base's by checksums.
+  /// A row that changes during the call can count as a difference.
+  ///
+  /// @throws SyncException if the tables cannot be sent or compared
+  public List<TableCheck> check() {
+    return compare(Comparison.Mode.CHECK);
+  }
+
+  /// Like [#check], but also sends missing and changed rows again, and deletes the base's extra
+  /// rows. Returns the differences from before the repair.
+  public List<TableCheck> repair() {
+    return compare(Comparison.Mode.REPAIR);
+  }
+
+  private List<TableCheck> compare(Comparison.Mode mode) {
+    return locked(
+        false,
+        () -> {
+          catchUp();
+          List<TableCheck> found = sender.forEach("check", (table, to) -> table.compare(to, mode));
+          if (mode == Comparison.Mode.REPAIR) {
+            catchUp();
+          }
+          return found;
+        });
+  }
+
+  private void catchUp() {
+    try {
+      sendThrough(System.nanoTime());
+      // A row may have been rejected for lack of one that another table has sent since.
+      for (long before = Long.MAX_VALUE, left = rejected();
+          left > 0 && left < before;
+          left = rejected()) {
+        before = left;
+        var _ =
+            sender.forEach(
+                "sync",
+                (table, to) -> {
+                  table.retryRejected(to);
+                  return true;
+                });
+      }
+    } finally {
+      sender.tables.forEach(TableSender::flush);
+    }
+  }
+
+  private long rejected() {
+    return sender.tables.stream().mapToLong(TableSender::rejected).sum();
   }
 
   private void sendThrough(long start) {

@@ -1,9 +1,10 @@
 package dev.varve.sync;
 
-import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.Outbox;
+import dev.varve.sql.storage.RejectedRows;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,7 @@ final class TableSender {
   volatile @Nullable Failure failure;
 
   private final String device;
-  private final Outbox outbox;
+  private Outbox outbox;
   private long batchBytes;
   private long batchBytesMax = BATCH_BYTES_MAX;
   private @Nullable Greeting greeting;
@@ -45,7 +46,10 @@ final class TableSender {
   private long sent;
   private long bytes;
 
-  private record Greeting(Table table, Shape shape, long session) {}
+  /// The id of the rejected row that is tried next, and when the last ones were.
+  private long retryFrom = Long.MIN_VALUE;
+
+  private long retried = System.nanoTime();
 
   TableSender(String device, String name, int priority, Outbox outbox, long bytesPerSecond) {
     this.device = device;
@@ -67,7 +71,7 @@ final class TableSender {
   }
 
   synchronized boolean isCompleteSince(long nanos) {
-    return outbox.isCompleteSince(nanos);
+    return !outbox.isReplaced() && outbox.isCompleteSince(nanos);
   }
 
   boolean isReportDue() {
@@ -82,43 +86,114 @@ final class TableSender {
   /// Sends the next batch of a scope, if there is one, and returns whether more may follow.
   @SuppressWarnings("ReferenceEquality") // An unchanged table keeps its instance.
   boolean step(Link link, Outbox.Scope scope) throws SQLException {
-    Greeting current = greeting;
-    // Until this returns, the outcome of a batch may be unknown, and only a greeting reveals it.
-    greeting = null;
-    if (current == null || current.table != locked(outbox::table)) {
-      current = greet(link);
-    }
+    Greeting current = takeGreeting(link);
     Outbox.Batch batch = locked(() -> outbox.next(scope, batchBytes));
-    if (batch.table() != current.table) {
+    if (batch.table() != current.source().table()) {
       return true;
     }
     boolean drained = batch.progress().pending() == 0 && reportedPending != 0 && !batch.more();
     if (batch.token() != 0 || drained || System.nanoTime() - reported > REPORT_NANOS) {
       send(link, current, batch);
+    } else {
+      synchronized (this) {
+        outbox.delivered();
+      }
     }
-    synchronized (this) {
-      outbox.delivered();
+    if (scope == Outbox.Scope.ALL && !batch.more() && System.nanoTime() - retried > REPORT_NANOS) {
+      retry(link, current);
     }
     greeting = current;
     return batch.more();
   }
 
-  private Greeting greet(Link link) throws SQLException {
-    Table table = locked(outbox::table);
-    Shape shape = Shape.of(device, locked(outbox::schemaName), table);
-    Messages.Welcome welcome = Messages.Welcome.decode(link.call(Messages.hello(shape, table)));
+  /// Returns a valid greeting, which the caller puts back once it has succeeded. Until then the
+  /// outcome of a batch may be unknown, and only another greeting reveals it.
+  @SuppressWarnings("ReferenceEquality") // An unchanged table keeps its instance.
+  private Greeting takeGreeting(Link link) throws SQLException {
+    Greeting current = greeting;
+    greeting = null;
     synchronized (this) {
-      outbox.connected(welcome.position());
+      if (outbox.isReplaced()) {
+        flush();
+        outbox = outbox.successor();
+        current = null;
+      }
+    }
+    return current == null || current.source().table() != locked(outbox::table)
+        ? greet(link)
+        : current;
+  }
+
+  private Greeting greet(Link link) throws SQLException {
+    Outbox.Source source = locked(outbox::source);
+    Greeting fresh = Greeting.exchange(link, device, source, source.generation());
+    if (fresh.welcome().sweep()) {
+      var _ = compare(link, fresh, Comparison.Mode.SWEEP);
+      fresh = Greeting.exchange(link, device, source, source.generation().settled());
+    }
+    synchronized (this) {
+      outbox.connected(fresh.welcome().position());
+      outbox.rejected(fresh.welcome().rejected());
     }
     reported = System.nanoTime() - 2 * REPORT_NANOS;
-    return new Greeting(table, shape, welcome.session());
+    return fresh;
+  }
+
+  /// Compares the table with the base's. After a repair, rows may be waiting to be sent.
+  TableCheck compare(Link link, Comparison.Mode mode) throws SQLException {
+    // The base's column types and its history may have changed since the last greeting.
+    greeting = null;
+    return compare(link, takeGreeting(link), mode);
+  }
+
+  private TableCheck compare(Link link, Greeting current, Comparison.Mode mode)
+      throws SQLException {
+    Outbox.Source source = current.source();
+    return new Comparison(link, current, outbox.rows(source), mode, keys -> resend(source, keys))
+        .run(name);
+  }
+
+  private synchronized void resend(Outbox.Source source, List<byte[]> keys) {
+    outbox.resend(source, keys);
+  }
+
+  /// Has the base try each rejected row again.
+  void retryRejected(Link link) throws SQLException {
+    if (rejected() > 0) {
+      Greeting current = takeGreeting(link);
+      retryFrom = Long.MIN_VALUE;
+      do {
+        retry(link, current);
+      } while (retryFrom != Long.MIN_VALUE);
+      greeting = current;
+    }
+  }
+
+  synchronized long rejected() {
+    return outbox.rejected().count();
+  }
+
+  private void retry(Link link, Greeting current) throws SQLException {
+    retried = System.nanoTime();
+    if (rejected() == 0) {
+      retryFrom = Long.MIN_VALUE;
+      return;
+    }
+    Bytes.Out body = Messages.request(current.shape(), current.welcome().session());
+    body.number(current.source().origin()).number(retryFrom);
+    Bytes.In reply = Messages.openReply(link.call(Messages.seal(Messages.RETRY, body)));
+    synchronized (this) {
+      outbox.rejected(Messages.readRejected(reply));
+    }
+    retryFrom = reply.number();
   }
 
   private void send(Link link, Greeting current, Outbox.Batch batch) throws SQLException {
-    byte[] message = Messages.batch(current.shape, current.session, batch);
+    byte[] message = Messages.batch(current.shape(), current.welcome().session(), batch);
     long start = System.nanoTime();
+    byte[] reply;
     try {
-      var _ = link.call(message);
+      reply = link.call(message);
     } catch (SQLException e) {
       batchBytes = Math.max(BATCH_BYTES_MIN, batchBytes / 2);
       throw e;
@@ -133,6 +208,8 @@ final class TableSender {
     synchronized (this) {
       sent += batch.changes().size();
       bytes += message.length;
+      outbox.delivered();
+      outbox.rejected(Messages.readRejected(Messages.openReply(reply)));
     }
   }
 
@@ -153,8 +230,17 @@ final class TableSender {
     String problem = known == null ? null : known.message();
     try {
       Outbox.Progress progress = outbox.progress();
+      RejectedRows rejected = outbox.rejected();
       return new TableStatus(
-          name, sent, bytes, progress.pending(), progress.lost(), progress.lag(), problem);
+          name,
+          sent,
+          bytes,
+          progress.pending(),
+          progress.lost(),
+          progress.lag(),
+          problem,
+          rejected.count(),
+          rejected.count() == 0 ? null : rejected.reason());
     } catch (RuntimeException e) {
       return new TableStatus(name, sent, bytes, 0, 0, Duration.ZERO, Failure.ofDevice(e).message());
     }

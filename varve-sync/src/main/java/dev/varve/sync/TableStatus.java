@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// @param lost the rows that retention removed before they were sent, since the first sync
 /// @param lag the base has every change that is older than this
 /// @param problem why the last attempt failed, or null
+/// @param rejected the changes that the base has refused and set aside
+/// @param rejection the error of one of them, or null
 public record TableStatus(
     String table,
     long sent,
@@ -18,4 +20,18 @@ public record TableStatus(
     long pending,
     long lost,
     Duration lag,
-    @Nullable String problem) {}
+    @Nullable String problem,
+    long rejected,
+    @Nullable String rejection) {
+  /// Creates a status without rejected rows.
+  public TableStatus(
+      String table,
+      long sent,
+      long bytes,
+      long pending,
+      long lost,
+      Duration lag,
+      @Nullable String problem) {
+    this(table, sent, bytes, pending, lost, lag, problem, 0, null);
+  }
+}

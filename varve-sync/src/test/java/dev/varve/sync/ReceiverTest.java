@@ -177,7 +177,7 @@ class ReceiverTest {
     Bytes.Out body = new Bytes.Out();
     List<Shape.Field> fields = List.of(new Shape.Field(name, type));
     new Shape("r1", schema, name, RowIdentity.ROW, fields, List.of()).write(body);
-    return Messages.seal(Messages.HELLO, body.number(0));
+    return Messages.seal(Messages.HELLO, body.number(0).number(1).number(0).number(0).number(0));
   }
 
   @Test

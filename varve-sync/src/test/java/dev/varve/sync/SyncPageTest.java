@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.Outbox;
+import dev.varve.sql.storage.SyncGeneration;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -59,7 +60,8 @@ class SyncPageTest {
         // The token and the origin are random, and the time is now.
         ByteBuffer.wrap(state).putLong(18, 9).putLong(42, 1000).putLong(66, 3);
         assertEquals(examples.get(1), HEX.formatHex(state));
-        assertEquals(examples.get(2), body(Messages.hello(shape, table)));
+        Messages.Claim claim = new Messages.Claim(3, new SyncGeneration(0, false, Long.MAX_VALUE));
+        assertEquals(examples.get(2), body(Messages.hello(shape, table, claim)));
         Outbox.Progress progress = new Outbox.Progress(0, 0, Duration.ofMillis(20));
         Outbox.Batch batch = new Outbox.Batch(table, 3, 9, taken.changes(), 0, progress, false);
         assertEquals(examples.get(3), body(Messages.batch(shape, 5, batch)));

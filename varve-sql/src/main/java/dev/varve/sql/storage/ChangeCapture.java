@@ -207,12 +207,16 @@ final class ChangeCapture {
         transaction.write(first, null, 0);
       }
     }
+    Node node = lock(synced.key(SyncedTable.LOSSES), WriteSet.WRITE);
+    Losses losses = Losses.decode(latest(node)).evicted(place.time());
     if ((lost || offered || current.isInFlight(place)) && isSelected(context, old)) {
-      Node node = lock(synced.key(SyncedTable.LOSSES), WriteSet.WRITE);
-      Losses before = Losses.decode(latest(node));
-      Losses after = new Losses(before.lost() + (lost ? 1 : 0), before.doubtful() + (lost ? 0 : 1));
-      transaction.write(node, after.encode(), 0);
+      losses =
+          new Losses(
+              losses.lost() + (lost ? 1 : 0),
+              losses.doubtful() + (lost ? 0 : 1),
+              losses.evictedThrough());
     }
+    transaction.write(node, losses.encode(), 0);
   }
 
   /// A filter that fails must not stop retention, so the row then counts.
@@ -221,7 +225,7 @@ final class ChangeCapture {
       if (!filterKnown) {
         filterKnown = true;
         byte[] stored = synced.read(SyncedTable.SELECTION);
-        String sql = stored == null ? "" : OutboxState.Selection.decode(stored).filter();
+        String sql = stored == null ? "" : OutboxSelection.decode(stored).filter();
         filter = OutboxRead.compile(context, table, sql);
       }
       if (filter == null) {

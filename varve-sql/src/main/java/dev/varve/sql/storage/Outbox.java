@@ -5,19 +5,17 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.kv.Durability;
 import dev.varve.kv.Isolation;
 import dev.varve.kv.KeyRange;
-import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.OutboxState.Losses;
-import dev.varve.sql.storage.OutboxState.Selection;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -32,8 +30,6 @@ import org.jspecify.annotations.Nullable;
 /// @threads one at a time
 /// @lifetime until [#close]. Changes are noted until [SyncFlag#stop].
 public final class Outbox implements AutoCloseable {
-  private static final int COUNTED_MAX = 2048;
-
   /// What the base does with a row.
   public enum Action {
     STORE,
@@ -58,6 +54,9 @@ public final class Outbox implements AutoCloseable {
   /// @param stream changes when the base starts a new copy of the table
   /// @param token that of the last batch
   public record Position(long stream, long batches, long token) {}
+
+  /// The table as the base is told of it.
+  public record Source(String schema, Table table, long origin, SyncGeneration generation) {}
 
   /// How much is left to send.
   ///
@@ -93,11 +92,14 @@ public final class Outbox implements AutoCloseable {
 
   private final SqlStore store;
   private final int id;
+  private final String name;
   private final String filter;
   private final SyncedTable synced;
   private final Interrupts session = session();
   private final KeyRange allMarks;
 
+  private long generation;
+  private boolean closed;
   private boolean delivered;
   private boolean inRound;
 
@@ -113,9 +115,10 @@ public final class Outbox implements AutoCloseable {
   /// The marks that the round has yet to read, or null.
   private @Nullable KeyRange lap;
 
-  private Outbox(SqlStore store, int id, String filter) {
+  private Outbox(SqlStore store, int id, String name, String filter) {
     this.store = store;
     this.id = id;
+    this.name = name;
     this.filter = filter;
     synced = requireNonNull(SyncedTable.find(store, id));
     allMarks = KeyRange.prefix(synced.key(SyncedTable.MARK));
@@ -136,13 +139,16 @@ public final class Outbox implements AutoCloseable {
   /// @param name the table's name, as SQL text
   /// @param filter a condition on the rows to send, or the empty string
   public static Outbox open(SqlStore store, String name, String filter) {
-    int id = SyncFlag.start(store, name, filter);
-    Outbox outbox = new Outbox(store, id, filter);
+    return open(store, new Interrupts(), name, filter);
+  }
+
+  private static Outbox open(SqlStore store, Interrupts session, String name, String filter) {
+    Outbox outbox = new Outbox(store, SyncFlag.start(store, session, name, filter), name, filter);
     if (!outbox.synced.hasReader.compareAndSet(false, true)) {
       throw SyncFlag.inUse(name);
     }
     try {
-      outbox.select();
+      var _ = outbox.source();
     } catch (RuntimeException e) {
       outbox.close();
       throw e;
@@ -155,10 +161,23 @@ public final class Outbox implements AutoCloseable {
     return table(store.schema());
   }
 
-  /// Returns the name of the table's schema.
-  public String schemaName() {
+  /// Returns whether the name now means another table, or [#successor] has failed. A table that was
+  /// renamed stays until its old name is taken.
+  public boolean isReplaced() {
     Schema schema = store.schema();
-    return schema.schemaName(table(schema));
+    Entry named = schema.findRelation(schema.typedName(name));
+    return closed || (named != null && named.id() != id);
+  }
+
+  /// Closes this outbox and opens the one that [replaces][#isReplaced] it. Throws SQLSTATE 55P03 if
+  /// a writer of that table stays open.
+  public Outbox successor() {
+    close();
+    Outbox next = open(store, session(), name, filter);
+    // The start of its sync says nothing about what the base has under the name.
+    next.completeNanos = completeNanos;
+    next.flightCompleteNanos = completeNanos;
+    return next;
   }
 
   private Table table(Schema schema) {
@@ -188,7 +207,8 @@ public final class Outbox implements AutoCloseable {
             OutboxState state = committedState();
             Losses losses = Losses.decode(synced.read(SyncedTable.LOSSES));
             Map<ByteBuffer, byte[]> sent = delivered ? synced.offered : Map.of();
-            long pending = pending(context, state, sent);
+            long pending =
+                OutboxRead.pending(context, synced, table(context.schema()), state, sent);
             boolean idle = pending == 0 && (delivered || state.token == 0) && !inRound;
             return new Progress(pending, losses.lost(), idle ? Duration.ZERO : age(completeNanos));
           });
@@ -207,69 +227,67 @@ public final class Outbox implements AutoCloseable {
     return Duration.ofNanos(System.nanoTime() - nanos);
   }
 
-  private long pending(StatementContext context, OutboxState state, Map<ByteBuffer, byte[]> sent) {
+  /// Returns what a greeting says of the table. If rows that were sent would differ now, it sends
+  /// all again.
+  public Source source() {
+    Source source = change(null, this::select);
+    generation = source.generation.number();
+    return source;
+  }
+
+  private Source select(StatementContext context, OutboxState state) {
     Table table = table(context.schema());
-    long marks = 0;
-    try (Entries entries = context.entries(synced.space.space, allMarks, false)) {
-      while (marks < COUNTED_MAX && entries.next()) {
-        byte[] offered = sent.get(ByteBuffer.wrap(entries.key()));
-        marks += offered != null && entries.value().compareTo(offered) == 0 ? 0 : 1;
-      }
+    byte[] stored = synced.read(context, SyncedTable.SELECTION);
+    OutboxSelection old =
+        stored == null || state.stream == 0 ? null : OutboxSelection.decode(stored);
+    if (old != null && old.isOutdated(filter, table)) {
+      resend(context, state);
     }
-    if (marks == COUNTED_MAX) {
-      long all = context.view.of(synced.space.space).estimate(allMarks).count();
-      marks = Math.max(marks, all - sent.size());
-    }
-    long rows = context.rowCount(table);
-    if (table.series() == null) {
-      return state.copyFrom == null ? marks : Math.max(marks, rows);
-    }
-    long fresh = context.transaction.state(table.space()).lastRowId.get() - state.horizon;
-    return marks + Math.min(rows, state.backlog + Math.max(0, fresh));
-  }
-
-  /// Stores the filter and the columns. If rows that were sent would differ now, sends all again.
-  private void select() {
-    var _ =
-        change(
-            null,
-            (context, state) -> {
-              select(context, state);
-              return true;
-            });
-  }
-
-  private void select(StatementContext context, OutboxState state) {
-    Table table = table(context.schema());
-    byte[] stored = read(context, SyncedTable.SELECTION);
-    if (stored != null && state.stream != 0) {
-      Selection old = Selection.decode(stored);
-      if (!old.filter().equals(filter) || table.columns().stream().anyMatch(c -> isNew(c, old))) {
-        resend(context, state);
-      }
-    }
-    List<String> names = table.columns().stream().map(Column::name).toList();
-    write(context, SyncedTable.SELECTION, new Selection(filter, table.slots(), names).encode());
-  }
-
-  /// Returns whether old rows have values under a name that the base has not had them for.
-  private static boolean isNew(Column column, Selection old) {
-    return column.slot() < old.slots()
-        ? !old.columns().contains(column.name())
-        : column.missing() != null || column.isVirtual() || old.columns().contains(column.name());
+    synced.write(context, SyncedTable.SELECTION, OutboxSelection.of(filter, table, old).encode());
+    SyncGeneration own = SyncName.claim(context, table, old != null && old.hasRespelledKey(table));
+    return new Source(context.schema().schemaName(table), table, state.origin, own);
   }
 
   private void resend(StatementContext context, OutboxState state) {
     Table table = table(context.schema());
-    if (table.series() == null) {
-      state.copyFrom = new byte[0];
-    } else {
-      state.spans.removeIf(Span::again);
-      state.spans.add(
-          new Span(Span.start(Long.MIN_VALUE), Span.end(Long.MAX_VALUE), 0, state.horizon, true));
-      state.backlog = context.rowCount(table);
-    }
+    state.resend(table.series() != null, context.rowCount(table));
     inRound = false;
+  }
+
+  /// Returns a reader of all rows.
+  public OutboxRows rows(Source source) {
+    return new OutboxRows(store, synced, source, filter);
+  }
+
+  /// Sends the rows with some of the keys from [#rows] again.
+  public void resend(Source source, List<byte[]> keys) {
+    var _ =
+        change(
+            null,
+            (context, state) -> {
+              Table table = rows(source).table(context);
+              new OutboxRead(context, synced, table, filter, generation, 0).copy(state, keys);
+              return true;
+            });
+    inRound = false;
+  }
+
+  /// Returns the base's last report of the rows that it has set aside.
+  public RejectedRows rejected() {
+    return RejectedRows.decode(synced.read(SyncedTable.REJECTED));
+  }
+
+  /// Stores that report.
+  public void rejected(RejectedRows report) {
+    if (!report.equals(rejected())) {
+      var _ =
+          change(
+              null,
+              (context, _) -> {
+                synced.write(context, SyncedTable.REJECTED, report.encode());
+                return true;
+              });
+    }
   }
 
   /// Takes the position that the base has reported on a new connection. No earlier batch can arrive
@@ -285,7 +303,6 @@ public final class Outbox implements AutoCloseable {
               if (state.stream != 0 && (!same || base.batches() < state.batches)) {
                 resend(context, state);
               }
-              select(context, state);
               state.stream = base.stream();
               state.batches = base.batches();
               return true;
@@ -309,16 +326,17 @@ public final class Outbox implements AutoCloseable {
   /// Ends the flight of a batch.
   private void settle(StatementContext context, OutboxState state, boolean arrived) {
     if (state.token != 0) {
-      Losses losses = Losses.decode(read(context, SyncedTable.LOSSES));
+      Losses losses = Losses.decode(synced.read(context, SyncedTable.LOSSES));
       if (losses.doubtful() > 0) {
         long lost = losses.lost() + (arrived ? 0 : losses.doubtful());
-        write(context, SyncedTable.LOSSES, new Losses(lost, 0).encode());
+        synced.write(
+            context, SyncedTable.LOSSES, new Losses(lost, 0, losses.evictedThrough()).encode());
       }
       if (arrived) {
         state.batches++;
         state.lostReported += state.lostInFlight;
         state.completeAt = System.currentTimeMillis() - age(completeNanos).toMillis();
-        removeMarks(context, synced.offered);
+        OutboxRead.removeMarks(context, synced, synced.offered);
       } else if (state.flight != null) {
         synced.returnedThrough = Math.max(synced.returnedThrough, state.flight.through());
         state.spans.addFirst(state.flight);
@@ -328,25 +346,6 @@ public final class Outbox implements AutoCloseable {
     state.token = 0;
     state.lostInFlight = 0;
     state.flight = null;
-  }
-
-  /// A mark that has changed since it was read stays for a later batch.
-  private void removeMarks(StatementContext context, Map<ByteBuffer, byte[]> marks) {
-    WriteSet writes = context.transaction.writes(synced.space);
-    marks.forEach(
-        (key, value) -> {
-          byte[] bytes = new byte[key.remaining()];
-          key.get(0, bytes);
-          // A new row's mark would count as unsent if it stayed. Only a transaction that is ending
-          // can hold its lock.
-          WriteSet.Node node =
-              OutboxState.Mark.decode(value).kind() == OutboxState.Mark.NEW
-                  ? synced.space.lock(writes, bytes, WriteSet.WRITE)
-                  : synced.space.tryLock(writes, bytes, WriteSet.WRITE);
-          if (node != null && Arrays.equals(writes.latest(node), value)) {
-            context.transaction.write(node, null, 0);
-          }
-        });
   }
 
   /// Takes the next batch, of about `bytes` or a single row. The one before must have been
@@ -421,7 +420,7 @@ public final class Outbox implements AutoCloseable {
       }
       Table table = table(context.schema());
       addSpan(context, state, table);
-      OutboxRead read = new OutboxRead(context, synced, table, filter, bytes);
+      OutboxRead read = new OutboxRead(context, synced, table, filter, generation, bytes);
       boolean more = false;
       if (scope != Scope.NONE && state.copyFrom != null) {
         more = scope == Scope.ALL || !pins.isEmpty();
@@ -434,17 +433,20 @@ public final class Outbox implements AutoCloseable {
         more = take(context, state, read);
       }
       if (read.changes.isEmpty()) {
-        removeMarks(context, read.marks);
+        OutboxRead.removeMarks(context, synced, read.marks);
       } else {
         marks = read.marks;
       }
-      long lost = Losses.decode(read(context, SyncedTable.LOSSES)).lost();
+      long lost = Losses.decode(synced.read(context, SyncedTable.LOSSES)).lost();
       state.lostInFlight = lost - state.lostReported;
       if (!read.changes.isEmpty() || state.lostInFlight > 0) {
         state.token = ThreadLocalRandom.current().nextLong() | 1;
       }
       Progress progress =
-          new Progress(pending(context, state, read.marks), lost, age(flightCompleteNanos));
+          new Progress(
+              OutboxRead.pending(context, synced, table, state, read.marks),
+              lost,
+              age(flightCompleteNanos));
       return new Batch(
           table, state.origin, state.token, read.changes, state.lostInFlight, progress, more);
     }
@@ -548,7 +550,7 @@ public final class Outbox implements AutoCloseable {
                   context.advance();
                 }
                 T value = step.run(context, state);
-                write(context, SyncedTable.STATE, state.encode());
+                synced.write(context, SyncedTable.STATE, state.encode());
                 return value;
               });
       // Writers must know of the offered marks as soon as the lock is released.
@@ -567,22 +569,12 @@ public final class Outbox implements AutoCloseable {
     }
   }
 
-  private byte @Nullable [] read(StatementContext context, byte kind) {
-    WriteSet writes = context.transaction.writes(synced.space);
-    return writes.latest(synced.space.lock(writes, synced.key(kind), WriteSet.WRITE));
-  }
-
-  private void write(StatementContext context, byte kind, byte[] value) {
-    WriteSet writes = context.transaction.writes(synced.space);
-    WriteSet.Node node = synced.space.lock(writes, synced.key(kind), WriteSet.WRITE);
-    if (!Arrays.equals(writes.latest(node), value)) {
-      context.transaction.write(node, value, 0);
-    }
-  }
-
   /// Lets another reader open the outbox.
   @Override
   public void close() {
-    synced.hasReader.set(false);
+    if (!closed) {
+      closed = true;
+      synced.hasReader.set(false);
+    }
   }
 }

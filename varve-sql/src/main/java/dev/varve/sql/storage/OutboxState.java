@@ -1,7 +1,5 @@
 package dev.varve.sql.storage;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.nio.ByteBuffer;
@@ -48,15 +46,26 @@ final class OutboxState {
   /// The rest of the key from which an ordinary table's rows have yet to be marked, or null.
   byte @Nullable [] copyFrom;
 
-  /// Checks a record's version byte, and returns the rest.
+  /// Checks that a record's version byte is from 1 to `version`, and returns the rest.
   static ByteBuffer open(byte[] stored, byte version) {
     ByteBuffer in = ByteBuffer.wrap(stored);
-    if (in.get() != version) {
+    if (in.get() < 1 || stored[0] > version) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED,
           "expected sync format " + version + ", found " + stored[0] + "; upgrade Varve");
     }
     return in;
+  }
+
+  /// Arranges that all rows are sent again.
+  void resend(boolean series, long rows) {
+    if (series) {
+      spans.removeIf(Span::again);
+      spans.add(new Span(Span.start(Long.MIN_VALUE), Span.end(Long.MAX_VALUE), 0, horizon, true));
+      backlog = rows;
+    } else {
+      copyFrom = new byte[0];
+    }
   }
 
   /// Returns whether a row of a time series will be sent without a mark.
@@ -127,17 +136,25 @@ final class OutboxState {
   /// Counts the rows that retention has deleted before they were sent.
   ///
   /// @param doubtful those of the batch in flight, which are lost only if it does not arrive
-  record Losses(long lost, long doubtful) {
+  /// @param evictedThrough the latest time of any row that retention has removed
+  record Losses(long lost, long doubtful, long evictedThrough) {
+    private static final byte VERSION = 2;
+
+    Losses evicted(long time) {
+      return new Losses(lost, doubtful, Math.max(evictedThrough, time));
+    }
+
     byte[] encode() {
-      return ByteBuffer.allocate(17).put(VERSION).putLong(lost).putLong(doubtful).array();
+      ByteBuffer out = ByteBuffer.allocate(25).put(VERSION).putLong(lost).putLong(doubtful);
+      return out.putLong(evictedThrough).array();
     }
 
     static Losses decode(byte @Nullable [] stored) {
       if (stored == null) {
-        return new Losses(0, 0);
+        return new Losses(0, 0, Long.MIN_VALUE);
       }
       ByteBuffer in = open(stored, VERSION);
-      return new Losses(in.getLong(), in.getLong());
+      return new Losses(in.getLong(), in.getLong(), stored[0] == 1 ? Long.MIN_VALUE : in.getLong());
     }
   }
 
@@ -170,21 +187,6 @@ final class OutboxState {
       Mark mark = new Mark(in.get(), in.getLong(), in.getLong(), new byte[in.remaining()]);
       in.get(mark.keyRow);
       return mark;
-    }
-  }
-
-  /// The filter and the columns with which rows have been sent.
-  record Selection(String filter, int slots, List<String> columns) {
-    byte[] encode() {
-      byte[] text = (filter + "\0" + String.join("\0", columns)).getBytes(UTF_8);
-      return ByteBuffer.allocate(5 + text.length).put(VERSION).putInt(slots).put(text).array();
-    }
-
-    static Selection decode(byte[] stored) {
-      ByteBuffer in = open(stored, VERSION);
-      int slots = in.getInt();
-      List<String> parts = List.of(UTF_8.decode(in).toString().split("\0", -1));
-      return new Selection(parts.getFirst(), slots, parts.subList(1, parts.size()));
     }
   }
 }

@@ -67,8 +67,9 @@ public final class PlacedRows {
     return reply().values();
   }
 
-  /// Scans a time series between two times, which are included. Null is no bound. The shard's rows
-  /// of other distribution values are among the results. Only one scan may be open.
+  /// Scans a time series between two times, or another table between two values of its primary
+  /// key's first column. Both are included, and null is no bound. The shard's rows of other
+  /// distribution values are among the results. Only one scan may be open.
   public Scan scan(@Nullable Object first, @Nullable Object last, boolean reverse, int[] columns) {
     if (shard != ShardAccess.LOCAL) {
       MessageWriter out =

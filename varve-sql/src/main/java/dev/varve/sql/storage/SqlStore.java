@@ -498,6 +498,7 @@ public final class SqlStore {
     if (changed != null) {
       catalog.putChanges(batch, changed.catalog(), changes, lastId.get());
       ExpiryClock.carryOver(this, batch, changes);
+      SyncName.followChanges(this, batch, changes, lastId.get());
       SyncedTable.followChanges(this, batch, changes, decision);
       for (Space dropped : unused) {
         batch.deleteRange(keyspace(dropped.engine()), Keys.all(dropped));

@@ -41,8 +41,12 @@ public final class SyncFlag {
   }
 
   private static <T> T define(SqlStore store, Function<StatementContext, T> body) {
-    try (SqlTransaction transaction =
-        store.begin(Isolation.READ_COMMITTED, false, new Interrupts())) {
+    return define(store, new Interrupts(), body);
+  }
+
+  private static <T> T define(
+      SqlStore store, Interrupts session, Function<StatementContext, T> body) {
+    try (SqlTransaction transaction = store.begin(Isolation.READ_COMMITTED, false, session)) {
       T result = transaction.run(0, body);
       transaction.commit();
       return result;
@@ -79,8 +83,8 @@ public final class SyncFlag {
   }
 
   /// Checks the filter, sets the flag if necessary, and returns the table's id.
-  static int start(SqlStore store, String name, String filter) {
-    return define(store, context -> start(context, name, filter));
+  static int start(SqlStore store, Interrupts session, String name, String filter) {
+    return define(store, session, context -> start(context, name, filter));
   }
 
   private static int start(StatementContext context, String name, String filter) {

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 final class SyncedTable {
+  static final byte REJECTED = 0;
   static final byte STATE = 1;
   static final byte LOSSES = 2;
   static final byte SELECTION = 3;
@@ -246,6 +247,21 @@ final class SyncedTable {
 
   byte @Nullable [] read(byte kind) {
     return read(space, key(kind));
+  }
+
+  /// Locks a record for writing, and returns its latest value.
+  byte @Nullable [] read(StatementContext context, byte kind) {
+    WriteSet writes = context.transaction.writes(space);
+    return writes.latest(space.lock(writes, key(kind), WriteSet.WRITE));
+  }
+
+  /// Stores a record if it differs, or deletes it if the value is null.
+  void write(StatementContext context, byte kind, byte @Nullable [] value) {
+    WriteSet writes = context.transaction.writes(space);
+    WriteSet.Node node = space.lock(writes, key(kind), WriteSet.WRITE);
+    if (!Arrays.equals(writes.latest(node), value)) {
+      context.transaction.write(node, value, 0);
+    }
   }
 
   byte[] key(byte kind) {

@@ -1,0 +1,107 @@
+package dev.varve.sync;
+
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.Outbox;
+import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.type.SqlException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+
+/// Applies changes to the base's table, with the records that follow from them. The caller has
+/// locked the device's position.
+final class BatchWriter {
+  /// The classes of errors that say nothing about a row: those of the connection, the transaction,
+  /// the definitions, rights, resources and the server.
+  private static final Set<String> NOT_OF_ROWS =
+      Set.of("08", "0A", "25", "28", "3D", "3F", "40", "42", "53", "55", "57", "58", "72", "XX");
+
+  private final Statements statements;
+  private final BaseTable base;
+  private final Shape shape;
+  private final long origin;
+  private long newest;
+
+  /// @param newest no row of the device in a time series is later
+  BatchWriter(BaseTable base, long origin, long newest) {
+    this.base = base;
+    this.origin = origin;
+    this.newest = newest;
+    statements = base.statements();
+    shape = base.shape();
+  }
+
+  /// Applies all changes, or throws.
+  void apply(List<Outbox.Change> changes) {
+    if (!changes.isEmpty()) {
+      SeriesPlaces places =
+          statements.runAs(null, c -> new SeriesPlaces(c, shape, origin, changes));
+      BaseRows rows = statements.runAs(base.owner(), c -> write(c, changes, places));
+      var _ = statements.runAs(null, c -> record(c, changes, rows, places));
+      newest = rows.newest;
+    }
+  }
+
+  /// Applies the changes that the table accepts, and sets the others aside.
+  ///
+  /// @param retried whether they had been set aside
+  void applyOrSetAside(List<Outbox.Change> changes, boolean retried) {
+    var _ =
+        statements.run(
+            context -> {
+              // A deferred check would fail the commit, where no row can be singled out.
+              context.setConstraints(List.of(), false);
+              return true;
+            });
+    // As within one statement, deletions make room for the other rows.
+    bisect(
+        changes.stream().sorted(Comparator.comparing(each -> !each.deleted())).toList(), retried);
+  }
+
+  private void bisect(List<Outbox.Change> changes, boolean retried) {
+    SqlTransaction transaction = statements.caller().transaction();
+    SqlTransaction.Mark start = transaction.mark();
+    try {
+      apply(changes);
+    } catch (SqlException e) {
+      if (NOT_OF_ROWS.contains(e.code().substring(0, 2)) || transaction.isEnded()) {
+        throw e;
+      }
+      transaction.rollbackTo(start);
+      if (changes.size() > 1) {
+        bisect(changes.subList(0, changes.size() / 2), retried);
+        bisect(changes.subList(changes.size() / 2, changes.size()), retried);
+      } else {
+        var _ =
+            statements.runAs(
+                null,
+                context -> {
+                  new Rejections(context, shape).add(changes.getFirst(), e, retried);
+                  return true;
+                });
+      }
+    }
+  }
+
+  private BaseRows write(
+      StatementContext context, List<Outbox.Change> changes, SeriesPlaces places) {
+    Table table = base.require(context.schema());
+    BaseRows rows =
+        new BaseRows(context, shape, table, base.positions(context.schema(), table), newest);
+    rows.apply(changes, places);
+    return rows;
+  }
+
+  private boolean record(
+      StatementContext context, List<Outbox.Change> changes, BaseRows rows, SeriesPlaces places) {
+    places.moves.save(context, changes);
+    places.save(context, rows.removed, rows.stored);
+    new Rejections(context, shape).resolve(changes);
+    DevicePosition position = new DevicePosition(context, shape);
+    position.add("received", rows.added);
+    position.set("newest", rows.newest);
+    position.save();
+    return true;
+  }
+}

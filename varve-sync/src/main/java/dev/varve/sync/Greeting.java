@@ -1,0 +1,17 @@
+package dev.varve.sync;
+
+import dev.varve.sql.storage.Outbox;
+import dev.varve.sql.storage.SyncGeneration;
+import java.sql.SQLException;
+
+/// What a device has told its base of a table, and the reply.
+record Greeting(Outbox.Source source, Shape shape, Messages.Welcome welcome) {
+  static Greeting exchange(
+      Link link, String device, Outbox.Source source, SyncGeneration generation)
+      throws SQLException {
+    Shape shape = Shape.of(device, source.schema(), source.table());
+    Messages.Claim claim = new Messages.Claim(source.origin(), generation);
+    byte[] reply = link.call(Messages.hello(shape, source.table(), claim));
+    return new Greeting(source, shape, Messages.Welcome.decode(reply));
+  }
+}

@@ -1,0 +1,78 @@
+package dev.varve.sync;
+
+import dev.varve.sql.storage.Outbox;
+import dev.varve.sql.storage.RowIdentity;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TypeContext;
+import dev.varve.sql.type.ValueCodec;
+import dev.varve.sql.type.Values;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Hashes rows in the same way on a device and on its base: by the text that their values have in
+/// the base's column types.
+final class RowDigest {
+  /// What a comparison knows of a row.
+  ///
+  /// @param place orders the rows into ranges. It is the time in a time series, and otherwise `id`.
+  /// @param id the hash of the row's identity
+  /// @param contents the hash of its identity and all values
+  record Print(long place, long id, long contents) {}
+
+  private final Shape shape;
+  private final List<SqlType> own;
+  private final List<SqlType> onBase;
+  private final MessageDigest digest;
+
+  /// @param own the types of the values that this is given
+  RowDigest(Shape shape, List<SqlType> own, List<SqlType> onBase) {
+    this.shape = shape;
+    this.own = own;
+    this.onBase = onBase;
+    try {
+      digest = MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  long id(Outbox.Change change) {
+    addNumber(change.syncId());
+    shape.key().forEach(field -> add(field, change.row()[field]));
+    return ByteBuffer.wrap(digest.digest()).getLong();
+  }
+
+  Print print(Outbox.Change change) {
+    long id = id(change);
+    addNumber(id);
+    for (int field = 0; field < own.size(); field++) {
+      add(field, change.row()[field]);
+    }
+    long place = shape.identity() == RowIdentity.SERIES ? shape.time(change) : id;
+    return new Print(place, id, ByteBuffer.wrap(digest.digest()).getLong());
+  }
+
+  private void add(int field, @Nullable Object value) {
+    if (value == null) {
+      addNumber(-1);
+      return;
+    }
+    SqlType type = own.get(field);
+    SqlType target = onBase.get(field);
+    String text =
+        type.base().equals(target) || !Shape.sent(type).equals(type.base())
+            ? Values.output(value, type, TypeContext.DEFAULT)
+            : Values.output(Casts.convert(value, target), target, TypeContext.DEFAULT);
+    byte[] bytes = ValueCodec.utf8(text);
+    addNumber(bytes.length);
+    digest.update(bytes);
+  }
+
+  private void addNumber(long number) {
+    digest.update(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
+  }
+}

@@ -1,0 +1,14 @@
+package dev.varve.sync;
+
+/// The result of comparing one table of a device with its base.
+///
+/// @param rows the device's rows that pass the filter
+/// @param missing those that the base lacks
+/// @param changed those that have other values on the base
+/// @param extra the rows that only the base has, apart from a time series' history
+public record TableCheck(String table, long rows, long missing, long changed, long extra) {
+  /// Returns whether the device and the base disagree.
+  public boolean differs() {
+    return missing + changed + extra > 0;
+  }
+}
