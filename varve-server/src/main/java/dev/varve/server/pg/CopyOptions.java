@@ -114,9 +114,13 @@ record CopyOptions(
     require(copy.in() || !(matches || defaultText != null), "DEFAULT and MATCH need COPY FROM");
     Charset encoding =
         options.containsKey("encoding") ? encoding(options.get("encoding")) : ofClient;
-    require(
-        format != Format.BINARY || encoding.equals(ofClient),
-        "the format binary uses the client's encoding");
+    if (format == Format.BINARY) {
+      // PostgreSQL ignores the option here, and released programs may name UTF8.
+      require(
+          encoding.equals(ofClient) || encoding.equals(UTF_8),
+          "the format binary uses the client's encoding");
+      encoding = ofClient;
+    }
     return new CopyOptions(
         format,
         delimiter,

@@ -108,6 +108,10 @@ final class PgMessagesTest {
         assertEquals("1 2 [" + each[1] + "] SELECT 1", client.execute("", 0).sync());
       }
       assertTrue(client.query("COPY (SELECT 'é') TO STDOUT (FORMAT binary)").contains("\1é"));
+      assertTrue(
+          client
+              .query("COPY (SELECT 'é') TO STDOUT (FORMAT binary, ENCODING 'UTF8')")
+              .contains("\1é"));
     }
   }
 }
