@@ -72,11 +72,27 @@ record SyncName(int table, SyncGeneration generation, int leftAt, long evictedTh
     for (Catalog.Change change : changes) {
       Entry before = change.before();
       Entry after = change.after();
-      if (before != null
-          && before.flags().contains(Entry.Flag.SYNCED)
-          && (after == null || !hasSameName(before, after))) {
+      if (before == null || (after != null && hasSameName(before, after))) {
+        continue;
+      }
+      if (before.flags().contains(Entry.Flag.SYNCED)) {
         leave(store, batch, before, lastCopy(store, changes, before, lastId));
       }
+      if (before.definition() instanceof Table table
+          && table.series() != null
+          && store.schema().findTable(table.id()) != null) {
+        passOn(store, batch, table, lastCopy(store, changes, before, lastId));
+      }
+    }
+  }
+
+  /// A copy can lose the name again before it is synced. Its own copies then count as copies.
+  private static void passOn(SqlStore store, WriteBatch batch, Table copy, int leftAt) {
+    byte[] key = key(store.schema().schemaName(copy), copy);
+    SyncName old = decode(SyncedTable.read(store.catalog(), key));
+    if (old != null && old.table != copy.id() && copy.id() <= old.leftAt) {
+      SyncName passed = new SyncName(old.table, old.generation, leftAt, old.evictedThrough);
+      batch.put(store.catalog().keyspace, key, passed.encode());
     }
   }
 
