@@ -95,6 +95,7 @@ final class SyncCommand implements Callable<Integer> {
     sync.start();
     watch(sync, () -> false);
     print(sync.status());
+    reportRejected(sync.status());
     root.console().interruption().succeed();
     return ExitCode.DONE;
   }
@@ -102,13 +103,7 @@ final class SyncCommand implements Callable<Integer> {
   private int once(Sync sync) {
     CompletableFuture<List<TableStatus>> done = await(sync, sync::once);
     print(sync.status());
-    List<TableStatus> tables = result(done);
-    if (tables == null) {
-      return ExitCode.FAILED;
-    }
-    return tables.stream().anyMatch(table -> table.rejected() > 0)
-        ? ExitCode.DIFFERS
-        : ExitCode.DONE;
+    return result(done) == null ? ExitCode.FAILED : ExitCode.DONE;
   }
 
   private int check(Sync sync) {
@@ -251,6 +246,5 @@ final class SyncCommand implements Callable<Integer> {
       console.table(text);
     }
     console.flush();
-    reportRejected(tables);
   }
 }

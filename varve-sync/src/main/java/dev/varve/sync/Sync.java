@@ -115,17 +115,24 @@ public final class Sync implements AutoCloseable {
     }
   }
 
-  /// Returns when the base has everything that was committed before the call, apart from the rows
-  /// that it has [rejected][TableStatus#rejected].
+  /// Returns when the base has everything that was committed before the call.
   ///
-  /// @throws SyncException if the base rejects the login or a table, or if nothing has arrived for
-  ///   the [timeout][Builder#timeout]. The other tables are sent first.
+  /// @throws SyncException if the base rejects the login, a table or a [row][TableStatus#rejected],
+  ///   or if nothing has arrived for the [timeout][Builder#timeout]. The rest is sent first.
   public List<TableStatus> once() {
     return locked(
         false,
         () -> {
           catchUp();
-          return status();
+          List<TableStatus> tables = status();
+          for (TableStatus table : tables) {
+            if (table.rejected() > 0) {
+              throw new SyncException(
+                  "cannot sync all of %s: the base has rejected %d rows (%s); see varve_sync.rejected there"
+                      .formatted(table.table(), table.rejected(), table.rejection()));
+            }
+          }
+          return tables;
         });
   }
 

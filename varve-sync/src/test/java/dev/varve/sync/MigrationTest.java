@@ -1,7 +1,11 @@
 package dev.varve.sync;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.nio.ByteBuffer;
+import java.sql.SQLException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.NullMarked;
@@ -87,12 +91,58 @@ class MigrationTest {
   }
 
   @Test
+  void a_base_answers_a_device_of_version_1() throws SQLException {
+    String shape =
+        "0172067075626c69630174030202" + "74730b74696d657374616d70747a016e08736d616c6c696e740100";
+    Bytes.In welcome = receiveVersion1(Messages.HELLO, shape + "00");
+    String session =
+        HexFormat.of().formatHex(new Bytes.Out().number(welcome.number()).toByteArray());
+    var _ = welcome.number(); // The stream is random.
+    assertEquals(List.of(0L, 0L), List.of(welcome.number(), welcome.number()));
+    assertEquals(0, welcome.buffer().remaining());
+    String columns =
+        "0909 0000 0000 0000 0000 0000 0000 0000 0101 0909 0000 0000 0000 0000 0000 000f 0042 0040"
+            + " 0300 0007 0909 0000 0000 0000 0000 0000 0000 0000 0000";
+    Bytes.In reply =
+        receiveVersion1(
+            Messages.BATCH, shape + session + "0309000014020000" + columns.replace(" ", ""));
+    assertEquals(0, reply.buffer().remaining());
+    assertEquals(2, base.number("SELECT count(*) FROM t"));
+    assertEquals(7, base.number("SELECT sum(n) FROM t"));
+  }
+
+  /// Returns the reply after its version.
+  private Bytes.In receiveVersion1(int kind, String hex) throws SQLException {
+    Bytes.Out body = new Bytes.Out();
+    body.writeBytes(HexFormat.of().parseHex(hex));
+    byte[] message = Messages.seal(kind, body);
+    message[0] = 1;
+    Bytes.In reply = new Bytes.In(ByteBuffer.wrap(base.receive("NONE", message)));
+    assertEquals(1, reply.number());
+    return reply;
+  }
+
+  @Test
   void a_renamed_label_in_a_key_leaves_no_old_row() {
     create("(n INT, ts TIMESTAMPTZ, v INT, m mood, PRIMARY KEY (n, m))", 3);
     try (Sync sync = open()) {
       sync.once();
       device.run("ALTER TYPE mood RENAME VALUE 'm0' TO 'calm'");
       assertSame(sync, "renamed");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {KEYED, KEYLESS, SERIES})
+  void two_rebuilds_between_syncs_repeat_no_row(String definition) {
+    create(definition, 3);
+    try (Sync sync = open()) {
+      sync.once();
+      for (int i = 0; i < 2; i++) {
+        device.run("CREATE TABLE u " + definition, "INSERT INTO u SELECT * FROM t");
+        device.run("DROP TABLE t", "ALTER TABLE u RENAME TO t");
+      }
+      assertSame(sync, "rebuilt twice");
     }
   }
 
@@ -116,11 +166,13 @@ class MigrationTest {
       sync.once();
       base.run("ALTER TABLE t ADD CONSTRAINT positive CHECK (v > 0)");
       device.run("UPDATE t SET v = CASE WHEN n % 7 = 0 THEN -1 ELSE 99 END");
-      assertEquals(2, sync.once().getFirst().rejected());
+      assertThrows(SyncException.class, sync::once);
+      assertEquals(2, sync.status().getFirst().rejected());
       assertEquals(18, base.number("SELECT count(*) FROM t WHERE v = 99"));
       assertEquals(List.of("23514", "23514"), base.rows("SELECT code FROM varve_sync.rejected"));
       device.run("UPDATE t SET v = 5 WHERE n = 7");
-      assertEquals(1, sync.once().getFirst().rejected());
+      assertThrows(SyncException.class, sync::once);
+      assertEquals(1, sync.status().getFirst().rejected());
       base.run("ALTER TABLE t DROP CONSTRAINT positive");
       assertEquals(0, sync.once().getFirst().rejected());
       assertSame(sync, "accepted");
