@@ -1,5 +1,7 @@
 package dev.varve.server.pg;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.server.config.Setting;
 import dev.varve.server.session.ExternalSession;
 import dev.varve.server.session.Service;
@@ -7,23 +9,18 @@ import dev.varve.server.sql.SessionObjects;
 import dev.varve.server.sql.SqlClient;
 import dev.varve.server.sql.Tags;
 import dev.varve.sql.catalog.PgType;
-import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Failures;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.setting.SettingTable;
-import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Splitter;
 import dev.varve.sql.syntax.Statement;
-import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Values;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Answers a client's messages after the login, with PostgreSQL's rules for transactions.
@@ -41,8 +38,7 @@ final class Backend {
   private final InterruptibleInput input;
   private final MessageReader in;
   private final MessageWriter out;
-  private final Map<String, PreparedQuery> statements = new HashMap<>();
-  private final Map<String, Portal> portals = new HashMap<>();
+  private final NamedObjects names;
   private final Reports reports = new Reports();
   private final Notifier notifier;
   private final FunctionCalls functions;
@@ -79,14 +75,7 @@ final class Backend {
     objects = new SessionObjects(client);
     functions = new FunctionCalls(client);
     handover = new Handover(service.sql(), client, in, out);
-    client
-        .activity()
-        .listPrepared(
-            () ->
-                statements.entrySet().stream()
-                    .filter(each -> !each.getKey().isEmpty())
-                    .map(each -> each.getValue().listed(each.getKey()))
-                    .toList());
+    names = new NamedObjects(session, client, handover);
   }
 
   /// Creates the statements and portals of a session that has moved here, from its next messages.
@@ -115,7 +104,7 @@ final class Backend {
         handle(type);
       } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
         SqlException error = Failures.translate(e);
-        Handover.Moved moved = handover.attempt(error, text, portals.values());
+        Handover.Moved moved = handover.attempt(error, text, names.portals());
         if (moved != null) {
           return moved;
         }
@@ -194,7 +183,7 @@ final class Backend {
     client.pause();
     boolean open = client.inTransaction();
     if (!open) {
-      closePortals();
+      names.closePortals();
     }
     reports.send(client, in, out);
     boolean listens = !open && client.hasListened();
@@ -239,8 +228,8 @@ final class Backend {
     in.release();
     client.activity().startRequest(text);
     holdText();
-    forget("");
-    closePortal("");
+    names.forget("");
+    names.closePortal("");
     offset = 0;
     if (Splitter.isSingle(text)) {
       recordedStatement(text, true);
@@ -298,7 +287,10 @@ final class Backend {
     if (command.returnsRows()) {
       Statement statement = command.target().statement();
       try (SqlResult result = start(command, arguments, last)) {
-        RowFormat format = RowFormat.of(result.columns(), isBinaryFetch(statement));
+        boolean binary =
+            statement instanceof Statement.Fetch fetch
+                && names.isBinaryCursor(fetch.cursor().text());
+        RowFormat format = RowFormat.of(result.columns(), binary);
         format.describe(out, true);
         tag = Tags.counting(statement).apply(format.send(out, result, 0, client.settings()));
       }
@@ -310,12 +302,6 @@ final class Backend {
     }
     complete(tag);
     out.flushIfFull();
-  }
-
-  private boolean isBinaryFetch(Statement statement) {
-    return statement instanceof Statement.Fetch fetch
-        && client.activity().cursors().stream()
-            .anyMatch(cursor -> cursor.binary() && cursor.name().equals(fetch.cursor().text()));
   }
 
   /// Pools test a connection with an empty query, which must fail on a former leader.
@@ -346,6 +332,16 @@ final class Backend {
   /// @param last whether the implicit transaction would end after this statement
   private SqlResult start(Command command, Arguments arguments, boolean last) {
     Statement statement = command.target().statement();
+    if (statement instanceof Statement.Declare declare) {
+      names.clearPortal(declare.name().text());
+    } else if (statement instanceof Statement.Fetch fetch
+        && names.findPortal(fetch.cursor().text()) != null) {
+      Portal portal = names.portal(fetch.cursor().text());
+      PortalFetch.check(portal, fetch);
+      client.resume(portal.cancellation).countFrom(System.nanoTime());
+      open(portal, requireNonNull(portal.query.command()), false);
+      return new PortalFetch(portal, fetch);
+    }
     // A change commits only after the rows that it returns have been sent.
     boolean returning = statement.changesRows() && command.returnsRows();
     if (returning || (!last && !client.standsAlone(statement))) {
@@ -370,28 +366,24 @@ final class Backend {
         }
         count = copy(copy);
       }
-      case Statement.Deallocate(Name name)
-          when name != null && statements.containsKey(name.text()) ->
-          forget(name.text());
       case Statement.Commit commit when failed -> {
         Command rollback = client.prepare(commit.chain() ? "ROLLBACK AND CHAIN" : "ROLLBACK");
         Arguments.NONE.execute(client, rollback).close();
         statement = rollback.statement();
       }
       default -> {
-        try (SqlResult result = start(command, arguments, last)) {
-          count = result.updateCount();
+        if (!names.closes(statement)) {
+          try (SqlResult result = start(command, arguments, last)) {
+            count = result.updateCount();
+          }
         }
       }
     }
-    if ((statement instanceof Statement.Discard discard && discard.what().equals("all"))
-        || (statement instanceof Statement.Deallocate all && all.name() == null)) {
-      statements.keySet().stream().filter(name -> !name.isEmpty()).toList().forEach(this::forget);
-    }
+    names.follow(statement);
     if (statement instanceof Statement.Commit || statement instanceof Statement.Rollback) {
       failed = false;
       if (!(statement instanceof Statement.Rollback rollback && rollback.savepoint() != null)) {
-        closePortals();
+        names.closePortals();
       }
     }
     return Tags.counting(statement).apply(count);
@@ -411,13 +403,7 @@ final class Backend {
     String name = in.string();
     text = client.standard(in.string());
     offset = 0;
-    if (name.isEmpty()) {
-      forget(name);
-    } else if (statements.containsKey(name)) {
-      throw new SqlException(
-          SqlState.DUPLICATE_PREPARED_STATEMENT,
-          "prepared statement " + Names.quote(name) + " already exists");
-    }
+    names.clearStatement(name);
     List<@Nullable PgType> given = PreparedQuery.readTypes(in, objects);
     holdText();
     Command command =
@@ -425,43 +411,36 @@ final class Backend {
             ? client.prepare(PreparedQuery.withoutOutputs(text, given))
             : null;
     requireUsable(command);
-    PreparedQuery query = PreparedQuery.describe(client, text, command, given);
+    PreparedQuery query = PreparedQuery.describe(names, text, command, given);
     releaseText();
-    session.charge(query.bytes() + name.length());
-    statements.put(name, query);
-    handover.parsed(name);
+    names.add(name, query);
     out.begin('1').end();
   }
 
   private void bind() {
     String name = in.string();
     String statement = in.string();
-    PreparedQuery query = statement(statement);
+    PreparedQuery query = names.statement(statement);
     requireUsable(query.command());
-    if (!name.isEmpty() && portals.containsKey(name)) {
-      throw new SqlException(
-          SqlState.DUPLICATE_CURSOR, "portal " + Names.quote(name) + " already exists");
-    }
-    closePortal(name);
-    Portal portal = new Portal(query.refreshed(client), in, client.settings());
+    names.clearPortal(name);
+    Portal portal = new Portal(query.refreshed(names), in, client.settings());
     if (query.command() != null && query.command().returnsRows()) {
-      portal.checkColumns(client.describe(query.command(), query.declared()));
+      portal.checkColumns(names.describe(query.command(), query.declared()));
     }
-    session.charge(bytes(name, portal));
     portal.messages = handover.bound(statement);
-    portals.put(name, portal);
+    names.add(name, portal);
     out.begin('2').end();
   }
 
   private void describe() {
     if (namesPortal()) {
       String name = in.string();
-      List<ResultColumn> cursor = portals.containsKey(name) ? null : objects.findCursor(name);
-      (cursor != null ? RowFormat.of(cursor, false) : portal(name).format)
-          .describe(out, cursor != null || portal(name).query.isQuery());
+      RowFormat cursor = names.findCursor(name);
+      (cursor != null ? cursor : names.portal(name).format)
+          .describe(out, cursor != null || names.portal(name).query.isQuery());
       return;
     }
-    PreparedQuery query = statement(in.string());
+    PreparedQuery query = names.statement(in.string());
     out.begin('t').int16(query.parameters().size());
     query.parameters().forEach(type -> out.int32(type.oid()));
     out.end();
@@ -477,9 +456,15 @@ final class Backend {
   }
 
   private void execute() throws IOException {
-    Portal portal = portal(in.string());
+    String name = in.string();
     int limit = in.integer();
     in.finish();
+    RowFormat format = names.findCursor(name);
+    if (format != null) {
+      executeCursor(name, format, limit);
+      return;
+    }
+    Portal portal = names.portal(name);
     Command command = portal.query.command();
     requireUsable(command);
     if (command == null) {
@@ -502,89 +487,65 @@ final class Backend {
     }
   }
 
+  private void executeCursor(String name, RowFormat format, int limit) throws IOException {
+    text = "FETCH " + (limit > 0 ? limit : "ALL") + " FROM " + Parser.quote(name);
+    offset = 0;
+    client.activity().startRequest(text);
+    client.start().countFrom(System.nanoTime());
+    Command fetch = client.prepare(text);
+    requireUsable(fetch);
+    try (SqlResult result = start(fetch, Arguments.NONE, false)) {
+      long count = format.send(out, result, 0, client.settings());
+      if (!suspends(count, limit)) {
+        complete("SELECT " + count);
+      }
+    }
+  }
+
   private void run(Portal portal, Command command, int limit, boolean last) throws IOException {
-    boolean first = !portal.started;
-    portal.started = true;
     if (!command.returnsRows()) {
-      if (!first) {
+      if (portal.started) {
         throw new SqlException(
             SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "the portal has already run");
       }
+      portal.started = true;
       complete(runWithoutRows(command, portal.arguments, last));
       return;
     }
-    if (first) {
-      portal.tag = Tags.counting(command.target().statement());
-      portal.result = start(command, portal.arguments, last);
-    }
+    open(portal, command, last);
     long count =
         portal.result == null
             ? 0
             : portal.format.send(out, portal.result, limit, client.settings());
-    if (limit > 0 && count == limit) {
-      out.begin('s').end();
-    } else {
+    if (!suspends(count, limit)) {
       portal.close();
       complete(portal.tag.apply(count));
     }
   }
 
+  private void open(Portal portal, Command command, boolean last) {
+    if (!portal.started) {
+      portal.started = true;
+      portal.tag = Tags.counting(command.target().statement());
+      portal.result = start(command, portal.arguments, last);
+    }
+  }
+
+  /// Sends PortalSuspended if an Execute message has reached its limit.
+  private boolean suspends(long count, int limit) {
+    if (limit <= 0 || count < limit) {
+      return false;
+    }
+    out.begin('s').end();
+    return true;
+  }
+
   private void close() {
     if (namesPortal()) {
-      closePortal(in.string());
+      names.closePortal(in.string());
     } else {
-      forget(in.string());
+      names.forget(in.string());
     }
     out.begin('3').end();
-  }
-
-  private PreparedQuery statement(String name) {
-    PreparedQuery query = statements.get(name);
-    Command prepared = query == null ? objects.findPrepared(name) : null;
-    if (prepared != null) {
-      return PreparedQuery.describe(client, prepared.sql(), prepared, new ArrayList<>());
-    }
-    if (query == null) {
-      throw new SqlException(
-          SqlState.INVALID_SQL_STATEMENT_NAME,
-          "prepared statement " + Names.quote(name) + " does not exist");
-    }
-    return query;
-  }
-
-  private Portal portal(String name) {
-    Portal portal = portals.get(name);
-    if (portal == null) {
-      throw new SqlException(
-          SqlState.INVALID_CURSOR_NAME, "portal " + Names.quote(name) + " does not exist");
-    }
-    return portal;
-  }
-
-  private void forget(String name) {
-    handover.forget(name);
-    PreparedQuery query = statements.remove(name);
-    if (query != null) {
-      session.charge(-query.bytes() - name.length());
-    }
-  }
-
-  private void closePortal(String name) {
-    Portal portal = portals.remove(name);
-    if (portal != null) {
-      portal.close();
-      session.charge(-bytes(name, portal));
-    }
-  }
-
-  /// A portal can outlive its statement, and there can be many named ones.
-  private static long bytes(String name, Portal portal) {
-    return portal.bytes + (name.isEmpty() ? 0 : portal.query.bytes() + name.length());
-  }
-
-  private void closePortals() {
-    if (!portals.isEmpty()) {
-      List.copyOf(portals.keySet()).forEach(this::closePortal);
-    }
   }
 }

@@ -1,7 +1,6 @@
 package dev.varve.server.pg;
 
 import dev.varve.server.sql.SessionObjects;
-import dev.varve.server.sql.SqlClient;
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
@@ -72,7 +71,7 @@ record PreparedQuery(
 
   /// Infers the types that the client did not give.
   static PreparedQuery describe(
-      SqlClient client, String sql, @Nullable Command command, List<@Nullable PgType> given) {
+      NamedObjects names, String sql, @Nullable Command command, List<@Nullable PgType> given) {
     int used = command == null ? 0 : command.parameterCount();
     given.addAll(Collections.nCopies(Math.max(0, used - given.size()), null));
     List<SqlType> declared =
@@ -81,9 +80,7 @@ record PreparedQuery(
             .map(type -> type == null ? SqlType.NULL : type.declared())
             .toList();
     Description description =
-        command == null
-            ? new Description(List.of(), List.of())
-            : client.describe(command, declared);
+        command == null ? new Description(List.of(), List.of()) : names.describe(command, declared);
     List<PgType> parameters = new ArrayList<>();
     for (PgType type : given) {
       parameters.add(
@@ -98,19 +95,19 @@ record PreparedQuery(
 
   /// Describes `FETCH` and `EXECUTE` again, since their name may now stand for another query.
   /// Parameters of user-defined types follow `ALTER TYPE`.
-  PreparedQuery refreshed(SqlClient client) {
+  PreparedQuery refreshed(NamedObjects names) {
     if (command == null) {
       return this;
     }
     if (command.refersByName()) {
       return new PreparedQuery(
-          sql, command, declared, parameters, client.describe(command, declared), time);
+          sql, command, declared, parameters, names.describe(command, declared), time);
     }
     List<PgType> current = null;
     for (int i = 0; i < declared.size(); i++) {
       if (parameters.get(i).oid() >= FIRST_USER_OID) {
         current = current == null ? new ArrayList<>(parameters) : current;
-        current.set(i, PgType.of(client.describe(command, declared).parameters().get(i)));
+        current.set(i, PgType.of(names.describe(command, declared).parameters().get(i)));
       }
     }
     return current == null

@@ -21,6 +21,22 @@ public record SessionObjects(SqlClient client) {
     return session == null ? null : session.findPrepared(name);
   }
 
+  /// Forgets the statement that `PREPARE` gave this name, if there is one.
+  public void deallocate(String name) {
+    Session session = client.sessionIfOpen();
+    if (session != null) {
+      session.deallocate(name);
+    }
+  }
+
+  /// Closes the cursor with this name, if there is one.
+  public void closeCursor(String name) {
+    Session session = client.sessionIfOpen();
+    if (session != null) {
+      session.closeCursor(name);
+    }
+  }
+
   /// Returns the columns of the cursor with this name, or null if there is none.
   public @Nullable List<ResultColumn> findCursor(String name) {
     Session session = client.sessionIfOpen();

@@ -37,6 +37,62 @@ final class PgMessagesTest {
     }
   }
 
+  @Test
+  void sql_and_the_protocol_share_prepared_statements() throws IOException {
+    try (WireClient client = new WireClient(server)) {
+      client.query("PREPARE p AS SELECT 1");
+      assertEquals("42P05", client.parse("p", "SELECT 2").sync());
+      assertEquals("3", client.send('C', "Sp").sync());
+      assertEquals("26000", client.query("EXECUTE p"));
+      client.parse("p", "SELECT $1 + 1", 23).sync();
+      assertEquals("42P05", client.query("PREPARE p AS SELECT 3"));
+      assertEquals("T [5] SELECT 1", client.query("EXECUTE p (4)"));
+      assertEquals("42601", client.query("EXECUTE p"));
+      client.send('C', "Sp").parse("p", "SELECT 'other'").sync();
+      client.parse("", "EXECUTE p").bind("", "", false);
+      assertEquals("1 2 [other] SELECT 1", client.execute("", 0).sync());
+      client.query("DEALLOCATE p");
+      assertEquals("26000", client.query("EXECUTE p"));
+    }
+  }
+
+  @Test
+  void the_protocol_reads_and_closes_a_declared_cursor() throws IOException {
+    try (WireClient client = new WireClient(server)) {
+      client.query("BEGIN; DECLARE \"a c\" CURSOR FOR SELECT generate_series(1, 4)");
+      assertEquals("[1] [2] s", client.execute("a c", 2).sync());
+      assertEquals("T [3] FETCH 1", client.query("FETCH \"a c\""));
+      assertEquals("[4] SELECT 1", client.execute("a c", 0).sync());
+      client.send('C', "Pa c").sync();
+      assertEquals("34000", client.query("FETCH \"a c\""));
+      client.query("ROLLBACK; BEGIN; DECLARE c CURSOR FOR SELECT 1");
+      assertEquals("1 42P03", client.parse("", "SELECT 1").bind("c", "", false).sync());
+    }
+  }
+
+  @Test
+  void sql_reads_and_closes_a_portal() throws IOException {
+    try (WireClient client = new WireClient(server)) {
+      client.parse("five", "SELECT generate_series(1, 5)").sync();
+      client.query("BEGIN");
+      client.bind("p", "five", false).bind("q", "five", false).sync();
+      assertEquals("T [1] FETCH 1", client.query("FETCH p"));
+      assertEquals("[2] s", client.execute("p", 1).sync());
+      assertEquals("MOVE 2", client.query("MOVE 2 p"));
+      client.parse("", "FETCH ALL p").bind("", "", false);
+      assertEquals("1 2 [5] FETCH 1", client.execute("", 0).sync());
+      assertEquals("T FETCH 0", client.query("FETCH p"));
+      client.query("CLOSE p");
+      assertEquals("2", client.bind("p", "five", false).sync());
+      client.query("CLOSE ALL");
+      assertEquals("2", client.bind("q", "five", false).sync());
+      client.query("SAVEPOINT s");
+      assertEquals("42P03", client.query("DECLARE q CURSOR FOR SELECT 1"));
+      client.query("ROLLBACK TO s");
+      assertEquals("55000", client.query("FETCH PRIOR q"));
+    }
+  }
+
   private static String run(WireClient client, String sql, String type, String value)
       throws IOException {
     int oid =

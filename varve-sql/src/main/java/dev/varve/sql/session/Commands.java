@@ -41,7 +41,7 @@ final class Commands {
     this.monitor = monitor;
     this.interrupts = interrupts;
     this.memory = memory;
-    named = new PreparedStatements(this, memory);
+    named = new PreparedStatements(monitor, this, interrupts.activity(), memory);
   }
 
   Command prepare(String sql) {

@@ -144,6 +144,11 @@ final class Cursors {
     closeIf(cursor -> named == null ? !cursor.isActive() : cursor == named);
   }
 
+  /// Closes a cursor if it exists.
+  void remove(String name) {
+    closeIf(cursor -> cursor.description.name().equals(name));
+  }
+
   private void closeIf(Predicate<Cursor> condition) {
     if (open.isEmpty()) {
       return;

@@ -24,6 +24,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The statements that a session has named with `PREPARE`. A rollback does not affect them.
+/// `EXECUTE` also finds those that a client has prepared through the wire protocol.
 ///
 /// @threads the holder of the session's monitor
 final class PreparedStatements {
@@ -34,7 +35,17 @@ final class PreparedStatements {
   private final Map<String, Command> named = new HashMap<>();
   private final Map<String, Activity.Prepared> descriptions = new HashMap<>();
 
-  PreparedStatements(Commands commands, SqlMemory.Account memory) {
+  /// The protocol's statement that `EXECUTE` has named last.
+  private record Parsed(Activity.Prepared description, Command command) {}
+
+  private final Object monitor;
+  private final Activity activity;
+  private @Nullable Parsed parsed;
+
+  PreparedStatements(
+      Object monitor, Commands commands, Activity activity, SqlMemory.Account memory) {
+    this.monitor = monitor;
+    this.activity = activity;
     this.commands = commands;
     this.memory = memory;
   }
@@ -43,7 +54,7 @@ final class PreparedStatements {
   void prepare(
       Statement.Prepare prepare, BiFunction<Command, List<SqlType>, Description> describer) {
     String name = prepare.name().text();
-    if (named.containsKey(name)) {
+    if (named.containsKey(name) || activity.findParsed(name) != null) {
       throw new SqlException(
           SqlState.DUPLICATE_PREPARED_STATEMENT,
           "prepared statement " + Names.quote(name) + " already exists");
@@ -93,11 +104,42 @@ final class PreparedStatements {
   }
 
   @Nullable Command find(String name) {
-    return named.get(name);
+    Command command = named.get(name);
+    Activity.Prepared outside = command == null ? activity.findParsed(name) : null;
+    return outside == null ? command : commandOf(outside);
+  }
+
+  /// The caller need not hold the monitor.
+  private Command commandOf(Activity.Prepared description) {
+    synchronized (monitor) {
+      if (parsed != null && parsed.description().equals(description)) {
+        return parsed.command();
+      }
+      forgetParsed();
+      Command command = commands.create(description.sql());
+      if (!(command.statement() instanceof Query || command.statement() instanceof Statement.Dml)) {
+        commands.evict(command);
+        throw new SqlException(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "EXECUTE cannot run "
+                + Names.quote(description.name())
+                + ", which is not a query or a change of rows");
+      }
+      command.fixTypes(description.parameters());
+      parsed = new Parsed(description, command);
+      return command;
+    }
+  }
+
+  private void forgetParsed() {
+    if (parsed != null) {
+      commands.evict(parsed.command());
+      parsed = null;
+    }
   }
 
   private Command require(Name name) {
-    Command command = named.get(name.text());
+    Command command = find(name.text());
     if (command == null) {
       throw new SqlException(
           SqlState.INVALID_SQL_STATEMENT_NAME,
@@ -165,15 +207,22 @@ final class PreparedStatements {
 
   /// Forgets one statement, or all if the name is null.
   void deallocate(@Nullable Name name) {
-    for (Command command : name == null ? List.copyOf(named.values()) : List.of(require(name))) {
+    if (name == null) {
+      List.copyOf(named.keySet()).forEach(this::remove);
+      forgetParsed();
+    } else {
+      var _ = require(name);
+      remove(name.text());
+    }
+  }
+
+  /// Forgets a statement of `PREPARE` if it exists.
+  void remove(String name) {
+    Command command = named.remove(name);
+    descriptions.remove(name);
+    if (command != null) {
       memory.charge(-bytes(command));
       commands.evict(command);
     }
-    if (name == null) {
-      named.clear();
-    } else {
-      named.remove(name.text());
-    }
-    descriptions.keySet().retainAll(named.keySet());
   }
 }

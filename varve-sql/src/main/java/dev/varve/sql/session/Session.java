@@ -376,6 +376,16 @@ public final class Session implements AutoCloseable {
     return commands.named.find(name);
   }
 
+  /// Forgets the statement that `PREPARE` gave this name, if there is one.
+  public synchronized void deallocate(String name) {
+    commands.named.remove(name);
+  }
+
+  /// Closes the cursor with this name, if there is one.
+  public synchronized void closeCursor(String name) {
+    cursors.remove(name);
+  }
+
   /// Returns the columns of the cursor with this name, or null if there is none.
   public synchronized @Nullable List<ResultColumn> findCursor(String name) {
     Cursor cursor = cursors.find(name);

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,7 @@ public final class Activity {
   private final Instant opened = Instant.now().truncatedTo(ChronoUnit.MICROS);
   private final Settings settings;
   private final List<Supplier<List<Prepared>>> prepared = new ArrayList<>();
+  private Function<String, @Nullable Prepared> parsed = _ -> null;
   private Supplier<List<Cursor>> cursors = List::of;
   private volatile int database = DatabaseSettings.ID;
   private volatile String user = Role.DEFAULT;
@@ -115,6 +117,17 @@ public final class Activity {
   /// Adds a source of [#prepared].
   public void listPrepared(Supplier<List<Prepared>> source) {
     prepared.add(source);
+  }
+
+  /// Sets the source of [#findParsed].
+  public void findParsedWith(Function<String, @Nullable Prepared> source) {
+    parsed = source;
+  }
+
+  /// Returns the statement that the wire protocol has prepared under this name, or null. Only the
+  /// session's own thread may ask.
+  public @Nullable Prepared findParsed(String name) {
+    return parsed.apply(name);
   }
 
   /// Notes the id of the session's database.
