@@ -1,6 +1,5 @@
 package dev.varve.cli.input;
 
-
 import dev.varve.cli.text.Nearest;
 import dev.varve.kv.UsageException;
 import java.io.Closeable;
