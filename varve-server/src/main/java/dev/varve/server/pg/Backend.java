@@ -411,7 +411,7 @@ final class Backend {
             ? client.prepare(PreparedQuery.withoutOutputs(text, given))
             : null;
     requireUsable(command);
-    PreparedQuery query = PreparedQuery.describe(names, text, command, given);
+    PreparedQuery query = PreparedQuery.describe(names::describe, text, command, given);
     releaseText();
     names.add(name, query);
     out.begin('1').end();

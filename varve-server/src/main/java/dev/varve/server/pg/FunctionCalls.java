@@ -82,7 +82,8 @@ final class FunctionCalls {
       }
     }
     PreparedQuery query =
-        PreparedQuery.describe(client, call.toString(), client.prepare(call.toString()), types);
+        PreparedQuery.describe(
+            client::describe, call.toString(), client.prepare(call.toString()), types);
     if (function[2].equals(true) && known.size() < CACHED_MAX) {
       known.put(oid, query);
     }

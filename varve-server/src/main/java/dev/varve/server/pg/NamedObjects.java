@@ -114,7 +114,7 @@ final class NamedObjects {
           SqlState.INVALID_SQL_STATEMENT_NAME,
           "prepared statement " + Names.quote(name) + " does not exist");
     }
-    return PreparedQuery.describe(this, prepared.sql(), prepared, new ArrayList<>());
+    return PreparedQuery.describe(this::describe, prepared.sql(), prepared, new ArrayList<>());
   }
 
   /// Closes the statement of this name, if there is one.

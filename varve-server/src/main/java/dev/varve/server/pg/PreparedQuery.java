@@ -16,6 +16,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A statement as the client was told of it.
@@ -71,7 +72,10 @@ record PreparedQuery(
 
   /// Infers the types that the client did not give.
   static PreparedQuery describe(
-      NamedObjects names, String sql, @Nullable Command command, List<@Nullable PgType> given) {
+      BiFunction<Command, List<SqlType>, Description> describer,
+      String sql,
+      @Nullable Command command,
+      List<@Nullable PgType> given) {
     int used = command == null ? 0 : command.parameterCount();
     given.addAll(Collections.nCopies(Math.max(0, used - given.size()), null));
     List<SqlType> declared =
@@ -80,7 +84,9 @@ record PreparedQuery(
             .map(type -> type == null ? SqlType.NULL : type.declared())
             .toList();
     Description description =
-        command == null ? new Description(List.of(), List.of()) : names.describe(command, declared);
+        command == null
+            ? new Description(List.of(), List.of())
+            : describer.apply(command, declared);
     List<PgType> parameters = new ArrayList<>();
     for (PgType type : given) {
       parameters.add(
