@@ -42,6 +42,32 @@ final class LongComputationTest {
           LikePattern => DO $$ BEGIN COMMIT; BEGIN IF repeat('a', 2000000) LIKE '%' || repeat('a_', 300000) || 'b%' THEN END IF; EXCEPTION WHEN OTHERS THEN NULL; END; END $$
           """)
   void cancel_stops_a_running_function(String place, String sql) throws Exception {
+    assertStops(place, sql);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " => ",
+      textBlock =
+          """
+          MCIndexNoder => ST_UnaryUnion(star)
+          MCIndexNoder => ST_Buffer(star, 1)
+          DistanceOp => ST_ClosestPoint(ring, dot)
+          """)
+  void cancel_stops_a_geometry_function(String place, String call) throws Exception {
+    String line =
+        "ST_GeomFromText('LINESTRING(' || string_agg(%s * cos(i * %s) || ' ' || %1$s * sin(i *"
+            + " %2$s), ',') || ')')";
+    db.run(
+        "CREATE TABLE t AS SELECT %s star, %s ring, %s dot FROM generate_series(0, 30000) i"
+            .formatted(
+                line.formatted(100, 2.7),
+                line.formatted(100, 0.0002),
+                line.formatted(0.001, 0.0002)));
+    assertStops(place, "SELECT " + call + " FROM t");
+  }
+
+  private void assertStops(String place, String sql) throws Exception {
     FutureTask<SqlException> statement =
         new FutureTask<>(() -> assertThrows(SqlException.class, () -> db.rows(sql)));
     Thread thread = Thread.ofPlatform().daemon().start(statement);

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.WorkMeter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -17,7 +18,7 @@ import org.locationtech.jts.geom.Polygon;
 
 /// Converts between [Shape] and the classes of JTS.
 final class Jts {
-  static final GeometryFactory FACTORY = new GeometryFactory();
+  static final GeometryFactory FACTORY = new GeometryFactory(new MeteredCoordinate.Precision());
 
   private Jts() {}
 
@@ -54,7 +55,7 @@ final class Jts {
     Coordinate[] positions = new Coordinate[line.points()];
     for (int i = 0; i < positions.length; i++) {
       positions[i] =
-          new Coordinate(line.at(i, 0), line.at(i, 1), hasZ ? line.at(i, 2) : Double.NaN);
+          new MeteredCoordinate(line.at(i, 0), line.at(i, 1), hasZ ? line.at(i, 2) : Double.NaN);
     }
     return positions;
   }
@@ -91,6 +92,7 @@ final class Jts {
     } catch (SqlException e) {
       throw e;
     } catch (RuntimeException e) {
+      WorkMeter.check();
       throw new SqlException(
               SqlState.DATA_EXCEPTION, "the geometry operation failed: " + e.getMessage(), e)
           .withHint("ST_IsValidReason finds invalid shapes, and ST_MakeValid repairs them.");
