@@ -104,7 +104,7 @@ final class SpillProvider extends FileSystemProvider {
 
   @Override
   public void checkAccess(Path path, AccessMode... modes) {
-    // Whoever has the path may use the file.
+    // Any holder of the path may use the file.
   }
 
   @Override

@@ -55,7 +55,7 @@ public final class Outbox implements AutoCloseable {
   /// @param token that of the last batch
   public record Position(long stream, long batches, long token) {}
 
-  /// The table as the base is told of it.
+  /// The table as it is described to the base.
   public record Source(String schema, Table table, long origin, SyncGeneration generation) {}
 
   /// How much is left to send.
