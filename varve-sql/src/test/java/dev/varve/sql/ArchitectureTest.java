@@ -18,6 +18,7 @@ class ArchitectureTest {
   private static final String ROOT = "dev.varve.sql.";
   private static final List<String> ORDER =
       List.of(
+          "tuning",
           "type",
           "syntax",
           "setting",

@@ -37,7 +37,7 @@ final class BatchInsert {
 
   /// Returns false if the batch must be inserted row by row.
   boolean insert(Batch batch) {
-    if (!asked && VectorInsert.isBulk(batch.size)) {
+    if (!asked && VectorInsert.isBulk(environment.tuning, batch.size)) {
       asked = true;
       target = VectorInsert.of(environment.statement(), insert.target().table(), insert.ordinals());
     }

@@ -21,6 +21,8 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.tuning.Shortcut;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.Values;
 import dev.varve.sql.type.WorkMeter;
 import java.util.ArrayList;
@@ -46,10 +48,11 @@ final class Execution {
   Execution(
       Command command,
       Catalog catalog,
+      Tuning tuning,
       @Nullable IdentityHashMap<Rel, Measurement> measurements,
       Runnable onUnusable) {
     this.onUnusable = onUnusable;
-    environment = new Environment(hasSideEffects(command, catalog));
+    environment = new Environment(tuning, hasSideEffects(command, catalog));
     builder = new OperatorBuilder(environment, measurements);
     if (command.source() instanceof Rel.Gather gather && gather.change() != null) {
       body = onShards(command, gather, gather.change());
@@ -128,7 +131,8 @@ final class Execution {
   private @Nullable Supplier<Result> direct(Command command) {
     if (command.change() == null
         && command.source() instanceof Rel.Scan scan
-        && scan.access() instanceof Access.Lookup lookup) {
+        && scan.access() instanceof Access.Lookup lookup
+        && environment.tuning.allows(Shortcut.DIRECT_EXECUTION)) {
       Evaluator[] key = builder.constants(lookup.operands());
       int[] columns =
           command.outputs().stream().mapToInt(output -> ((Var) output).ordinal()).toArray();
@@ -137,7 +141,8 @@ final class Execution {
     if (command.change() instanceof Command.Insert insert
         && command.source() instanceof Rel.Rows rows
         && rows.rows().size() == 1
-        && rows.columns().equals(insert.values())) {
+        && rows.columns().equals(insert.values())
+        && environment.tuning.allows(Shortcut.DIRECT_EXECUTION)) {
       BooleanSupplier action =
           new Changes(environment, builder, command).insert(insert, rows.rows().getFirst());
       Evaluator[] outputs = builder.constants(command.outputs());

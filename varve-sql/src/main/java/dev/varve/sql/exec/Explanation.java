@@ -76,7 +76,8 @@ final class Explanation {
   }
 
   private Totals measure(StatementContext context, @Nullable Object[] parameters) {
-    Execution execution = new Execution(command, context.schema().catalog(), measured, () -> {});
+    Execution execution =
+        new Execution(command, context.schema().catalog(), context.tuning(), measured, () -> {});
     long start = System.nanoTime();
     try (Result result = execution.run(context, parameters)) {
       long rows = 0;

@@ -95,7 +95,7 @@ public final class Fragments {
     return new Plan(
         context.schema().catalog(),
         reader.inputs(),
-        new Execution(command, context.schema().catalog(), null, () -> {}),
+        new Execution(command, context.schema().catalog(), context.tuning(), null, () -> {}),
         optimizer.tableRows());
   }
 

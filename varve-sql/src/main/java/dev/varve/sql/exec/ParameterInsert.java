@@ -88,7 +88,7 @@ final class ParameterInsert implements Prepared.RowInserter {
 
   @Override
   public boolean prefersColumns(int rows) {
-    if (VectorInsert.isBulk(rows)) {
+    if (VectorInsert.isBulk(context.tuning(), rows)) {
       target = VectorInsert.of(context, insert.target().table(), insert.ordinals());
     }
     return target != null;

@@ -26,6 +26,7 @@ import dev.varve.sql.storage.TableStatistics;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -69,6 +70,7 @@ public final class Prepared {
   private final long bytes;
   private final int statistics;
   private final Schema schema;
+  private final Tuning tuning;
   private final @Nullable String reader;
   private final Command command;
   private final Statement.@Nullable Explain explain;
@@ -95,6 +97,7 @@ public final class Prepared {
 
   private Prepared(Statement statement, StatementContext context, Binder binder, boolean runs) {
     schema = context.schema();
+    tuning = context.tuning();
     reader = reader(context);
     statistics = TableStatistics.version(context);
     explain = statement instanceof Statement.Explain e ? e : null;
@@ -364,6 +367,6 @@ public final class Prepared {
   }
 
   private Execution instantiate() {
-    return new Execution(command, schema.catalog(), null, () -> reusable = null);
+    return new Execution(command, schema.catalog(), tuning, null, () -> reusable = null);
   }
 }

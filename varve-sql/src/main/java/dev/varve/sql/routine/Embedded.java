@@ -18,6 +18,7 @@ import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -127,8 +128,10 @@ final class Embedded {
     if (direct == null || !direct.fits(schema, scope)) {
       Plan plan = new Plan(schema);
       plan.simple =
-          SimpleExpression.of(
-              tree(), schema, on.runner.functions, scope.names(plan.assumed), on.fresh);
+          on.context.tuning().allows(Shortcut.SIMPLE_EXPRESSION)
+              ? SimpleExpression.of(
+                  tree(), schema, on.runner.functions, scope.names(plan.assumed), on.fresh)
+              : null;
       direct = plan;
       on.runner.planned();
     }

@@ -6,6 +6,7 @@ import dev.varve.kv.ByteSlice;
 import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.Appended;
 import dev.varve.sql.txn.WriteScan;
 import dev.varve.sql.txn.WriteSet;
@@ -215,7 +216,8 @@ final class AppendedRows implements Appended {
         node = node.next) {
       changes++;
     }
-    return only.rows < SeriesCommit.LOOSE_ROWS_MAX || changes > SeriesCommit.changesMax(only.rows);
+    return only.rows < view.store.tuning.get(Threshold.APPENDED_ROWS)
+        || changes > SeriesCommit.changesMax(only.rows);
   }
 
   /// Copies a part's rows to the write set, unless it has changed them since.

@@ -2,6 +2,7 @@ package dev.varve.sql.storage;
 
 import dev.varve.kv.ByteSlice;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.ColumnVector;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,7 @@ final class BatchDecoder {
   private int[] ends = new int[16];
   private byte[] bytes = new byte[256];
 
-  BatchDecoder(Table table, int[] columns) {
+  BatchDecoder(Table table, int[] columns, Tuning tuning) {
     this.table = table;
     this.columns = columns;
     decoders = new ColumnDecoder[columns.length];
@@ -33,7 +34,7 @@ final class BatchDecoder {
       if (columns[i] == Table.ROW_KEY) {
         keys++;
       } else {
-        decoders[i] = new ColumnDecoder(table.columns().get(columns[i]));
+        decoders[i] = new ColumnDecoder(table.columns().get(columns[i]), tuning);
       }
     }
     wantsKey = keys > 0;

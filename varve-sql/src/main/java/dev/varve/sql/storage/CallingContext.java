@@ -14,6 +14,7 @@ import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardRole;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.DomainType;
 import dev.varve.sql.type.Names;
@@ -66,6 +67,11 @@ public abstract sealed class CallingContext implements FunctionContext permits S
   /// Returns the transaction.
   public SqlTransaction transaction() {
     return transaction;
+  }
+
+  /// Returns the database's thresholds and shortcuts.
+  public Tuning tuning() {
+    return transaction.store.tuning;
   }
 
   /// Returns what the database does with distributed tables.
@@ -146,7 +152,7 @@ public abstract sealed class CallingContext implements FunctionContext permits S
 
   /// Announces a number of inserts that are about to follow.
   public void expectInserts(int rows) {
-    transaction.tables.expectsBulk |= VectorInsert.isBulk(rows);
+    transaction.tables.expectsBulk |= VectorInsert.isBulk(tuning(), rows);
   }
 
   /// Returns whether the transaction has changed a table.

@@ -3,6 +3,8 @@ package dev.varve.sql.storage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
@@ -14,14 +16,15 @@ final class ColumnDecoder {
   private static final int SHORT_TEXT = 15;
 
   private static final int CACHE_BITS = 11;
-  private static final int CACHE_AFTER_ROWS = 256;
 
   private final Column column;
+  private final Tuning tuning;
   private long[] cachedBytes = {};
   private @Nullable String[] cachedText = {};
   private long rowsSeen;
 
-  ColumnDecoder(Column column) {
+  ColumnDecoder(Column column, Tuning tuning) {
+    this.tuning = tuning;
     this.column = column;
   }
 
@@ -64,7 +67,9 @@ final class ColumnDecoder {
 
   private void objects(
       byte[] bytes, int[] starts, int[] ends, int count, ColumnVector into, int first) {
-    boolean cached = column.type().kind() == SqlType.Kind.TEXT && rowsSeen >= CACHE_AFTER_ROWS;
+    boolean cached =
+        column.type().kind() == SqlType.Kind.TEXT
+            && tuning.reaches(Threshold.TEXT_CACHE_ROWS, rowsSeen);
     if (cached && cachedText.length == 0) {
       cachedText = new String[1 << CACHE_BITS];
       cachedBytes = new long[2 << CACHE_BITS];

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.LockOwner;
 import dev.varve.sql.txn.LockWaits;
 import dev.varve.sql.txn.Transaction;
@@ -30,8 +31,8 @@ public abstract sealed class DistributedTransaction extends Transaction permits 
 
   boolean importedSnapshot;
 
-  DistributedTransaction(LockOwner session, LockWaits lockWaits) {
-    super(session, lockWaits);
+  DistributedTransaction(LockOwner session, LockWaits lockWaits, Tuning tuning) {
+    super(session, lockWaits, tuning);
   }
 
   /// Returns whether a commit would change rows or the schema.

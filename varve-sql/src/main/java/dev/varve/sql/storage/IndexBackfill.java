@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -16,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// The entries of one snapshot are sorted and then committed in chunks, so the index is written
 /// sequentially. A row is read again only if a writer may have changed it since.
 public final class IndexBackfill implements AutoCloseable {
-  private static final int CHUNK_ENTRIES = 8192;
   private static final int FILTER_BITS = 1 << 22;
 
   private final int tableId;
@@ -100,7 +100,9 @@ public final class IndexBackfill implements AutoCloseable {
   private void writeChunk(StatementContext context, TableRows rows, Index current) {
     try {
       for (int i = 0;
-          i < CHUNK_ENTRIES && sorter.peek() != null && !context.transaction.isLarge();
+          sorter.peek() != null
+              && !context.tuning().reaches(Threshold.BACKFILL_ENTRIES, i)
+              && !context.transaction.isLarge();
           i++) {
         write(context, rows, current, requireNonNull(sorter.peek()));
         sorter.take();

@@ -1,6 +1,7 @@
 package dev.varve.sql.storage;
 
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.ColumnVector;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,11 @@ public final class RowCursor implements AutoCloseable {
       wantsKey |= column == Table.ROW_KEY;
     }
     narrow(List.of());
+  }
+
+  /// Returns whether [#nextBatch] is faster for this many rows than reading them one by one.
+  public boolean prefersBatch(int count) {
+    return context.tuning().reaches(Threshold.COLUMN_DECODING_ROWS, count);
   }
 
   /// Lets batches hold encoded vectors.
@@ -107,7 +113,7 @@ public final class RowCursor implements AutoCloseable {
       return direct;
     }
     if (batches == null) {
-      batches = new BatchDecoder(table, columns);
+      batches = new BatchDecoder(table, columns, context.tuning());
     }
     return batches.read(rows, into, max);
   }

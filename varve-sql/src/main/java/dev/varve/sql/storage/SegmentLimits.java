@@ -2,6 +2,7 @@ package dev.varve.sql.storage;
 
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
+import dev.varve.sql.tuning.Threshold;
 
 /// The size at which a table's segments end.
 ///
@@ -20,8 +21,11 @@ record SegmentLimits(int rows, long bytes) {
     if (series != null && series.maxBytes() > 0) {
       bytes = Math.min(bytes, series.maxBytes() / 64);
     }
+    int rows = series != null && series.hasRetention() ? RETAINED_ROWS : SegmentHeader.ROWS_MAX;
     return new SegmentLimits(
-        series != null && series.hasRetention() ? RETAINED_ROWS : SegmentHeader.ROWS_MAX,
+        store.tuning.reaches(Threshold.SEGMENT_ROWS, rows)
+            ? store.tuning.get(Threshold.SEGMENT_ROWS)
+            : rows,
         Math.max(BYTES_MIN, bytes));
   }
 

@@ -11,6 +11,7 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.storage.SegmentEncoder.Encoded;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.WriteSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// A span's changes are stored as loose entries until there are enough to pay for rewriting it.
 /// [SegmentMerges] does that for a large segment, unless much of it has changed.
 final class SeriesCommit {
-  static final int LOOSE_ROWS_MAX = 256;
   private static final int LOOSE_BYTES_MAX = 64 << 10;
 
   /// A segment is rewritten when it has one change for this many rows.
@@ -154,7 +154,9 @@ final class SeriesCommit {
     }
     return segment != null
         ? isDue(segment, count, bytes)
-        : count >= LOOSE_ROWS_MAX || bytes >= LOOSE_BYTES_MAX || appendedFrom != null;
+        : store.tuning.reaches(Threshold.GATHERED_ROWS, count)
+            || bytes >= LOOSE_BYTES_MAX
+            || appendedFrom != null;
   }
 
   /// Returns the last key that it wrote.

@@ -18,6 +18,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardRole;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.Activities;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.Channels;
@@ -48,6 +49,7 @@ public final class SqlStore {
 
   final ExportedSnapshots exportedSnapshots = new ExportedSnapshots();
   final Storage storage;
+  public final Tuning tuning;
   volatile Supplier<Routines> routines =
       () -> {
         throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "routines cannot run here");
@@ -102,6 +104,7 @@ public final class SqlStore {
   /// Loads the catalog. Nothing is written until the first schema change.
   public SqlStore(Storage storage, Function<Schema, RowRules.Compiler> compiler) {
     this.storage = storage;
+    tuning = storage.tuning();
     this.compiler = compiler;
     pipeline = new SubmittedCommits(storage);
     memory = storage.memory();

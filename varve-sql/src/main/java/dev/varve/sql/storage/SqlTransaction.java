@@ -106,7 +106,7 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
   boolean retentionDue;
 
   SqlTransaction(SqlStore store, Isolation isolation, boolean readOnly, Interrupts interrupts) {
-    super(interrupts, store.lockWaits);
+    super(interrupts, store.lockWaits, store.tuning);
     this.store = store;
     this.isolation = isolation;
     this.readOnly = readOnly;

@@ -12,6 +12,7 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.StagedWrites;
 import dev.varve.sql.txn.WriteScan;
 import dev.varve.sql.txn.WriteSet;
@@ -32,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 /// @threads safe
 final class StagedCommit {
   private static final int FORMAT = 1;
-  private static final int STEP_KEYS_MAX = 16_384;
 
   /// Moved entries are deleted together, because each deletion has the files at its end rewritten.
   private static final int BATCHES_PER_DELETION = 32;
@@ -46,11 +46,13 @@ final class StagedCommit {
   private int finishedSpaces;
   private byte @Nullable [] lastKey;
   private long undeletedBytes;
-  private int stepKeys = 1024;
-  private int stepKeysMax = STEP_KEYS_MAX;
+  private int stepKeys;
+  private int stepKeysMax;
 
   StagedCommit(SqlStore store, Keyspace staging, StagedWrites writes, List<Space> spaces) {
     this.store = store;
+    stepKeysMax = store.tuning.get(Threshold.STAGED_STEP_KEYS);
+    stepKeys = Math.min(1024, stepKeysMax);
     this.staging = staging;
     this.writes = writes;
     this.spaces = spaces;
@@ -139,6 +141,7 @@ final class StagedCommit {
     SpaceState state = store.find(spaces.get(finishedSpaces));
     try {
       lastKey = state == null ? null : move(state);
+      assert lastKey == null || store.tuning.marks.hit(Threshold.STAGED_STEP_KEYS);
       stepKeys = Math.min(stepKeysMax, 2 * stepKeys);
     } catch (LimitException e) {
       // Scattered keys can change more leaves than memory holds.
@@ -151,7 +154,7 @@ final class StagedCommit {
     }
     if (lastKey == null) {
       finishedSpaces++;
-      stepKeysMax = STEP_KEYS_MAX;
+      stepKeysMax = store.tuning.get(Threshold.STAGED_STEP_KEYS);
     }
     return true;
   }

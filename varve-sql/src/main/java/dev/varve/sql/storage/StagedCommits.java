@@ -11,6 +11,7 @@ import dev.varve.kv.MemoryReservation;
 import dev.varve.kv.VarveException;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.Spill;
 import dev.varve.sql.txn.StagedWrites;
 import dev.varve.sql.txn.WriteSet;
@@ -41,7 +42,6 @@ final class StagedCommits {
   static final String KEYSPACE = "staging";
 
   private static final System.Logger LOG = System.getLogger(StagedCommits.class.getName());
-  private static final long FIRST_SPILL_BYTES_MAX = 768 << 20;
   private static final long SPILL_BYTES_MAX = 32 << 20;
   private static final long SPILL_BYTES_MIN = 256 << 10;
   private static final int BATCH_BYTES_MAX = 1 << 20;
@@ -106,13 +106,11 @@ final class StagedCommits {
 
   /// Returns whether a transaction should move writes and locks of this size out of memory.
   boolean isSpillDue(long bytes, boolean hasSpilled) {
-    long limit =
-        hasSpilled
-            ? Math.min(SPILL_BYTES_MAX, budget / 8)
-            : Math.min(FIRST_SPILL_BYTES_MAX, budget / 3);
-    return bytes > SPILL_BYTES_MIN
-        && (bytes > limit || (bytes > budget / 64 && store.memory().total() > budget / 2))
-        && isAvailable();
+    long limit = hasSpilled ? Math.min(SPILL_BYTES_MAX, budget / 8) : budget / 3;
+    boolean crowded =
+        bytes > SPILL_BYTES_MIN
+            && (bytes > limit || (bytes > budget / 64 && store.memory().total() > budget / 2));
+    return isAvailable() && (crowded || store.tuning.reaches(Threshold.STAGED_BYTES, bytes));
   }
 
   boolean isAvailable() {

@@ -8,6 +8,7 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardLink;
 import dev.varve.sql.shard.ShardRole;
+import dev.varve.sql.tuning.Tuning;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,11 @@ public interface Storage {
   /// Returns the memory of statements, which the databases of one node can share.
   default SqlMemory memory() {
     return new SqlMemory(store());
+  }
+
+  /// Returns the thresholds and shortcuts, which only tests change.
+  default Tuning tuning() {
+    return Tuning.STANDARD;
   }
 
   /// Returns the cluster of a shard's leader, or null.

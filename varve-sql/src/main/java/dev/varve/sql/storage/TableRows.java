@@ -96,7 +96,8 @@ final class TableRows {
   /// Returns null until the transaction has inserted enough rows for a segment, or is about to.
   private @Nullable AppendedRows appending() {
     if (appended == null
-        && (transaction.tables.expectsBulk || VectorInsert.isBulk(inserts))
+        && (transaction.tables.expectsBulk
+            || VectorInsert.isBulk(transaction.store.tuning, inserts))
         && mayAppend()) {
       appended = transaction.tables.appending(writes, timeColumn >= 0);
     }

@@ -2,6 +2,8 @@ package dev.varve.sql.storage;
 
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Decimals;
@@ -68,8 +70,8 @@ public final class VectorInsert {
   }
 
   /// Returns whether a batch of this size is worth appending.
-  public static boolean isBulk(int rows) {
-    return rows >= SeriesCommit.LOOSE_ROWS_MAX;
+  public static boolean isBulk(Tuning tuning, int rows) {
+    return tuning.reaches(Threshold.APPENDED_ROWS, rows);
   }
 
   /// Inserts the first rows of the vectors. Returns false, and changes nothing, if they must be

@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the stored rows of one cursor after another.
 class CursorRows implements RowSource.Rows {
-  /// Up to this many rows are decoded one by one, which needs no setup.
-  private static final int FEW_ROWS = 16;
 
   private @Nullable RowCursor cursor;
   private boolean @Nullable [] deferred;
@@ -74,9 +72,9 @@ class CursorRows implements RowSource.Rows {
     long bytes = 0;
     while (cursor != null
         && deferred == null
-        && max <= FEW_ROWS
         && count < max
-        && bytes < TARGET_BYTES) {
+        && bytes < TARGET_BYTES
+        && (count > 0 || !cursor.prefersBatch(max))) {
       if (cursor.next()) {
         bytes += store(cursor.row(), into, count++);
       } else {

@@ -7,6 +7,7 @@ import dev.varve.sql.storage.KeyPieces;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.ZoneBound;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Values;
@@ -32,8 +33,6 @@ public record IndexRanges(
     implements RowSource {
   /// The ranges are abandoned when they hold more than one in this many rows of a large table.
   private static final int INDEX_SHARE = 16;
-
-  private static final int LARGE_TABLE_ROWS = 4096;
 
   /// An end of a range. A null operand matches nothing, unless stated otherwise.
   public enum End {
@@ -94,7 +93,7 @@ public record IndexRanges(
 
   private boolean isLarge(StatementContext statement, List<IndexRange> ranges) {
     long rows = statement.rowCount(table);
-    return rows >= LARGE_TABLE_ROWS
+    return rows >= statement.tuning().get(Threshold.ABANDONED_INDEX_ROWS)
         && ranges.stream()
                     .limit(8)
                     .mapToLong(range -> statement.estimate(table, index, range))
@@ -118,7 +117,10 @@ public record IndexRanges(
       this.request = request;
       ranges = ranges(request.operands());
       bounds = zones.isEmpty() ? List.of() : bounds(request.operands());
-      mayAbandon = optional && request.expectedRows() >= LARGE_TABLE_ROWS;
+      mayAbandon =
+          optional
+              && request.expectedRows()
+                  >= request.statement().tuning().get(Threshold.ABANDONED_INDEX_ROWS);
       continueWith(this::following);
     }
 
@@ -138,6 +140,7 @@ public record IndexRanges(
     public int read(ColumnVector[] into, int max) {
       int count = super.read(into, max);
       if (mayAbandon && !isAtEnd() && isLarge(request.statement(), ranges)) {
+        assert request.statement().tuning().marks.hit(Threshold.ABANDONED_INDEX_ROWS);
         abandoned = true;
         continueWith(() -> request.statement().scan(table, request.columns()));
         count = super.read(into, max);

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.tuning.Tuning;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -45,7 +47,11 @@ public abstract class Transaction {
   private long held;
 
   private long largest;
-  private long nextCheck = RESERVATION_STEP;
+
+  /// The growth after which [#isSpillDue] is asked again.
+  private final long checkStep;
+
+  private long nextCheck;
 
   /// The numbers of writes and locks before those in memory.
   private long firstWrite;
@@ -61,7 +67,9 @@ public abstract class Transaction {
   private record KeptLock(WriteSet.Node node, long position) {}
 
   /// Creates a transaction without writes or locks.
-  protected Transaction(LockOwner session, LockWaits lockWaits) {
+  protected Transaction(LockOwner session, LockWaits lockWaits, Tuning tuning) {
+    checkStep = Math.min(RESERVATION_STEP, tuning.get(Threshold.STAGED_BYTES));
+    nextCheck = checkStep;
     this.session = session;
     this.lockWaits = lockWaits;
   }
@@ -222,7 +230,7 @@ public abstract class Transaction {
   /// value alone is no reason, because staging it would only copy it.
   final void makeSpace(long more) {
     if (held + more > nextCheck) {
-      nextCheck = held + RESERVATION_STEP;
+      nextCheck = held + checkStep;
       if (isSpillDue(held + more - Math.max(largest, more))) {
         spill();
       }
@@ -257,7 +265,7 @@ public abstract class Transaction {
     credit += held;
     held = 0;
     largest = 0;
-    nextCheck = RESERVATION_STEP;
+    nextCheck = checkStep;
     trimMemory();
     return target;
   }

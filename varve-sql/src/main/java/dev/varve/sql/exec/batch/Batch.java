@@ -1,6 +1,8 @@
 package dev.varve.sql.exec.batch;
 
 import dev.varve.sql.table.RowSource;
+import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import java.util.Arrays;
@@ -38,6 +40,13 @@ public final class Batch {
   /// Returns the row numbers 0, 1, 2 and so on. The caller must not change them.
   public static int[] allRows() {
     return ALL;
+  }
+
+  /// Returns how many of some rows go into one batch.
+  public static int limit(Tuning tuning, int rows) {
+    return Math.min(
+        MAX_ROWS,
+        tuning.reaches(Threshold.BATCH_ROWS, rows) ? tuning.get(Threshold.BATCH_ROWS) : rows);
   }
 
   /// Returns `array` if it has `length` elements, or else a new array.

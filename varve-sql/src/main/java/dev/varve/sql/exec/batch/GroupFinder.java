@@ -1,5 +1,7 @@
 package dev.varve.sql.exec.batch;
 
+import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Dictionary;
 import dev.varve.sql.type.SqlType;
@@ -14,13 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class GroupFinder {
   private static final int CELLS_MAX = 1 << 16;
 
-  /// The cells are not set up before this many rows, nor again sooner than a quarter of their
-  /// number of rows.
-  private static final int ROWS_MIN = 2048;
-
-  /// Runs are used if they are this long on average.
-  private static final int RUN_ROWS = 16;
-
+  private final Tuning tuning;
   private final KeyTable table;
   private final List<SqlType> types;
   private @Nullable Dictionary[] dictionaries = {};
@@ -40,14 +36,16 @@ public final class GroupFinder {
   private boolean ready;
 
   /// The rows seen, less the cost of earlier setups.
-  private long credit = -ROWS_MIN;
+  private long credit;
 
   private @Nullable Batch missing;
   private int[] positions = {};
   private int[] missingRows = {};
   private int[] missingNumbers = {};
 
-  public GroupFinder(KeyTable table, List<SqlType> types) {
+  public GroupFinder(KeyTable table, List<SqlType> types, Tuning tuning) {
+    this.tuning = tuning;
+    credit = -tuning.get(Threshold.GROUP_ARRAY_ROWS);
     this.table = table;
     this.types = types;
   }
@@ -64,6 +62,7 @@ public final class GroupFinder {
     if (!ready) {
       table.find(batch, numbers, true);
     } else if (!lookUp(batch.size, numbers)) {
+      assert tuning.marks.hit(Threshold.GROUP_ARRAY_ROWS);
       learn(batch);
       var _ = lookUp(batch.size, numbers);
     }
@@ -215,7 +214,7 @@ public final class GroupFinder {
     }
     if (total > CELLS_MAX) {
       Arrays.fill(dictionaries, null);
-      credit = -8 * ROWS_MIN;
+      credit = -8L * tuning.get(Threshold.GROUP_ARRAY_ROWS);
       return false;
     }
     credit -= total / 4;
@@ -255,10 +254,10 @@ public final class GroupFinder {
   }
 
   /// Returns 0 unless the values are in long runs.
-  private static int countRuns(ColumnVector column, int size) {
+  private int countRuns(ColumnVector column, int size) {
     int count = 0;
     for (int row = 0; row < size; row = runEnd(column.longs, row, size)) {
-      if (column.hasNulls || ++count > size / RUN_ROWS) {
+      if (column.hasNulls || ++count > size / tuning.get(Threshold.GROUP_RUN_ROWS)) {
         return 0;
       }
     }

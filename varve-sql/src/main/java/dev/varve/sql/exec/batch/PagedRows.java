@@ -2,6 +2,7 @@ package dev.varve.sql.exec.batch;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -52,7 +53,7 @@ public final class PagedRows {
 
   /// Appends a row.
   public void add(Batch batch, int row) {
-    if (lastBytes >= BlockFile.BLOCK_BYTES) {
+    if (lastBytes >= Math.min(BlockFile.BLOCK_BYTES, workspace.tuning.get(Threshold.SPILL_BYTES))) {
       full.put(last.first, store(last));
       last = new Page(size(), new Batch(types));
       lastBytes = 0;

@@ -2,6 +2,8 @@ package dev.varve.sql.exec.batch;
 
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import java.math.BigDecimal;
@@ -14,7 +16,6 @@ import java.util.stream.IntStream;
 /// Large ranges are radix-sorted one key at a time by a 64-bit prefix; ties go on to the next
 /// prefix.
 public final class RowOrder {
-  private static final int MIN_RADIX_ROWS = 128;
   private static final int CHARS_PER_PREFIX = 4;
   private static final int MAX_PREFIX_CHARS = 64;
   private static final int MAX_RADIX_KEYS = 8;
@@ -61,8 +62,8 @@ public final class RowOrder {
   }
 
   /// Returns the row numbers in sorted order.
-  int[] sort(Batch batch) {
-    Sorting sorting = new Sorting(batch);
+  int[] sort(Batch batch, Tuning tuning) {
+    Sorting sorting = new Sorting(batch, tuning);
     sorting.sort(0, batch.size, 0, 0);
     return sorting.rows;
   }
@@ -106,11 +107,13 @@ public final class RowOrder {
   private final class Sorting {
     final int[] rows;
     private final Batch batch;
+    private final Tuning tuning;
     private final int[] spareRows;
     private final long[] prefixes;
     private final long[] sparePrefixes;
 
-    Sorting(Batch batch) {
+    Sorting(Batch batch, Tuning tuning) {
+      this.tuning = tuning;
       this.batch = batch;
       rows = new int[batch.size];
       Arrays.setAll(rows, row -> row);
@@ -123,7 +126,9 @@ public final class RowOrder {
       if (keyIndex == keys.length) {
         return;
       }
-      if (to - from < MIN_RADIX_ROWS || offset >= MAX_PREFIX_CHARS || keyIndex == MAX_RADIX_KEYS) {
+      if (offset >= MAX_PREFIX_CHARS
+          || keyIndex == MAX_RADIX_KEYS
+          || !tuning.reaches(Threshold.RADIX_SORT_ROWS, to - from)) {
         mergeSort(from, to);
         return;
       }

@@ -49,7 +49,7 @@ public final class Sorter {
     }
     count(before);
     if (rows.size / 2 > limit) {
-      rows = new Batch(types).gather(rows, order.sort(rows), 0, (int) limit);
+      rows = new Batch(types).gather(rows, order.sort(rows, workspace.tuning), 0, (int) limit);
       threshold = new Batch(types).append(rows, rows.size - 1, 1);
       bytes = 0;
       count(0);
@@ -98,14 +98,14 @@ public final class Sorter {
   }
 
   private Source sortedInMemory() {
-    int[] sorted = order.sort(rows);
+    int[] sorted = order.sort(rows, workspace.tuning);
     Batch out = new Batch(types);
     return new Source() {
       private int at;
 
       @Override
       public @Nullable Batch next() {
-        int count = Math.min(Batch.MAX_ROWS, sorted.length - at);
+        int count = Batch.limit(workspace.tuning, sorted.length - at);
         at += count;
         return count == 0 ? null : out.clear().gather(rows, sorted, at - count, count);
       }

@@ -5,6 +5,8 @@ import dev.varve.kv.SpillFile;
 import dev.varve.kv.Store;
 import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.HashSet;
@@ -30,6 +32,7 @@ public final class Workspace {
   private static final long OPERATOR_LIMIT = Math.min(HEAP_LIMIT / 3 * 2, 2L << 30);
   private static final AtomicLong HEAP_USED = new AtomicLong();
 
+  public final Tuning tuning;
   private final Supplier<StatementContext> context;
   private final Supplier<Store> store;
   private final Runnable cancellation;
@@ -40,8 +43,8 @@ public final class Workspace {
   private long peakBytes;
   private long spilledBytes;
 
-  public Workspace(Supplier<StatementContext> context) {
-    this(context, () -> context.get().store(), () -> context.get().checkCancelled());
+  public Workspace(Tuning tuning, Supplier<StatementContext> context) {
+    this(tuning, context, () -> context.get().store(), () -> context.get().checkCancelled());
     attempt =
         (held, bytes) -> context.get().transaction().memory().shared().tryReserve(held, bytes);
   }
@@ -49,6 +52,7 @@ public final class Workspace {
   /// Creates a workspace that outlives its statement, and so can only store rows.
   public Workspace(Store store, Runnable cancellation) {
     this(
+        Tuning.STANDARD,
         () -> {
           throw new IllegalStateException("the workspace has no statement");
         },
@@ -57,7 +61,11 @@ public final class Workspace {
   }
 
   private Workspace(
-      Supplier<StatementContext> context, Supplier<Store> store, Runnable cancellation) {
+      Tuning tuning,
+      Supplier<StatementContext> context,
+      Supplier<Store> store,
+      Runnable cancellation) {
+    this.tuning = tuning;
     this.context = context;
     this.store = store;
     this.cancellation = cancellation;
@@ -69,6 +77,10 @@ public final class Workspace {
 
     /// Records the structure's size, and returns false if it must stop growing.
     public boolean resize(long bytes) {
+      return !tuning.reaches(Threshold.SPILL_BYTES, bytes) && grow(bytes);
+    }
+
+    private boolean grow(long bytes) {
       if (bytes < held + STEP_BYTES) {
         return true;
       }
@@ -85,7 +97,7 @@ public final class Workspace {
 
     /// Like [#resize], for a structure that cannot spill.
     public void require(long bytes, String what) {
-      if (!resize(bytes)) {
+      if (!grow(bytes)) {
         throw new SqlException(
             SqlState.OUT_OF_MEMORY,
             what

@@ -1,6 +1,7 @@
 package dev.varve.sql.exec.eval;
 
 import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
@@ -12,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Evaluates `value operator ANY (array)`.
 final class ArrayQuantifier extends Evaluator {
-  /// The least size of an array that is worth a hash set.
-  private static final int HASHED_SIZE = 8;
 
   private final Evaluator operand;
   private final Evaluator array;
@@ -55,7 +54,9 @@ final class ArrayQuantifier extends Evaluator {
       return null;
     }
     Object wanted = operand.value(batch, row);
-    if (hashable && elements == last && elements.size() >= HASHED_SIZE) {
+    if (hashable
+        && elements == last
+        && tuning().reaches(Threshold.HASHED_ARRAY_ELEMENTS, elements.size())) {
       return wanted == null ? null : lookUp(wanted, elements);
     }
     last = elements;

@@ -49,8 +49,7 @@ class Calculation extends Evaluator {
     ColumnVector b = right.vector(batch, rows, count);
     ColumnVector out = result(batch);
     int size = rows[count - 1] + 1;
-    if (count >= MANY_ROWS
-        && (integers ? allIntegers(a, b, out, size) : allDoubles(a, b, out, size))) {
+    if (isMany(count) && (integers ? allIntegers(a, b, out, size) : allDoubles(a, b, out, size))) {
       Numbers.addNulls(a, out, size);
       Numbers.addNulls(b, out, size);
       return out;

@@ -31,7 +31,7 @@ final class Choice extends Evaluator {
 
   @Override
   public ColumnVector vector(Batch batch, int[] rows, int count) {
-    if (invariant || count < MANY_ROWS) {
+    if (invariant || !isMany(count)) {
       return super.vector(batch, rows, count);
     }
     ColumnVector out = result(batch);

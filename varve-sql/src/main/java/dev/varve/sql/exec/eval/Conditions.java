@@ -1,6 +1,7 @@
 package dev.varve.sql.exec.eval;
 
 import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
@@ -57,8 +58,6 @@ final class Conditions {
 
   /// `IN` with a list of fixed values of the operand's own kind.
   static final class InSet extends Evaluator {
-    /// Up to this many numbers are all compared, which is faster than a search.
-    private static final int FEW = 8;
 
     private final Evaluator[] args;
     private final Set<@Nullable Object> set = new HashSet<>();
@@ -96,7 +95,7 @@ final class Conditions {
 
     @Override
     int select(boolean wanted, Batch batch, int[] rows, int count, int[] selected) {
-      if (!converted && count >= MANY_ROWS && args[0].type.layout() == SqlType.Layout.LONG) {
+      if (!converted && args[0].type.layout() == SqlType.Layout.LONG && isMany(count)) {
         numbers = convert();
         converted = true;
       }
@@ -106,18 +105,19 @@ final class Conditions {
       }
       ColumnVector column = args[0].vector(batch, rows, count);
       int present = Selections.byNull(column, false, rows, count, selected);
+      boolean search = tuning().reaches(Threshold.SEARCHED_LIST_NUMBERS, list.length);
       int flip = wanted ? 1 : 0;
       int found = 0;
       for (int i = 0; i < present; i++) {
         int row = selected[i];
         selected[found] = row;
-        found += absent(list, column.longs[row]) ^ flip;
+        found += absent(list, search, column.longs[row]) ^ flip;
       }
       return found;
     }
 
-    private static int absent(long[] list, long value) {
-      if (list.length > FEW) {
+    private static int absent(long[] list, boolean search, long value) {
+      if (search) {
         return Arrays.binarySearch(list, value) >>> 31;
       }
       long differs = -1;

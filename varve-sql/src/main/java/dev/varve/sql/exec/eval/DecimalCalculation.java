@@ -43,7 +43,7 @@ final class DecimalCalculation extends Calculation {
 
   @Override
   public ColumnVector vector(Batch batch, int[] rows, int count) {
-    if (invariant || count < MANY_ROWS) {
+    if (invariant || !isMany(count)) {
       return super.vector(batch, rows, count);
     }
     ColumnVector a = left.vector(batch, rows, count);

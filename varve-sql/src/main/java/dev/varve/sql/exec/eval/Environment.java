@@ -9,6 +9,7 @@ import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.plan.Effect;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
@@ -30,6 +31,7 @@ public final class Environment {
   private static final Object[] NO_PARAMETERS = {};
 
   public final Workspace workspace;
+  public final Tuning tuning;
   @Nullable Object[] parameters = NO_PARAMETERS;
   private final Map<Var, Slot> slots = new HashMap<>();
   private final List<Runnable> resets = new ArrayList<>();
@@ -40,18 +42,21 @@ public final class Environment {
   /// The size of the last row of the batch that a scan is reading.
   private long lastRowBytes;
 
+  /// Creates the environment of expressions that are evaluated for one row at a time.
   public Environment() {
-    this(false);
+    this(Tuning.STANDARD, false);
   }
 
   /// @param changes whether the plan has side effects that its expressions could observe
-  public Environment(boolean changes) {
+  public Environment(Tuning tuning, boolean changes) {
+    this.tuning = tuning;
     this.changes = changes;
-    workspace = new Workspace(this::statement);
+    workspace = new Workspace(tuning, this::statement);
   }
 
   private Environment(Workspace workspace) {
     this.workspace = workspace;
+    tuning = workspace.tuning;
     changes = false;
   }
 

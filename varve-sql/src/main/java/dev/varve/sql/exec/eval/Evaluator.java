@@ -6,6 +6,8 @@ import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.SqlException;
@@ -24,9 +26,6 @@ public abstract class Evaluator {
 
   /// Values are charged in steps of this size.
   static final int LARGE_BYTES = 64 << 10;
-
-  /// Fewer rows than this do not repay the setup of the faster loops.
-  static final int MANY_ROWS = 16;
 
   /// The most digits, and the largest scale, of an unboxed decimal.
   static final int UNBOXED_DIGITS = 18;
@@ -171,7 +170,7 @@ public abstract class Evaluator {
     return out;
   }
 
-  private static void repeat(ColumnVector out, int row, int size) {
+  private void repeat(ColumnVector out, int row, int size) {
     if (out.nulls[row]) {
       Vectors.fillNulls(out, 0, size);
     } else if (out.layout == SqlType.Layout.LONG) {
@@ -179,15 +178,24 @@ public abstract class Evaluator {
     } else if (out.layout == SqlType.Layout.DOUBLE) {
       Arrays.fill(out.doubles, 0, size, out.doubles[row]);
     } else if (out.objects[row] instanceof BigDecimal number
-        && size >= MANY_ROWS
         && number.scale() >= 0
         && number.scale() <= UNBOXED_DIGITS
         && Decimals.isFinite(number)
-        && number.precision() <= UNBOXED_DIGITS) {
+        && number.precision() <= UNBOXED_DIGITS
+        && isMany(size)) {
       Arrays.fill(out.unbox(number.scale()), 0, size, number.unscaledValue().longValueExact());
     } else {
       Arrays.fill(out.objects, 0, size, out.objects[row]);
     }
+  }
+
+  final Tuning tuning() {
+    return owner == null ? Tuning.STANDARD : owner.tuning;
+  }
+
+  /// Returns whether a batch repays the setup of the faster loops.
+  final boolean isMany(int rows) {
+    return tuning().reaches(Threshold.UNBOXED_LOOP_ROWS, rows);
   }
 
   /// Charges the most that this evaluator's results have taken at one time. An instance that has

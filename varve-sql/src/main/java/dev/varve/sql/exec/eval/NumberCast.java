@@ -44,7 +44,7 @@ final class NumberCast extends Evaluator {
 
   @Override
   public ColumnVector vector(Batch batch, int[] rows, int count) {
-    if (invariant || count < MANY_ROWS) {
+    if (invariant || !isMany(count)) {
       return super.vector(batch, rows, count);
     }
     ColumnVector from = operand.vector(batch, rows, count);

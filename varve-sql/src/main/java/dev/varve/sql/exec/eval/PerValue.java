@@ -2,6 +2,7 @@ package dev.varve.sql.exec.eval;
 
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Vectors;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Dictionary;
 import dev.varve.sql.type.SqlType;
@@ -14,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 final class PerValue extends Evaluator {
   private static final int DATES = 1 << 14;
   private static final int RESULT_BYTES_MAX = 2 << 20;
-
-  /// Dates are not remembered before this many rows.
-  private static final int DATE_ROWS_MIN = 4096;
 
   // The states of a code. Bit 0 says that it is selected.
   private static final byte UNKNOWN = -2;
@@ -147,16 +145,19 @@ final class PerValue extends Evaluator {
   /// Returns the code of each row, with the last one for null, or null if the rows have none.
   private int @Nullable [] codes(Batch batch, int[] rows, int count, int wanted) {
     ColumnVector column = batch.columns[input];
-    if (!enabled || batch.size < MANY_ROWS) {
+    if (!enabled || batch.size < tuning().get(Threshold.DICTIONARY_MEMO_ROWS)) {
       return null;
     }
     if (column.layout == SqlType.Layout.LONG) {
       dateRows += count;
-      return dateRows < DATE_ROWS_MIN ? null : dateCodes(column, rows, count, wanted);
+      return tuning().reaches(Threshold.DATE_MEMO_ROWS, dateRows)
+          ? dateCodes(column, rows, count, wanted)
+          : null;
     }
     if (column.dictionary == null) {
       return null;
     }
+    assert tuning().marks.hit(Threshold.DICTIONARY_MEMO_ROWS);
     if (column.dictionary != dictionary || purpose != wanted) {
       dictionary = column.dictionary;
       forget(column.dictionary.size() + 1, wanted);

@@ -87,7 +87,7 @@ final class TimeBucket extends Evaluator {
 
   @Override
   public ColumnVector vector(Batch batch, int[] rows, int count) {
-    Object first = invariant || count < MANY_ROWS ? null : value(batch, rows[0]);
+    Object first = invariant || !isMany(count) ? null : value(batch, rows[0]);
     long micros = first == null ? 0 : micros();
     if (first == null || micros <= 0) {
       return super.vector(batch, rows, count);

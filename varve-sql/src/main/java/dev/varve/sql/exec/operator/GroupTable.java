@@ -5,6 +5,8 @@ import dev.varve.sql.exec.batch.GroupFinder;
 import dev.varve.sql.exec.batch.KeyTable;
 import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.exec.eval.Accumulator;
+import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.SqlType;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
@@ -13,10 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Groups in memory, with the states of their aggregates.
 final class GroupTable {
-  /// Runs of one group are added as a whole if they are this long on average.
-  private static final int RUN_ROWS = 16;
 
   private final Grouping.Shape shape;
+  private final Tuning tuning;
   private final KeyTable keys;
   private final GroupFinder finder;
   private final Accumulator[] accumulators;
@@ -28,8 +29,9 @@ final class GroupTable {
 
   GroupTable(Grouping.Shape shape, Workspace workspace) {
     this.shape = shape;
+    tuning = workspace.tuning;
     keys = KeyTable.packing(shape.keyTypes());
-    finder = new GroupFinder(keys, shape.keyTypes());
+    finder = new GroupFinder(keys, shape.keyTypes(), tuning);
     accumulators = new Accumulator[shape.calls().size()];
     for (int i = 0; i < accumulators.length; i++) {
       accumulators[i] = Accumulator.of(shape.calls().get(i), shape.arguments().get(i), workspace);
@@ -95,6 +97,7 @@ final class GroupTable {
     for (Accumulator accumulator : accumulators) {
       accumulator.reserve(size());
       if (runs > 0 && accumulator.takesRuns(batch)) {
+        assert tuning.marks.hit(Threshold.GROUP_RUN_ROWS);
         for (int run = 0, from = 0; run < runs; from = runEnds[run++]) {
           accumulator.addRun(batch, from, runEnds[run], groups[from]);
         }
@@ -106,14 +109,15 @@ final class GroupTable {
 
   /// Fills [#runEnds] and returns their number, or 0 unless the groups come in long runs.
   private int findRuns(int[] groups, int size) {
+    int length = tuning.get(Threshold.GROUP_RUN_ROWS);
     int runs = 0;
     for (int row = 0; row < size; runs++) {
-      if (runs >= Math.min(size / RUN_ROWS, 2 + row / RUN_ROWS)) {
+      if (runs >= Math.min(size / length, 2 + row / length)) {
         return 0;
       }
       int differs = Arrays.mismatch(groups, row, size - 1, groups, row + 1, size);
       row = differs < 0 ? size : row + differs + 1;
-      runEnds = Batch.fit(runEnds, size / RUN_ROWS);
+      runEnds = Batch.fit(runEnds, size / length);
       runEnds[runs] = row;
     }
     return runs;

@@ -9,6 +9,7 @@ import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.SetCall;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -28,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 /// When memory runs out, known groups are still updated, and rows of new groups go to partitions on
 /// disk that one thread aggregates afterwards.
 final class Grouping implements Source {
-  /// The most groups in the tables of all lanes together.
-  private static final int OWN_GROUPS_MAX = 256 << 10;
 
   private static final int SHARDS_MAX = 32;
   private static final int LOCK_ATTEMPTS = 200;
@@ -168,7 +167,10 @@ final class Grouping implements Source {
       }
       own.add(batch);
       account(own);
-      crowded = full || own.size() > OWN_GROUPS_MAX / feeders.length;
+      crowded =
+          full
+              || workspace.tuning.reaches(
+                  Threshold.SHARED_GROUPS, (long) own.size() * feeders.length);
       return true;
     }
 

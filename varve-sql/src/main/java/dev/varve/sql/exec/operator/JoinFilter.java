@@ -8,6 +8,7 @@ import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// join opens that input only after it has read the right one, so a [Prefilter] on each scan can
 /// drop the rows without a match before any other work is spent on them.
 final class JoinFilter {
-  private static final int MIN_SCANNED_ROWS = 500;
 
   /// A column of a scan whose rows matter only if it has one of the values.
   record Target(JoinFilter filter, Rel.Scan scan, Var column) {}
@@ -89,6 +89,10 @@ final class JoinFilter {
     for (Target target : targets) {
       scanned += environment.statement().rowCount(target.scan.table());
     }
-    values = scanned >= Math.max(MIN_SCANNED_ROWS, table.rows().size) ? table.filter(key) : null;
+    values =
+        scanned >= table.rows().size
+                && environment.tuning.reaches(Threshold.JOIN_FILTER_ROWS, scanned)
+            ? table.filter(key)
+            : null;
   }
 }

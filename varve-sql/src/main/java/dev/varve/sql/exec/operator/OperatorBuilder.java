@@ -27,6 +27,7 @@ import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.distribute.Distributor;
 import dev.varve.sql.table.FunctionRows;
 import dev.varve.sql.table.RowSource;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -418,7 +419,9 @@ public final class OperatorBuilder {
     Node input = narrow(sort.input(), plus(needed, SortKey.columns(sort.keys())));
     RowOrder order = RowOrder.of(sort.keys(), input.layout);
     TopCandidates candidates =
-        limited && !sort.keys().isEmpty() ? new TopCandidates(input.operator, order.first()) : null;
+        limited && !sort.keys().isEmpty() && environment.tuning.allows(Shortcut.TOP_ROWS)
+            ? new TopCandidates(input.operator, order.first())
+            : null;
     Operator rows = candidates == null ? input.operator : new ParallelRows(environment, candidates);
     return new Node(new Pipes.Sort(workspace, rows, order, candidates), input.layout);
   }

@@ -9,6 +9,8 @@ import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.ZoneBound;
 import dev.varve.sql.table.RowSource;
 import dev.varve.sql.table.WholeTable;
+import dev.varve.sql.tuning.Shortcut;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
@@ -17,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads some columns of a [RowSource] in batches that grow.
 sealed class SourceScan extends Operator {
-  /// Sizing a range costs time, which is not spent after a run with fewer rows than this.
-  private static final int FEW_ROWS = 4096;
 
   private final Environment environment;
   private final RowSource source;
@@ -31,7 +31,7 @@ sealed class SourceScan extends Operator {
   private boolean @Nullable [] deferred;
   private boolean abandonedIndex;
   private int wanted;
-  private long rowsRead = FEW_ROWS;
+  private long rowsRead = Integer.MAX_VALUE;
   private int threads;
 
   /// `columns` holds the position in the source of each column of `layout`.
@@ -78,7 +78,11 @@ sealed class SourceScan extends Operator {
     RowSource.Request run =
         new RowSource.Request(
             environment.statement(), columns, Evaluator.values(operands), expectedRows);
-    request = rowsRead >= FEW_ROWS || source instanceof WholeTable ? run : null;
+    request =
+        source instanceof WholeTable
+                || environment.tuning.reaches(Threshold.DIVIDED_RANGE_ROWS, rowsRead)
+            ? run
+            : null;
     rowsRead = 0;
     start(source.open(run), firstBatch(expectedRows));
   }
@@ -99,7 +103,7 @@ sealed class SourceScan extends Operator {
       return null;
     }
     close();
-    rowsRead = FEW_ROWS;
+    rowsRead = Integer.MAX_VALUE;
     return new Division(pieces.count(), lane -> new OfPieces(this, pieces, lane));
   }
 
@@ -135,7 +139,10 @@ sealed class SourceScan extends Operator {
 
   @Override
   boolean defer(boolean[] late) {
-    deferred = rows != null && rows.defer(late) ? late : null;
+    deferred =
+        rows != null && environment.tuning.allows(Shortcut.DEFERRED_COLUMNS) && rows.defer(late)
+            ? late
+            : null;
     return deferred != null;
   }
 
@@ -157,7 +164,7 @@ sealed class SourceScan extends Operator {
   public @Nullable Batch next() {
     request = null;
     out.clear().reserve(wanted);
-    out.size = rows == null ? 0 : rows.read(out.columns, wanted);
+    out.size = rows == null ? 0 : rows.read(out.columns, Batch.limit(environment.tuning, wanted));
     wanted = out.size < wanted ? wanted : nextBatch(wanted);
     rowsRead += out.size;
     environment.functions().checkCancelled();

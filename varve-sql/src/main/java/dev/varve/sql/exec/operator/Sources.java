@@ -56,7 +56,8 @@ final class Sources {
         types,
         _ ->
             new Source() {
-              private final int most = environment.ordersNow(effect) ? 1 : Batch.MAX_ROWS;
+              private final int most =
+                  environment.ordersNow(effect) ? 1 : Batch.limit(environment.tuning, count);
               private int at;
 
               @Override

@@ -13,6 +13,8 @@ import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.ColumnStatistics;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableStatistics;
+import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.NameType;
@@ -32,8 +34,6 @@ import org.jspecify.annotations.Nullable;
 /// Estimates row counts from table sizes and statistics, or else from indexes and the shape of
 /// conditions.
 final class Estimates {
-  /// A smaller table needs no statistics for itself, because every plan on it is fast.
-  static final long MIN_SAMPLED_ROWS = 1000;
 
   private static final long VERY_LARGE_ROWS = 100_000;
   private static final double DEFAULT_DISTINCT = 100;
@@ -52,6 +52,7 @@ final class Estimates {
   final IdentityHashMap<Table, Long> tableRows = new IdentityHashMap<>(4);
   final IdentityHashMap<Rel, Double> planRows = new IdentityHashMap<>();
   final ComputedIndexes computed;
+  final Tuning tuning;
   private final StatementContext context;
 
   /// The columns below a barrier, whose frequent values an estimate must not reveal.
@@ -60,6 +61,7 @@ final class Estimates {
   Estimates(StatementContext context, ComputedIndexes computed) {
     this.computed = computed;
     this.context = context;
+    tuning = context.tuning();
   }
 
   Candidate candidate(Rel plan, double rows, double cost, boolean ordered) {
@@ -103,9 +105,14 @@ final class Estimates {
     return (double) Math.max(MIN_TABLE_ROWS, storedRows(table));
   }
 
+  /// Returns whether a table is large enough to need statistics for itself.
+  boolean isSampled(Table table) {
+    return tuning.reaches(Threshold.SAMPLED_ROWS, storedRows(table));
+  }
+
   /// Makes sure that a large table has statistics.
   void gather(Table table) {
-    if (!table.isVirtual() && storedRows(table) >= MIN_SAMPLED_ROWS) {
+    if (!table.isVirtual() && isSampled(table)) {
       var _ = TableStatistics.current(context, table);
     }
   }
@@ -123,7 +130,7 @@ final class Estimates {
         });
     boolean all = tables.stream().anyMatch(table -> storedRows(table) >= VERY_LARGE_ROWS);
     for (Table table : tables) {
-      if (storedRows(table) >= (all ? 1 : MIN_SAMPLED_ROWS)) {
+      if (all ? storedRows(table) > 0 : isSampled(table)) {
         var _ = TableStatistics.current(context, table);
       }
     }

@@ -113,7 +113,7 @@ final class FirstsPlanner {
     if (group.isEmpty()
         || !(base instanceof Rel.Scan scan)
         || scan.table().isVirtual()
-        || estimates.storedRows(scan.table()) < Estimates.MIN_SAMPLED_ROWS
+        || !estimates.isSampled(scan.table())
         || !scan.columns().containsAll(group)
         || group.stream().anyMatch(column -> column.ordinal() < 0)
         || Rels.isVolatile(input)

@@ -8,6 +8,7 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.tuning.Threshold;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -18,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Orders a group of inner joins: exhaustively for a few tables, and greedily for more.
 final class JoinOrder {
-  private static final int MAX_EXHAUSTIVE = 8;
 
   private record Leaf(Rel plan, Set<Var> columns, List<Scalar> filters) {}
 
@@ -73,7 +73,8 @@ final class JoinOrder {
               optimizer.plan(leaf.plan, leaf.filters, Goal.NONE)));
     }
     joining.forEach(this::addEdge);
-    Part connected = leaves.size() <= MAX_EXHAUSTIVE ? exhaustive() : null;
+    Part connected =
+        estimates.tuning.reaches(Threshold.GREEDY_JOIN_TABLES, leaves.size()) ? null : exhaustive();
     Candidate best = (connected == null ? greedy() : connected).candidate;
     return estimates.filter(goal.isLimited() ? pipelined(goal, best) : best, last);
   }

@@ -8,6 +8,8 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.tuning.Shortcut;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,9 +24,6 @@ final class JoinPlanner {
   private static final int MAX_PROBED_JOIN = 3;
   private static final int MANY_MATCHES = 32;
   private static final Scalar NO_MATCH = new Scalar.Constant(null, SqlType.BOOLEAN);
-
-  /// Below this size, reading a system view whole is faster than planning to probe it.
-  private static final int MANY_SYSTEM_ROWS = 5000;
 
   private final Optimizer optimizer;
   private final Estimates estimates;
@@ -148,13 +147,17 @@ final class JoinPlanner {
     if (inner instanceof Rel.CommonScan scan && scan.table().canInline()) {
       return probe(scan.table().query().logical(), conditions, outer);
     }
-    if (!(canProbe(inner) || (largestSystemTable(inner) > MANY_SYSTEM_ROWS && isSmall(inner)))
+    if (!(canProbe(inner)
+            || (estimates.tuning.reaches(Threshold.PROBED_SYSTEM_ROWS, largestSystemTable(inner))
+                && isSmall(inner)))
         || Rels.isVolatile(inner)
         || conditions.stream().anyMatch(Scalars::isVolatile)) {
       return null;
     }
     Candidate candidate = optimizer.repeatedly(() -> optimizer.plan(inner, conditions, Goal.NONE));
-    return seeksBy(candidate.plan(), outer) ? candidate : null;
+    return seeksBy(candidate.plan(), outer) && estimates.tuning.allows(Shortcut.INDEX_JOIN)
+        ? candidate
+        : null;
   }
 
   /// Returns whether a join key can reach a scan: directly, or through the keys of a grouping or a

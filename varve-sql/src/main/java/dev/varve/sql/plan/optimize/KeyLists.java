@@ -8,6 +8,8 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,15 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Rewrites long disjunctions, as `(a, b) IN ((1, 2), ...)` produces them.
 final class KeyLists {
-  /// Shorter lists are read branch by branch.
-  private static final int MIN_ROWS = 9;
 
   private KeyLists() {}
 
   /// Turns `a = 1 AND b = 2 OR ...` into `(a, b) IN (VALUES ...)`, which can become a join. Returns
   /// any other condition unchanged.
-  static Scalar asSubquery(Scalar condition) {
-    if (!condition.is(Op.OR) || condition.args().size() < MIN_ROWS) {
+  static Scalar asSubquery(Scalar condition, Tuning tuning) {
+    if (!isLong(condition, tuning)) {
       return condition;
     }
     Map<Var, List<Scalar>> lists = new LinkedHashMap<>();
@@ -110,7 +110,8 @@ final class KeyLists {
   }
 
   /// Returns whether [#implied] is worth trying.
-  static boolean isLong(Scalar condition) {
-    return condition.is(Op.OR) && condition.args().size() >= MIN_ROWS;
+  static boolean isLong(Scalar condition, Tuning tuning) {
+    return condition.is(Op.OR)
+        && tuning.reaches(Threshold.KEY_LIST_BRANCHES, condition.args().size());
   }
 }

@@ -18,6 +18,8 @@ import dev.varve.sql.plan.TableCall;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.distribute.Distributor;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.tuning.Shortcut;
+import dev.varve.sql.tuning.Threshold;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -38,7 +40,6 @@ public final class Optimizer {
   private static final double UNKNOWN_LIMIT = 100;
   private static final double ROUND_TRIP_COST = 500;
   private static final int MAX_UNNESTED = 32;
-  private static final int MIN_DECORRELATED_ROWS = 1000;
 
   private final StatementContext context;
   private final Estimates estimates;
@@ -163,7 +164,9 @@ public final class Optimizer {
 
   private boolean indexesLargeTable(Rel plan) {
     return plan instanceof Rel.HashLookup lookup
-        ? estimates.planRows.getOrDefault(lookup.input(), 0.0) >= MIN_DECORRELATED_ROWS
+        ? estimates.tuning.reaches(
+            Threshold.DECORRELATED_ROWS,
+            estimates.planRows.getOrDefault(lookup.input(), 0.0).longValue())
         : Rels.inputs(plan).stream().anyMatch(this::indexesLargeTable);
   }
 
@@ -315,7 +318,7 @@ public final class Optimizer {
     List<Scalar> later =
         Conditions.take(fixed, f -> Scalars.reads(f, outer) || Preconditions.mayFail(f));
     Conditions.Keys keys = Conditions.keys(later, new HashSet<>(columns), outer);
-    if (keys.left().isEmpty()) {
+    if (keys.left().isEmpty() || !estimates.tuning.allows(Shortcut.HASH_LOOKUP)) {
       return direct;
     }
     Rel lookup = new Rel.HashLookup(planner.apply(fixed).plan(), keys.left(), keys.right());
@@ -328,7 +331,7 @@ public final class Optimizer {
   private Candidate filter(Rel.Filter filter, List<Scalar> filters, Goal goal) {
     List<Scalar> conditions = Conditions.simplify(filter.conditions());
     List<Scalar> last = Conditions.take(conditions, Scalars::isVolatile);
-    conditions.replaceAll(KeyLists::asSubquery);
+    conditions.replaceAll(condition -> KeyLists.asSubquery(condition, estimates.tuning));
     List<Scalar> pushed = new ArrayList<>();
     Rel input = filter.input();
     int unnested = 0;
@@ -338,7 +341,7 @@ public final class Optimizer {
             c -> Scalars.isCorrelated(c) || (c.is(Op.NOT) && c.arg(0) instanceof Subquery)));
     for (Scalar condition : conditions) {
       Rel joined = unnested < MAX_UNNESTED ? Unnesting.join(input, condition) : null;
-      if (joined == null) {
+      if (joined == null || !estimates.tuning.allows(Shortcut.UNNESTING)) {
         pushed.add(condition);
       } else {
         input = joined;
@@ -447,7 +450,8 @@ public final class Optimizer {
     if (!aggregate.keys().isEmpty()
         || aggregate.calls().isEmpty()
         || !(base instanceof Rel.Scan || (base instanceof Rel.Union && JoinPlanner.canProbe(base)))
-        || Rels.isVolatile(input)) {
+        || Rels.isVolatile(input)
+        || !estimates.tuning.allows(Shortcut.INDEXED_EXTREMES)) {
       return null;
     }
     List<Var> columns =
@@ -489,6 +493,7 @@ public final class Optimizer {
             after, Rels.columns(window), window.spec().partition(), _ -> true);
     Candidate input =
         FirstsPlanner.keepsFirsts(window, after)
+                && estimates.tuning.allows(Shortcut.FIRSTS_OF_GROUPS)
             ? FirstsPlanner.ofWindow(this, estimates, window, before)
             : plan(window.input(), before, Goal.NONE);
     Rel plan = new Rel.Window(input.plan(), window.spec(), window.calls());

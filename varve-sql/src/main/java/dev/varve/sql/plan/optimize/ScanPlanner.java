@@ -16,6 +16,7 @@ import dev.varve.sql.plan.bind.IndexExpressions;
 import dev.varve.sql.plan.bind.SystemColumns;
 import dev.varve.sql.storage.DerivedKind;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TidType;
 import java.util.ArrayList;
@@ -63,7 +64,7 @@ final class ScanPlanner {
     this.goal = goal;
     conditions.forEach(condition -> restrictions.addAll(Restriction.of(condition, scan.columns())));
     conditions.stream()
-        .filter(KeyLists::isLong)
+        .filter(condition -> KeyLists.isLong(condition, estimates.tuning))
         .forEach(or -> restrictions.addAll(KeyLists.implied(or, scan.columns())));
     restrictions.sort(Comparator.comparingInt(restriction -> restriction.values().size()));
     if (hasChoice()) {
@@ -102,7 +103,12 @@ final class ScanPlanner {
     for (Scalar choice : choices) {
       best = goal.cheaper(best, union(choice, best.cost()));
     }
-    return best;
+    Rel.Scan chosen = SearchPlanner.scanOf(best.plan());
+    boolean ordinary =
+        chosen == null
+            || chosen.access() instanceof Access.Range
+            || chosen.access() instanceof Access.Lookup;
+    return ordinary && !estimates.tuning.allows(Shortcut.INDEX_SCAN) ? fullScan() : best;
   }
 
   /// Adds the other usable indexes to a plan, if one of them is not ordered.
@@ -179,10 +185,14 @@ final class ScanPlanner {
     return null;
   }
 
-  private Candidate bestSingleIndex() {
+  private Candidate fullScan() {
     boolean zoned = scan.table().space().columnar() && scan.table().series() == null;
     Access.Full all = new Access.Full(zoned ? zones(null) : List.of());
-    Candidate best = finish(all, tableRows, SEEK_COST + tableRows, false, conditions);
+    return finish(all, tableRows, SEEK_COST + tableRows, false, conditions);
+  }
+
+  private Candidate bestSingleIndex() {
+    Candidate best = fullScan();
     for (int i = 0; scan.table().isVirtual() && i < restrictions.size(); i++) {
       best = goal.cheaper(best, systemLookup(restrictions.get(i)));
     }
@@ -415,7 +425,7 @@ final class ScanPlanner {
   private double scannedRows(List<Restriction> used) {
     double rows = tableRows;
     List<Restriction> guessed = new ArrayList<>(used);
-    if (tableRows >= Estimates.MIN_SAMPLED_ROWS) {
+    if (estimates.isSampled(scan.table())) {
       rows *= estimates.takeMeasured(guessed);
     }
     for (Restriction restriction : guessed) {

@@ -1,0 +1,25 @@
+package dev.varve.sql.tuning;
+
+/// An optimization that is taken whenever it applies. The results are the same without it.
+public enum Shortcut {
+  /// A scan reads an index.
+  INDEX_SCAN,
+  /// A join looks up each outer row in an index.
+  INDEX_JOIN,
+  /// A correlated subquery builds a temporary index.
+  HASH_LOOKUP,
+  /// `IN` and `EXISTS` become joins.
+  UNNESTING,
+  /// `min` and `max` read one end of an index.
+  INDEXED_EXTREMES,
+  /// A window of which only the first rows are wanted skips the others.
+  FIRSTS_OF_GROUPS,
+  /// A sort below a limit drops rows early.
+  TOP_ROWS,
+  /// A scan of the column store reads some columns only for the rows that pass.
+  DEFERRED_COLUMNS,
+  /// A lookup by key, or an insert of one row, runs without operators.
+  DIRECT_EXECUTION,
+  /// An expression of a routine runs without a query.
+  SIMPLE_EXPRESSION
+}

@@ -1,0 +1,72 @@
+package dev.varve.sql.tuning;
+
+/// A size at which SQL changes to another path with the same results.
+public enum Threshold {
+  /// The rows of a batch that repay the setup of a loop over unboxed values.
+  UNBOXED_LOOP_ROWS(16, 1),
+  /// The rows of a batch from which a function runs once for each dictionary code.
+  DICTIONARY_MEMO_ROWS(16, 1),
+  /// The rows after which a function runs once for each date.
+  DATE_MEMO_ROWS(4096, 1),
+  /// The elements of an array that `= ANY` puts in a hash set.
+  HASHED_ARRAY_ELEMENTS(8, 1),
+  /// The numbers of an `IN` list that is searched. Comparing all of a shorter one is faster.
+  SEARCHED_LIST_NUMBERS(9, 1),
+  /// The rows of a radix sort.
+  RADIX_SORT_ROWS(128, 2),
+  /// The rows after which a grouping finds groups in an array, without hashing.
+  GROUP_ARRAY_ROWS(2048, 0),
+  /// The average length of the runs of one group that are found and added as a whole.
+  GROUP_RUN_ROWS(16, 1),
+  /// The groups of all threads together at which they start to share their tables.
+  SHARED_GROUPS(256 << 10, 1),
+  /// The rows below a hash join from which its keys filter the scans.
+  JOIN_FILTER_ROWS(500, 1),
+  /// The rows of a scan's batch that is decoded by column. Decoding by row needs no setup.
+  COLUMN_DECODING_ROWS(17, 1),
+  /// The rows after which a scan shares the strings of short texts.
+  TEXT_CACHE_ROWS(256, 0),
+  /// The rows of a table whose scan may replace an index that finds many of them.
+  ABANDONED_INDEX_ROWS(4096, 1),
+  /// The rows of a scan's last run from which its range is sized for several threads.
+  DIVIDED_RANGE_ROWS(4096, 0),
+  /// The rows at which a batch of a scan, a `VALUES` list or a sort ends, if it has not before.
+  BATCH_ROWS(Integer.MAX_VALUE, 1),
+  /// The memory at which an operator spills, if the budget has not made it spill before.
+  SPILL_BYTES(Integer.MAX_VALUE, 1),
+
+  /// The rows of a table that gets statistics and skip scans. Every plan on a smaller one is fast.
+  SAMPLED_ROWS(1000, 1),
+  /// The rows of a subquery's temporary index from which the subquery becomes a join.
+  DECORRELATED_ROWS(1000, 0),
+  /// The branches of an `OR` that is read as a list of keys, not branch by branch.
+  KEY_LIST_BRANCHES(9, 2),
+  /// The tables of a join that is ordered greedily, not exhaustively.
+  GREEDY_JOIN_TABLES(9, 2),
+  /// The rows of a system table from which planning to probe its view is faster than reading it.
+  PROBED_SYSTEM_ROWS(5001, 1),
+
+  /// The size of a transaction's writes and locks at which they are staged, whatever the budget.
+  STAGED_BYTES(768 << 20, 1),
+  /// The keys at which a step of a staged commit ends.
+  STAGED_STEP_KEYS(16_384, 1),
+  /// The entries at which a transaction of a concurrent index build ends.
+  BACKFILL_ENTRIES(8192, 1),
+  /// The inserted rows that are appended to the column store as a segment.
+  APPENDED_ROWS(256, 1),
+  /// The single rows in the column store that a commit gathers into a segment.
+  GATHERED_ROWS(256, 1),
+  /// The rows at which a segment ends, if it has not before.
+  SEGMENT_ROWS(Integer.MAX_VALUE, 1);
+
+  /// The value outside tests.
+  public final int standard;
+
+  /// The least value that the code supports.
+  public final int minimum;
+
+  Threshold(int standard, int minimum) {
+    this.standard = standard;
+    this.minimum = minimum;
+  }
+}
