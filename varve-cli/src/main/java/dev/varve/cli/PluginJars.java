@@ -6,6 +6,7 @@ import dev.varve.kv.KeyProviderFactory;
 import dev.varve.kv.UsageException;
 import dev.varve.search.AnalyzerPlugin;
 import dev.varve.server.command.CommandPlugin;
+import dev.varve.server.command.server.Commands;
 import dev.varve.server.session.CommandTable;
 import dev.varve.sql.function.FunctionPlugin;
 import dev.varve.sql.function.FunctionRegistry;
@@ -113,8 +114,8 @@ final class PluginJars {
       }
       for (CommandPlugin plugin : services(jar, CommandPlugin.class)) {
         String name = claim(plugin.name(), file);
-        commands = commands == null ? CommandTable.builtIn() : commands;
-        commands.addPlugin(plugin);
+        commands = commands == null ? Commands.builtIn() : commands;
+        Commands.addPlugin(commands, plugin);
         plugin.commands().forEach(each -> items.add(new Item(name, "command", each.name())));
       }
       for (KeyProviderFactory factory : services(jar, KeyProviderFactory.class)) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.server.cluster.Cluster;
+import dev.varve.server.command.server.Commands;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.http.HttpListener;
@@ -51,7 +52,7 @@ public final class VarveServer implements AutoCloseable {
       @Nullable Cluster cluster,
       Deque<Runnable> closers) {
     this.closers = closers;
-    service = new Service(store, config, committer, cluster);
+    service = new Service(store, config, Commands.all(), committer, cluster);
     closers.push(service::close);
     service.sql().copier(CopyStreams::run);
     service.start();

@@ -14,8 +14,8 @@ import dev.varve.server.auth.Logins;
 import dev.varve.server.client.RespClient;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Command;
+import dev.varve.server.command.server.Commands;
 import dev.varve.server.reply.Reply;
-import dev.varve.server.session.CommandTable;
 import dev.varve.server.session.LocalSession;
 import dev.varve.server.session.Service;
 import dev.varve.server.shard.LocalCommitter;
@@ -53,7 +53,7 @@ final class SecurityTest {
   void nothing_runs_before_a_login_and_a_login_may_be_pipelined() {
     try (TestServer server = new TestServer("password=secret")) {
       TestClient client = server.connect();
-      for (Command<?> command : new CommandTable().commands()) {
+      for (Command<?> command : Commands.all().commands()) {
         String name = command.name().replace('|', ' ');
         if (!Set.of("auth", "hello", "quit", "reset").contains(name)) {
           client.expectPart(
@@ -213,12 +213,20 @@ final class SecurityTest {
     try (Store store = Varve.inMemory()) {
       assertThrows(
           UsageException.class,
-          () -> new Service(store, TestServer.config("bind=0.0.0.0"), new LocalCommitter(store)));
+          () ->
+              new Service(
+                  store,
+                  TestServer.config("bind=0.0.0.0"),
+                  Commands.all(),
+                  new LocalCommitter(store),
+                  null));
       try (Service service =
               new Service(
                   store,
                   TestServer.config("bind=0.0.0.0", "password=p"),
-                  new LocalCommitter(store));
+                  Commands.all(),
+                  new LocalCommitter(store),
+                  null);
           LocalSession session =
               service.openLocal(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1))) {
         service.start();

@@ -11,8 +11,8 @@ import dev.varve.kv.Keyspace;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Command;
 import dev.varve.server.command.Flag;
+import dev.varve.server.command.server.Commands;
 import dev.varve.server.reply.Reply;
-import dev.varve.server.session.CommandTable;
 import dev.varve.server.session.LocalSession;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -98,7 +98,7 @@ final class SessionTest {
             "0 1 -1 3 9223372036854775807 k '' * ( ) %~ + # u get id type at from auth setname rev consumer \"\\xff\\n\""
                 .split(" ", -1));
     a.call("ACL SETUSER fuzz on nopass ~[^u]* &k +@all", "AUTH fuzz x", "KV.CREATE k");
-    for (Command<?> command : new CommandTable().commands()) {
+    for (Command<?> command : Commands.all().commands()) {
       if (!command.has(Flag.BLOCKING)
           && !command
               .name()

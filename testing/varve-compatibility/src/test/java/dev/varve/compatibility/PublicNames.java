@@ -1,8 +1,8 @@
 package dev.varve.compatibility;
 
 import dev.varve.cli.CommandNames;
+import dev.varve.server.command.server.Commands;
 import dev.varve.server.config.Setting;
-import dev.varve.server.session.CommandTable;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +22,7 @@ final class PublicNames {
     for (Setting setting : Setting.values()) {
       names.add("setting " + setting.key());
     }
-    CommandTable.builtIn().commands().forEach(command -> names.add("redis " + command.name()));
+    Commands.builtIn().commands().forEach(command -> names.add("redis " + command.name()));
     ClassLoader loader = PublicNames.class.getClassLoader();
     Pattern property = Pattern.compile("\"name\": *\"(varve\\.[^\"]+)\"");
     for (URL file :

@@ -5,10 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.varve.kv.StoreStats;
 import dev.varve.server.command.Args;
 import dev.varve.server.reply.CommandException;
-import dev.varve.server.session.LatencyHistogram;
-import dev.varve.server.session.ServerStats;
 import dev.varve.server.session.Service;
-import dev.varve.server.session.SiteCommands;
+import dev.varve.server.stats.LatencyHistogram;
+import dev.varve.server.stats.ServerStats;
 import dev.varve.server.wire.InlineWords;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -43,7 +42,7 @@ final class AdminApi {
     // The permission to read statistics does not cover the names of keys.
     Optional.ofNullable(service.layout())
         .ifPresent(each -> status.put("layout", each.withoutHotKeys()));
-    status.put("site", SiteCommands.lastStatus(service));
+    status.put("site", service.lastSiteStatus());
     status.put("keyspaces", StoreMetrics.keyspaces(service.store(), store));
     return Response.json(status);
   }

@@ -4,7 +4,6 @@ import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.cluster.SiteStatus;
 import dev.varve.server.session.Service;
-import dev.varve.server.session.SiteCommands;
 
 /// The metrics of replicas, shards, migrations and sites, as this node knows them.
 final class ClusterMetrics {
@@ -16,7 +15,7 @@ final class ClusterMetrics {
     if (layout != null) {
       layout(samples, layout);
     }
-    SiteStatus site = SiteCommands.lastStatus(service);
+    SiteStatus site = service.lastSiteStatus();
     if (site.paired()) {
       site(samples, site);
     }

@@ -2,10 +2,10 @@ package dev.varve.server.http;
 
 import dev.varve.server.config.Setting;
 import dev.varve.server.maintenance.Maintenance;
-import dev.varve.server.session.CommandStats;
-import dev.varve.server.session.LatencyHistogram;
-import dev.varve.server.session.ServerStats;
 import dev.varve.server.session.Service;
+import dev.varve.server.stats.CommandStats;
+import dev.varve.server.stats.LatencyHistogram;
+import dev.varve.server.stats.ServerStats;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;

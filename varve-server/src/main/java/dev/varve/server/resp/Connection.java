@@ -3,11 +3,11 @@ package dev.varve.server.resp;
 import dev.varve.server.command.Args;
 import dev.varve.server.config.Setting;
 import dev.varve.server.reply.CommandException;
+import dev.varve.server.session.ClientSession;
 import dev.varve.server.session.Output;
-import dev.varve.server.session.ServerStats;
 import dev.varve.server.session.Service;
-import dev.varve.server.session.Session;
 import dev.varve.server.session.Transport;
+import dev.varve.server.stats.ServerStats;
 import dev.varve.server.wire.ReplyEncoder;
 import dev.varve.server.wire.RequestParser;
 import io.netty.buffer.ByteBuf;
@@ -27,7 +27,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Moves requests from a socket to a [Session] and replies back.
+/// Moves requests from a socket to a [ClientSession] and replies back.
 ///
 /// @threads the channel's event loop, except for the methods of [Transport]
 final class Connection extends ChannelInboundHandlerAdapter implements Transport {
@@ -45,10 +45,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
   private final byte[] scratch;
   private final ReplyEncoder encoder;
   private final Queue<ByteBuf> unparsed = new ArrayDeque<>(1);
-  private final Backlog backlog = new Backlog();
+  private final CompressedInput readAhead = new CompressedInput();
   private final Queue<Output> outbox = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean flushScheduled = new AtomicBoolean();
-  private final Session session;
+  private final ClientSession session;
   private ChannelFuture lastWrite;
   private long encodedBytes;
   private boolean endOfStream;
@@ -80,10 +80,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
   public void channelRead(ChannelHandlerContext context, Object message) {
     ByteBuf bytes = (ByteBuf) message;
     stats.inputBytes.add(bytes.readableBytes());
-    if (backlog.isEmpty() && unparsed.size() < UNPARSED_MAX) {
+    if (readAhead.isEmpty() && unparsed.size() < UNPARSED_MAX) {
       unparsed.add(bytes);
     } else {
-      backlog.add(bytes);
+      readAhead.add(bytes);
     }
     parse();
   }
@@ -108,7 +108,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
     try {
       while (hasInput() && session.acceptsInput()) {
         if (unparsed.isEmpty()) {
-          unparsed.add(backlog.remove());
+          unparsed.add(readAhead.remove());
         }
         parse(unparsed.element());
         if (!unparsed.element().isReadable()) {
@@ -127,7 +127,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
       buffered += waiting.capacity();
     }
     session.buffered(buffered);
-    session.readAhead(backlog.heapBytes());
+    session.readAhead(readAhead.heapBytes());
     boolean reads = !hasInput() || session.readsAhead();
     if (reads != channel.config().isAutoRead()) {
       channel.config().setAutoRead(reads);
@@ -140,7 +140,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
   }
 
   private boolean hasInput() {
-    return !unparsed.isEmpty() || !backlog.isEmpty();
+    return !unparsed.isEmpty() || !readAhead.isEmpty();
   }
 
   /// Queues the requests at the start of `bytes`; before a login, only the first.
@@ -172,7 +172,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
     ignoresInput = true;
     unparsed.forEach(ByteBuf::release);
     unparsed.clear();
-    backlog.clear();
+    readAhead.clear();
     channel.config().setAutoRead(channel.isActive());
   }
 

@@ -1,9 +1,9 @@
 package dev.varve.server.resp;
 
 import dev.varve.server.command.Args;
+import dev.varve.server.session.ClientSession;
 import dev.varve.server.session.ParallelReader;
 import dev.varve.server.session.Service;
-import dev.varve.server.session.Session;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.util.Deque;
@@ -46,7 +46,7 @@ final class Round {
   }
 
   /// See [ParallelReader#answer].
-  boolean answerReads(Session session, Deque<Args> requests) {
+  boolean answerReads(ClientSession session, Deque<Args> requests) {
     boolean answered = reader.answer(session, requests);
     if (answered) {
       scheduleEnd();

@@ -38,7 +38,7 @@ final class Blocking {
   }
 
   void suspend(Call first, Request request) {
-    Session session = first.session;
+    ClientSession session = first.session;
     Call call = new Call(session, first.entry, request.retry);
     call.retry = true;
     call.route = first.route;
@@ -49,7 +49,7 @@ final class Blocking {
     request.keys.forEach(key -> waiters.add(new DatabaseKey(session.database, key), session));
   }
 
-  void cancel(Session session) {
+  void cancel(ClientSession session) {
     if (session.blocked != null) {
       byDeadline.remove(session.blocked);
       session.blocked = null;
@@ -58,7 +58,7 @@ final class Blocking {
     }
   }
 
-  void unblock(Session session, Reply reply) {
+  void unblock(ClientSession session, Reply reply) {
     Wait wait = session.blocked;
     cancel(session);
     if (wait != null) {
@@ -145,9 +145,9 @@ final class Blocking {
   /// Stops once the key is consumed, so that a push costs the same however many clients wait.
   private void serve(DatabaseKey key) {
 
-    List<Session> served = new ArrayList<>();
+    List<ClientSession> served = new ArrayList<>();
     try {
-      for (Session session : waiters.sessionsOf(key)) {
+      for (ClientSession session : waiters.sessionsOf(key)) {
         Call call = Objects.requireNonNull(session.blocked).call;
         Route route = service.routing == null ? call.route : service.routing.reroute(call);
         if (route instanceof Route.Wait) {

@@ -3,6 +3,7 @@ package dev.varve.server.session;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Command;
 import dev.varve.server.command.Flag;
+import dev.varve.server.command.FrozenContext;
 import dev.varve.server.command.Handler;
 import dev.varve.server.config.Setting;
 import dev.varve.server.datatype.Databases;
@@ -30,12 +31,12 @@ final class Busy {
   private static final long READ_BYTES_MAX = 1 << 20;
 
   /// Connections that wait for the shard's thread to register them. Any thread may add one.
-  final Queue<Session> arriving = new ConcurrentLinkedQueue<>();
+  final Queue<ClientSession> arriving = new ConcurrentLinkedQueue<>();
 
   private final Service service;
   private long servedAt = System.nanoTime();
   private long pauseNanos;
-  private final Set<Session> failed = new HashSet<>();
+  private final Set<ClientSession> failed = new HashSet<>();
   private @Nullable FrozenView snapshot;
   private @Nullable Databases before;
 
@@ -52,7 +53,7 @@ final class Busy {
 
   /// Registers the new connections.
   void admit() {
-    for (Session session = arriving.poll(); session != null; session = arriving.poll()) {
+    for (ClientSession session = arriving.poll(); session != null; session = arriving.poll()) {
       session.opened();
     }
   }
@@ -67,7 +68,7 @@ final class Busy {
     if (!rejects && run.overtaking.run()) {
       dropSnapshot();
     }
-    for (Session session : service.sessions.values()) {
+    for (ClientSession session : service.sessions.values()) {
       if (session.loggedIn) {
         session.answerAtOnce(args -> answer(session, args, run, rejects && !run.killed));
       }
@@ -126,7 +127,7 @@ final class Busy {
   /// Returns whether a read needs nothing but data that is known to be durable and current. A
   /// client without pending replies may still have a write in the open batch, after `CLIENT REPLY`.
   private boolean isPlainRead(Call call) {
-    Session session = call.session;
+    ClientSession session = call.session;
     return service.routing == null
         && service.shard.isSettled()
         && session.silencedBatch != service.shard.batchNumber()
@@ -139,7 +140,7 @@ final class Busy {
   }
 
   /// Returns the reply to a request, or null to leave it for later.
-  private @Nullable Reply answer(Session session, Args args, ScriptRun run, boolean rejects) {
+  private @Nullable Reply answer(ClientSession session, Args args, ScriptRun run, boolean rejects) {
     CommandTable.Entry entry = service.commands.find(args);
     String name = entry != null && entry.command().accepts(args.size()) ? entry.name() : "";
     boolean control =
@@ -163,8 +164,8 @@ final class Busy {
     } else if (!rejects || name.matches("auth|hello|discard|quit|reset")) {
       return null;
     } else if (session.multi != null && name.equals("exec")) {
-      service.transactions.discard(session);
-      return Transactions.aborted(refusal(run));
+      service.multiExec.discard(session);
+      return MultiExec.aborted(refusal(run));
     } else if (session.multi != null) {
       session.multi.broken = true;
     }

@@ -23,14 +23,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One execution of a command.
-final class Call implements Context {
-  final Session session;
-  final Service service;
+public final class Call implements Context {
+  public final ClientSession session;
+  public final Service service;
   final CommandTable.Entry entry;
-  final Args args;
+  public final Args args;
 
   /// Whether the command is part of an `EXEC`.
-  boolean inTransaction;
+  public boolean inTransaction;
 
   /// The script that called the command, if any. It then counts as part of a transaction.
   @Nullable ScriptRun script;
@@ -49,7 +49,7 @@ final class Call implements Context {
   Blocking.@Nullable Request blockOn;
 
   /// Whether a large reply may be streamed, which it cannot as part of another.
-  boolean mayStream;
+  public boolean mayStream;
 
   /// Set if a cache miss may end the command: the keys that were fetched for it.
   @Nullable Set<CacheMiss.Key> fetched;
@@ -60,7 +60,7 @@ final class Call implements Context {
   /// The time spent in the handler, if the command continues on another thread.
   long handlerNanos;
 
-  Call(Session session, CommandTable.Entry entry, Args args) {
+  Call(ClientSession session, CommandTable.Entry entry, Args args) {
     this.session = session;
     this.service = session.service;
     this.entry = entry;
@@ -142,9 +142,9 @@ final class Call implements Context {
 
   /// Suspends the session, runs `work` on a worker after the open batch has committed, and then
   /// `finish` on the shard's thread. Returns a placeholder for the handler to return.
-  <T> Reply offload(Executor workers, Supplier<T> work, Function<T, Reply> finish) {
+  public <T> Reply offload(Executor workers, Supplier<T> work, Function<T, Reply> finish) {
     if (inTransaction) {
-      throw Transactions.notAllowed();
+      throw MultiExec.notAllowed();
     }
     AtomicLong nanos = new AtomicLong();
     CompletableFuture<T> result =
@@ -169,7 +169,7 @@ final class Call implements Context {
 
   /// Suspends the session until `result` completes, and then runs `finish` on the shard's thread.
   /// The whole wait counts as the command's time. Returns a placeholder for the handler to return.
-  <T> Reply await(CompletableFuture<T> result, Function<T, Reply> finish) {
+  public <T> Reply await(CompletableFuture<T> result, Function<T, Reply> finish) {
     long began = System.nanoTime();
     return await(result, () -> System.nanoTime() - began, finish);
   }
@@ -186,7 +186,7 @@ final class Call implements Context {
     return Reply.OK;
   }
 
-  Reply offload(Executor workers, Supplier<Reply> work) {
+  public Reply offload(Executor workers, Supplier<Reply> work) {
     return offload(workers, work, reply -> reply);
   }
 }

@@ -1,7 +1,9 @@
 package dev.varve.server.session;
 
 import dev.varve.server.command.Args;
+import dev.varve.server.command.Fields;
 import dev.varve.server.command.Numbers;
+import dev.varve.server.command.Texts;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import java.util.HashMap;
@@ -134,10 +136,10 @@ final class ClientCommands {
   }
 
   /// Returns a line of `CLIENT LIST`. Clients parse some fields that are always 0 here.
-  static String describe(Session session) {
+  static String describe(ClientSession session) {
     long now = System.nanoTime();
     PubSub pubSub = session.service.pubSub;
-    Transactions.Multi multi = session.multi;
+    MultiExec.Multi multi = session.multi;
     Tracker tracker = session.tracker;
     String flags =
         (session.service.monitors.contains(session) ? "O" : "")
@@ -203,7 +205,7 @@ final class ClientCommands {
   }
 
   private static Reply list(Call call, Args args) {
-    Predicate<Session> filter = _ -> true;
+    Predicate<ClientSession> filter = _ -> true;
     if (args.size() == 4 && args.is(2, "type")) {
       filter = filter(call, 2);
     } else if (args.size() > 3 && args.is(2, "id")) {
@@ -219,8 +221,8 @@ final class ClientCommands {
         open(call).filter(filter).map(ClientCommands::describe).collect(Collectors.joining()));
   }
 
-  private static Stream<Session> open(Call call) {
-    return call.service.sessions.values().stream().filter(Session::isOpen);
+  private static Stream<ClientSession> open(Call call) {
+    return call.service.sessions.values().stream().filter(ClientSession::isOpen);
   }
 
   private static Reply kill(Call call, Args args) {
@@ -232,18 +234,18 @@ final class ClientCommands {
           .kill(call.session);
       return Reply.OK;
     }
-    Map<String, Predicate<Session>> filters = new HashMap<>();
+    Map<String, Predicate<ClientSession>> filters = new HashMap<>();
     filters.put("skipme", session -> session != call.session);
     for (int i = 2; i < args.size(); i += 2) {
       filters.put(args.word(i), filter(call, i));
     }
-    List<Session> victims =
+    List<ClientSession> victims =
         open(call).filter(filters.values().stream().reduce(_ -> true, Predicate::and)).toList();
     victims.forEach(victim -> victim.kill(call.session));
     return Reply.of(victims.size());
   }
 
-  private static Predicate<Session> filter(Call call, int at) {
+  private static Predicate<ClientSession> filter(Call call, int at) {
     Args args = call.args;
     String value = args.text(at + 1);
     return switch (args.word(at)) {
@@ -285,7 +287,7 @@ final class ClientCommands {
     if (args.size() > 4 || (args.size() == 4 && !args.is(3, "timeout") && !args.is(3, "error"))) {
       throw CommandException.error("CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
     }
-    Session target = call.service.sessions.get(args.integer(2));
+    ClientSession target = call.service.sessions.get(args.integer(2));
     if (target == null || target.blocked == null) {
       return Reply.ZERO;
     }
@@ -301,7 +303,7 @@ final class ClientCommands {
     if (args.size() > 4 || (args.size() == 4 && !args.is(3, "write") && !args.is(3, "all"))) {
       throw CommandException.error("CLIENT PAUSE mode must be WRITE or ALL");
     }
-    call.service.dispatcher.pause(ServerCommands.timeoutMillis(args, 2), !args.is(3, "write"));
+    call.service.dispatcher.pause(Texts.timeoutMillis(args, 2), !args.is(3, "write"));
     return Reply.OK;
   }
 }

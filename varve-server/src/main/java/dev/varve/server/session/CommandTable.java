@@ -2,13 +2,14 @@ package dev.varve.server.session;
 
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Command;
-import dev.varve.server.command.CommandPlugin;
 import dev.varve.server.command.Flag;
 import dev.varve.server.command.Handler;
 import dev.varve.server.command.Keys;
+import dev.varve.server.command.Texts;
 import dev.varve.server.command.data.DataCommands;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.stats.CommandStats;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// All commands by name. Subcommands are named like `client|list`.
@@ -25,7 +27,7 @@ public final class CommandTable {
 
   /// Evaluates a command that may use the session and the whole server.
   @FunctionalInterface
-  interface Action {
+  public interface Action {
     Reply run(Call call, Args args);
   }
 
@@ -33,13 +35,13 @@ public final class CommandTable {
   ///
   /// @param isShort whether an event loop may run it: it runs no script or plugin, and waits for
   ///   nothing
-  record Entry(
+  public record Entry(
       Command<?> command,
       Action action,
       Output.OnFailure onFailure,
       CommandStats stats,
       boolean isShort) {
-    String name() {
+    public String name() {
       return command.name();
     }
   }
@@ -52,12 +54,9 @@ public final class CommandTable {
 
   private record Spelling(byte[] name, Entry entry) {}
 
-  /// Creates the table of the built-in commands and those of all plugins.
-  public CommandTable() {
-    this(true);
-  }
-
-  private CommandTable(boolean plugins) {
+  /// Creates a table of the data commands, the sessions' own commands, and those that `others`
+  /// adds.
+  public CommandTable(Consumer<CommandTable> others) {
     for (Command<Handler> command : DataCommands.all()) {
       register(command, command.handler()::run, Output.OnFailure.REPLACE);
     }
@@ -66,38 +65,19 @@ public final class CommandTable {
     TrackingCommands.addTo(this);
     Monitors.addTo(this);
     LatencyMonitor.addTo(this);
-    Transactions.addTo(this);
+    MultiExec.addTo(this);
     Scripting.addTo(this);
     Following.addTo(this);
-    Export.addTo(this);
     PubSub.addTo(this);
-    AclCommands.addTo(this);
-    ServerCommands.addTo(this);
-    Introspection.addTo(this);
-    PlainCommands.addTo(this);
-    StoreCommands.addTo(this);
     SqlCommands.addTo(this);
-    ClusterCommands.addTo(this);
+    others.accept(this);
     for (String container : List.copyOf(containers.keySet())) {
       add(container + "|help", 2, "", "Lists the subcommands.", (_, _) -> help(container));
     }
-    if (plugins) {
-      PluginCommands.addTo(this);
-    }
-  }
-
-  /// Returns a table without plugins.
-  public static CommandTable builtIn() {
-    return new CommandTable(false);
-  }
-
-  /// Adds a plugin's commands, or throws a `UsageException` that names it.
-  public void addPlugin(CommandPlugin plugin) {
-    PluginCommands.add(this, plugin);
   }
 
   /// Adds a command whose reply is valid even if its batch fails. See [Command#of].
-  void add(String usage, int arity, String traits, String summary, Action action) {
+  public void add(String usage, int arity, String traits, String summary, Action action) {
     register(
         Command.of(usage, arity, traits, Keys.NONE, summary, action),
         action,
@@ -105,7 +85,8 @@ public final class CommandTable {
   }
 
   /// Adds a command that reads or writes stored data.
-  void addStored(String usage, int arity, String traits, Keys keys, String summary, Action action) {
+  public void addStored(
+      String usage, int arity, String traits, Keys keys, String summary, Action action) {
     register(
         Command.of(usage, arity, traits, keys, summary, action), action, Output.OnFailure.REPLACE);
   }
@@ -115,7 +96,8 @@ public final class CommandTable {
         command, action, onFailure, command.handler() instanceof Handler || command.has(Flag.FAST));
   }
 
-  void register(Command<?> command, Action action, Output.OnFailure onFailure, boolean isShort) {
+  public void register(
+      Command<?> command, Action action, Output.OnFailure onFailure, boolean isShort) {
     Entry entry = new Entry(command, action, onFailure, new CommandStats(command.name()), isShort);
     if (entries.put(command.name(), entry) != null) {
       throw new IllegalArgumentException("duplicate command " + command.name());
@@ -125,7 +107,7 @@ public final class CommandTable {
     }
   }
 
-  static String container(String name) {
+  public static String container(String name) {
     return name.split("\\|", 2)[0];
   }
 
@@ -138,19 +120,19 @@ public final class CommandTable {
     return List.copyOf(new TreeMap<>(entries).values());
   }
 
-  @Nullable Entry named(String name) {
+  public @Nullable Entry named(String name) {
     return entries.get(name);
   }
 
-  List<Entry> subcommands(String name) {
+  public List<Entry> subcommands(String name) {
     return containers.getOrDefault(name, List.of());
   }
 
-  boolean contains(String name) {
+  public boolean contains(String name) {
     return entries.containsKey(name) || containers.containsKey(name);
   }
 
-  @Nullable Entry find(Args args) {
+  public @Nullable Entry find(Args args) {
     int hash = 0;
     byte[] name = args.get(0);
     for (int i = 0; i < Math.min(name.length, HASHED_BYTES); i++) {

@@ -3,7 +3,9 @@ package dev.varve.server.session;
 import dev.varve.server.auth.Logins;
 import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
+import dev.varve.server.command.Fields;
 import dev.varve.server.command.Numbers;
+import dev.varve.server.command.Texts;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
@@ -77,8 +79,8 @@ final class ConnectionCommands {
     return Reply.OK;
   }
 
-  private static Reply reset(Session session) {
-    session.service.transactions.discard(session);
+  private static Reply reset(ClientSession session) {
+    session.service.multiExec.discard(session);
     session.service.pubSub.unsubscribeAll(session);
     SqlCommands.close(session);
     session.service.tracking.disable(session);
@@ -113,7 +115,7 @@ final class ConnectionCommands {
 
   private static Reply login(Call call, String name, byte[] password, Supplier<Reply> onSuccess) {
     Service service = call.service;
-    Session session = call.session;
+    ClientSession session = call.session;
     User user = service.users.find(name);
     return call.offload(
         service.passwordWorker,
@@ -140,7 +142,7 @@ final class ConnectionCommands {
         || !now.passwordHashes().containsAll(checked.passwordHashes());
   }
 
-  static Reply refuse(Session session, String name, boolean limited) {
+  static Reply refuse(ClientSession session, String name, boolean limited) {
     Service service = session.service;
     service.stats().failedLogins.increment();
     service.denials.add(session, "auth", "AUTH", name);
@@ -157,7 +159,7 @@ final class ConnectionCommands {
   }
 
   private static Reply hello(Call call, Args args) {
-    Session session = call.session;
+    ClientSession session = call.session;
     boolean resp3 = args.size() == 1 ? session.resp3 : wantsResp3(args.get(1));
     int credentials = 0;
     String name = session.name;
@@ -188,7 +190,7 @@ final class ConnectionCommands {
     return version == 3;
   }
 
-  private static Reply greet(Session session, boolean resp3, String name) {
+  private static Reply greet(ClientSession session, boolean resp3, String name) {
     if (!session.loggedIn) {
       throw new CommandException(
           "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO"

@@ -1,12 +1,14 @@
 package dev.varve.server.session;
 
 import dev.varve.server.auth.Denial;
+import dev.varve.server.command.Fields;
 import dev.varve.server.command.Numbers;
+import dev.varve.server.command.Texts;
 import dev.varve.server.reply.Reply;
 import java.util.LinkedHashMap;
 
 /// The recent denials and failed logins that `ACL LOG` reports. Repeats share one entry.
-final class DenialLog {
+public final class DenialLog {
   private static final int ENTRIES_MAX = 128;
   private static final int OBJECT_BYTES_MAX = 256;
 
@@ -17,14 +19,14 @@ final class DenialLog {
   private final LinkedHashMap<Subject, Occurrences> entries = new LinkedHashMap<>();
   private long nextId;
 
-  void denied(Call call, Denial denial) {
+  public void denied(Call call, Denial denial) {
     call.service.stats().deniedCommands.increment();
     // Keys and channels stay out of the audit file: their names often hold tokens.
     call.session.audit("denied", call.entry.name(), denial.noun());
     add(call.session, denial.noun(), denial.object(), call.session.user);
   }
 
-  void add(Session session, String reason, String object, String user) {
+  void add(ClientSession session, String reason, String object, String user) {
     Subject subject =
         new Subject(
             reason,
@@ -46,11 +48,11 @@ final class DenialLog {
     }
   }
 
-  void clear() {
+  public void clear() {
     entries.clear();
   }
 
-  Reply newest(long count) {
+  public Reply newest(long count) {
     return Reply.array(
         entries.entrySet().stream()
             .limit(count)

@@ -1,5 +1,6 @@
 package dev.varve.server.session;
 
+import dev.varve.server.command.Texts;
 import java.net.InetSocketAddress;
 
 /// Logs the connections that the server closes for a limit. Beyond a rate, they are only counted in

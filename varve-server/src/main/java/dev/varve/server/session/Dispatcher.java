@@ -5,8 +5,10 @@ import dev.varve.server.auth.Denial;
 import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Command;
+import dev.varve.server.command.Errors;
 import dev.varve.server.command.Flag;
 import dev.varve.server.command.Streamable;
+import dev.varve.server.command.Texts;
 import dev.varve.server.config.Setting;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
@@ -29,24 +31,24 @@ final class Dispatcher {
   private static final Reply QUEUED = new Reply.Simple("QUEUED");
 
   private final Service service;
-  private final Set<Session> paused = new HashSet<>();
+  private final Set<ClientSession> paused = new HashSet<>();
   private long clockReadAt;
   private long clockMillis;
   private volatile long pausedUntil;
   private boolean pausesReads;
-  private @Nullable Session running;
+  private @Nullable ClientSession running;
 
   Dispatcher(Service service) {
     this.service = service;
   }
 
   /// Returns the session whose command is being evaluated, or null.
-  @Nullable Session running() {
+  @Nullable ClientSession running() {
     return running;
   }
 
   /// Returns whether a request may run so long, or wait, that an event loop must not run it.
-  static boolean isSlow(Session session, CommandTable.@Nullable Entry entry) {
+  static boolean isSlow(ClientSession session, CommandTable.@Nullable Entry entry) {
     if (entry == null || entry.isShort()) {
       return false;
     }
@@ -60,7 +62,7 @@ final class Dispatcher {
   /// @param entry what [CommandTable#find] returns for `args`
   /// @param began the [System#nanoTime] of a moment ago, or 0
   /// @return the same for the next request, which saves a pipeline most readings of the clock
-  long dispatch(Session session, CommandTable.@Nullable Entry entry, Args args, long began) {
+  long dispatch(ClientSession session, CommandTable.@Nullable Entry entry, Args args, long began) {
     long bytes = RequestParser.size(args);
     Fetch fetch = session.fetch;
     session.fetch = null;
@@ -101,7 +103,8 @@ final class Dispatcher {
   }
 
   /// Returns the call, or null after replying why it may not run.
-  private @Nullable Call admit(Session session, CommandTable.@Nullable Entry entry, Args args) {
+  private @Nullable Call admit(
+      ClientSession session, CommandTable.@Nullable Entry entry, Args args) {
     try {
       if (entry == null) {
         if (args.is(0, "post") || args.is(0, "host:")) {
@@ -121,7 +124,7 @@ final class Dispatcher {
   }
 
   private void check(Call call) {
-    Session session = call.session;
+    ClientSession session = call.session;
     Command<?> command = call.entry.command();
     if (!command.accepts(call.args.size())) {
       throw CommandException.arity(command.name());
@@ -174,7 +177,8 @@ final class Dispatcher {
     }
   }
 
-  private void reject(Session session, CommandTable.@Nullable Entry entry, CommandException error) {
+  private void reject(
+      ClientSession session, CommandTable.@Nullable Entry entry, CommandException error) {
     Reply reply = error.reply();
     if (session.multi != null) {
       session.multi.broken = true;
@@ -182,8 +186,8 @@ final class Dispatcher {
     if (entry != null) {
       entry.stats().recordRejection();
       if (entry.name().equals("exec")) {
-        service.transactions.discard(session);
-        reply = Routing.isRedirection(reply) ? reply : Transactions.aborted(reply);
+        service.multiExec.discard(session);
+        reply = Routing.isRedirection(reply) ? reply : MultiExec.aborted(reply);
       }
     }
     session.reply(reply, Output.OnFailure.KEEP);
@@ -224,7 +228,7 @@ final class Dispatcher {
 
   /// Runs a command outside a transaction. Any failure undoes it and becomes its reply.
   Reply runAlone(Call call) {
-    Session outer = running;
+    ClientSession outer = running;
     running = call.session;
     try {
       return run(call, millisAt(call.began));
@@ -408,7 +412,7 @@ final class Dispatcher {
     pausedUntil = 0;
     pausesReads = false;
     paused.clear();
-    service.sessions.values().forEach(Session::schedule);
+    service.sessions.values().forEach(ClientSession::schedule);
   }
 
   /// Returns whether `CLIENT PAUSE` is in effect. Any thread may ask.
@@ -424,7 +428,7 @@ final class Dispatcher {
     return pausedUntil != 0;
   }
 
-  boolean isPaused(Session session, Args args) {
+  boolean isPaused(ClientSession session, Args args) {
     if (service.routing != null && service.routing.holds(session, args)) {
       return true;
     }
@@ -438,10 +442,10 @@ final class Dispatcher {
 
   /// Counts the clients that `CLIENT PAUSE` holds back.
   long pausedClients() {
-    return paused.stream().filter(Session::isOpen).count();
+    return paused.stream().filter(ClientSession::isOpen).count();
   }
 
-  private boolean pauses(Session session, CommandTable.Entry entry, Args args) {
+  private boolean pauses(ClientSession session, CommandTable.Entry entry, Args args) {
     if (entry.name().equals("client|unpause")) {
       return false;
     }

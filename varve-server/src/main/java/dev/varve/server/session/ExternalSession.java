@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.server.auth.Logins;
 import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
+import dev.varve.server.command.Texts;
 import dev.varve.server.config.Setting;
 import dev.varve.server.sql.Principal;
 import dev.varve.server.sql.SessionState;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @threads one at a time; methods may block
 public final class ExternalSession implements AutoCloseable {
   private final Service service;
-  private final Session session;
+  private final ClientSession session;
   private final CommandTable.Entry entry;
   private int roleId;
 

@@ -76,7 +76,7 @@ final class Fetch {
     }
   }
 
-  private void run(CacheMiss miss, Session session) {
+  private void run(CacheMiss miss, ClientSession session) {
     try {
       miss.fetch();
     } finally {

@@ -2,9 +2,11 @@ package dev.varve.server.session;
 
 import dev.varve.kv.UsageException;
 import dev.varve.server.command.Args;
+import dev.varve.server.command.Fields;
 import dev.varve.server.command.Flag;
 import dev.varve.server.command.Keys;
 import dev.varve.server.command.Numbers;
+import dev.varve.server.command.Texts;
 import dev.varve.server.command.dump.RdbReader;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.datatype.Databases;
@@ -22,7 +24,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// `REPLICAOF`: while the server follows another, only that one changes the Redis data.
-final class Following implements SourceLink.Destination {
+public final class Following implements SourceLink.Destination {
   private static final String READ_ONLY = "READONLY You can't write against a read only replica.";
 
   /// Commands that read the clock, unless they name an absolute time.
@@ -35,7 +37,7 @@ final class Following implements SourceLink.Destination {
   private volatile @Nullable SourceLink link;
 
   /// Runs the source's commands. It is no client, so no limit or permission applies.
-  private @Nullable Session session;
+  private @Nullable ClientSession session;
 
   Following(Service service) {
     this.service = service;
@@ -129,7 +131,7 @@ final class Following implements SourceLink.Destination {
     start();
   }
 
-  boolean runsIn(Session other) {
+  boolean runsIn(ClientSession other) {
     return other == session;
   }
 
@@ -189,7 +191,7 @@ final class Following implements SourceLink.Destination {
     }
     if (session == null) {
       InetSocketAddress nowhere = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-      session = new Session(service, 0, new Silence(), nowhere, nowhere);
+      session = new ClientSession(service, 0, new Silence(), nowhere, nowhere);
       session.repliesToSkip = Long.MAX_VALUE;
     }
     session.database = database;
@@ -239,7 +241,7 @@ final class Following implements SourceLink.Destination {
   }
 
   /// Returns the reply to `ROLE`.
-  Reply role() {
+  public Reply role() {
     SourceLink open = link;
     return open == null
         ? service.topology().role()

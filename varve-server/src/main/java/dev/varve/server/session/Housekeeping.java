@@ -130,7 +130,7 @@ final class Housekeeping implements AutoCloseable {
     }
   }
 
-  private void checkTimeouts(Session session, long now) {
+  private void checkTimeouts(ClientSession session, long now) {
     long idle = session.isIdle() ? TimeUnit.NANOSECONDS.toMillis(now - session.activeAt) : 0;
     if (idle > PAGER_IDLE_MILLIS) {
       session.closePager();

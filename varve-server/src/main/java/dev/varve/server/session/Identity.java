@@ -1,6 +1,7 @@
 package dev.varve.server.session;
 
 import dev.varve.server.auth.User;
+import dev.varve.server.command.Texts;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +49,7 @@ public final class Identity {
   }
 
   /// Logs a session in, or out if the credentials no longer hold. Runs on the shard's thread.
-  boolean applyTo(Session session) {
+  boolean applyTo(ClientSession session) {
     session.loggedIn = isValid(service.users.find(user.name()));
     if (session.loggedIn) {
       session.user = user.name();

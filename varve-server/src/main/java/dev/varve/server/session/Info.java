@@ -1,11 +1,17 @@
 package dev.varve.server.session;
 
 import dev.varve.kv.StoreStats;
+import dev.varve.server.command.Fields;
+import dev.varve.server.command.Texts;
 import dev.varve.server.config.Setting;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.maintenance.Maintenance;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.script.Engine;
+import dev.varve.server.stats.CommandStats;
+import dev.varve.server.stats.Durations;
+import dev.varve.server.stats.ProcessUsage;
+import dev.varve.server.stats.ServerStats;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -25,7 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// The sections of `INFO`.
-final class Info {
+public final class Info {
   /// The release of Redis whose behavior clients may expect.
   static final String REDIS_VERSION = Engine.REDIS_VERSION;
 
@@ -45,7 +51,7 @@ final class Info {
     this.service = service;
   }
 
-  Reply render(Session session, List<String> requested) {
+  public Reply render(ClientSession session, List<String> requested) {
     Map<String, Supplier<Fields>> sections = new LinkedHashMap<>();
     sections.put("Server", () -> server(session));
     sections.put("Clients", this::clients);
@@ -75,7 +81,7 @@ final class Info {
     return new Reply.Verbatim(text.toString());
   }
 
-  private Fields server(Session session) {
+  private Fields server(ClientSession session) {
     Duration uptime = Duration.ofNanos(System.nanoTime() - startedAt);
     return new Fields()
         .put("redis_version", REDIS_VERSION)
@@ -109,7 +115,7 @@ final class Info {
             service.sessions.values().stream().filter(each -> each.subscriptions > 0).count())
         .put(
             "watching_clients",
-            service.transactions.watchers()
+            service.multiExec.watchers()
                 + service.sessions.values().stream().filter(each -> !each.stamps.isEmpty()).count())
         .put("clients_in_timeout_table", service.blocking.timed())
         .put("total_blocking_keys", service.blocking.keys())
@@ -138,7 +144,7 @@ final class Info {
     var _ = usedBytes();
   }
 
-  void resetStatistics() {
+  public void resetStatistics() {
     service.stats().reset();
     service.lookups.hits = 0;
     service.lookups.misses = 0;
@@ -175,7 +181,7 @@ final class Info {
   }
 
   /// Returns the reply of `MEMORY STATS`.
-  Reply memoryStatistics() {
+  public Reply memoryStatistics() {
     long used = usedBytes();
     Fields fields =
         new Fields()
@@ -210,7 +216,7 @@ final class Info {
   }
 
   /// Returns the Unix time up to which all writes are synced.
-  long syncedUntil() {
+  public long syncedUntil() {
     return Instant.now()
         .minusNanos(service.store().stats().log().unsyncedAgeNanos())
         .getEpochSecond();

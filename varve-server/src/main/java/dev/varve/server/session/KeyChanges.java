@@ -10,7 +10,7 @@ import dev.varve.server.shard.Shard;
 record KeyChanges(Service service, Shard shard) implements KeyListener {
   @Override
   public void changed(int database, byte[] key) {
-    service.transactions.changed(database, key);
+    service.multiExec.changed(database, key);
     service.blocking.changed(database, key);
     if (database != Databases.INTERNAL) {
       service.tracking.changed(shard, key);
@@ -19,7 +19,7 @@ record KeyChanges(Service service, Shard shard) implements KeyListener {
 
   @Override
   public void replaced(int database) {
-    service.transactions.replaced(database);
+    service.multiExec.replaced(database);
     service.blocking.replaced(database);
     service.tracking.replaced(shard);
   }

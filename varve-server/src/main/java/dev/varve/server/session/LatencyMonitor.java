@@ -1,9 +1,13 @@
 package dev.varve.server.session;
 
 import dev.varve.server.command.Args;
+import dev.varve.server.command.Fields;
+import dev.varve.server.command.Texts;
 import dev.varve.server.config.Setting;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.stats.CommandStats;
+import dev.varve.server.stats.Durations;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -21,7 +21,7 @@ public final class LocalSession implements AutoCloseable {
   private final Queue<CompletableFuture<Reply>> pending = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final @Nullable Identity identity;
-  private final Session session;
+  private final ClientSession session;
 
   LocalSession(Service service, InetSocketAddress remote, @Nullable Identity identity) {
     this.identity = identity;

@@ -21,7 +21,7 @@ final class Lookahead {
 
   /// Announces the keys of the next requests or, if they share one, their members. Returns how many
   /// requests that covers.
-  int announce(Session session, Iterable<Args> requests) {
+  int announce(ClientSession session, Iterable<Args> requests) {
     if (session.multi != null || (service.partitions != null && service.partitions.isSharded())) {
       return keys.length;
     }

@@ -17,7 +17,7 @@ final class Monitors {
   /// A longer argument is cut, so that one large value does not disconnect the monitors.
   private static final int ARGUMENT_BYTES_MAX = 64 << 10;
 
-  private final Set<Session> sessions = new CopyOnWriteArraySet<>();
+  private final Set<ClientSession> sessions = new CopyOnWriteArraySet<>();
 
   static void addTo(CommandTable table) {
     table.add(
@@ -35,11 +35,11 @@ final class Monitors {
     return sessions.isEmpty();
   }
 
-  boolean contains(Session session) {
+  boolean contains(ClientSession session) {
     return sessions.contains(session);
   }
 
-  void remove(Session session) {
+  void remove(ClientSession session) {
     sessions.remove(session);
   }
 
@@ -66,7 +66,7 @@ final class Monitors {
       quote(isSecret(call, i) ? "(redacted)".getBytes(ISO_8859_1) : args.get(i), line);
     }
     Reply reply = new Reply.Simple(line.toString());
-    for (Session session : sessions) {
+    for (ClientSession session : sessions) {
       if (session == call.session) {
         call.shard().view().defer(line.length(), () -> showOwn(session, reply));
       } else {
@@ -76,7 +76,7 @@ final class Monitors {
   }
 
   /// A monitor sees its own command after the reply, unless that command ended the monitoring.
-  private void showOwn(Session session, Reply line) {
+  private void showOwn(ClientSession session, Reply line) {
     if (sessions.contains(session)) {
       session.send(line, Output.OnFailure.KEEP, null);
     }

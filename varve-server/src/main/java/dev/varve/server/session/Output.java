@@ -1,5 +1,6 @@
 package dev.varve.server.session;
 
+import dev.varve.server.command.Errors;
 import dev.varve.server.command.Listing;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.CommitFailure;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Consecutive replies of one session that wait for the same batch.
 public final class Output {
   /// What happens to a reply if its batch fails.
-  enum OnFailure {
+  public enum OnFailure {
     KEEP,
     REPLACE,
     DROP

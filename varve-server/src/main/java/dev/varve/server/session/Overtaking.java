@@ -76,7 +76,7 @@ final class Overtaking {
     add(declared);
     declared = List.of();
     boolean any = false;
-    for (Session session : service.sessions.values()) {
+    for (ClientSession session : service.sessions.values()) {
       if (session.loggedIn && session.multi == null) {
         any |= session.evaluateWhile(args -> admits(session, args));
       }
@@ -87,7 +87,7 @@ final class Overtaking {
     return any;
   }
 
-  private boolean admits(Session session, Args args) {
+  private boolean admits(ClientSession session, Args args) {
     CommandTable.Entry entry = service.commands.find(args);
     if (entry == null || !entry.isShort() || INDIRECT.contains(entry.name())) {
       return false;

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A scan or change feed that a session reads in pages. Used by one thread at a time.
-interface Pager extends AutoCloseable {
+public interface Pager extends AutoCloseable {
   /// A page ends with the item that takes it past this size.
   int PAGE_BYTES = 256 << 10;
 

@@ -4,6 +4,7 @@ import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Command;
 import dev.varve.server.command.Flag;
+import dev.varve.server.command.FrozenContext;
 import dev.varve.server.command.Handler;
 import dev.varve.server.command.Keys;
 import dev.varve.server.datatype.Databases;
@@ -42,7 +43,7 @@ public final class ParallelReader {
 
   /// Answers and removes the reads at the start of `requests`, if they would otherwise wait. If it
   /// returns true, the caller must call [#release] before it next waits for input.
-  public boolean answer(Session session, Deque<Args> requests) {
+  public boolean answer(ClientSession session, Deque<Args> requests) {
     if (!service.shard.isBusy()
         || !session.isBetweenPlainCommands()
         || !isAllowed()
@@ -71,7 +72,7 @@ public final class ParallelReader {
       return false;
     }
     service.readTallies.add(tally);
-    session.outbox.sendWhen(source.durable, output, began);
+    session.replies.sendWhen(source.durable, output, began);
     return true;
   }
 
@@ -88,7 +89,7 @@ public final class ParallelReader {
         && (script == null || script.millis() < Busy.QUIET_MILLIS);
   }
 
-  private @Nullable Call admit(Session session, Args args) {
+  private @Nullable Call admit(ClientSession session, Args args) {
     CommandTable.Entry entry = service.commands.find(args);
     if (entry == null) {
       return null;
@@ -108,7 +109,7 @@ public final class ParallelReader {
   }
 
   private void read(
-      Session session,
+      ClientSession session,
       Deque<Args> requests,
       Databases databases,
       Output output,

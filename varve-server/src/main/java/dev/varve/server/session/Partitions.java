@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 public final class Partitions implements Host {
   private static final long CACHE_BYTES_MAX = 64 << 20;
 
-  final Partition first;
-  final Coordinator coordinator;
+  public final Partition first;
+  public final Coordinator coordinator;
   private final Service service;
   private final Sharding sharding;
   private final Map<Integer, Partition> byId = new ConcurrentHashMap<>();
@@ -146,12 +146,12 @@ public final class Partitions implements Host {
     return byId.values();
   }
 
-  List<Partition> led() {
+  public List<Partition> led() {
     return all().stream().filter(Partition::leads).toList();
   }
 
   /// Returns whether keys may be in other shards than the first.
-  boolean isSharded() {
+  public boolean isSharded() {
     return sharding.isSharded();
   }
 

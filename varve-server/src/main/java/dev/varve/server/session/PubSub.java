@@ -3,6 +3,7 @@ package dev.varve.server.session;
 import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Keys;
+import dev.varve.server.command.Texts;
 import dev.varve.server.datatype.DatabaseKey;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
@@ -17,7 +18,7 @@ import java.util.function.BiConsumer;
 
 /// Subscriptions and their commands. A message is released with its batch, so it never overtakes a
 /// write that preceded it.
-final class PubSub {
+public final class PubSub {
   private static final int NAME_BYTES_MAX = 4096;
 
   /// A namespace of subscriptions, with the prefix of its commands.
@@ -35,7 +36,7 @@ final class PubSub {
     }
   }
 
-  private record Delivery(Session to, Reply message) {}
+  private record Delivery(ClientSession to, Reply message) {}
 
   private final Map<Kind, SessionIndex<String>> indexes = new EnumMap<>(Kind.class);
   private final List<Delivery> published = new ArrayList<>();
@@ -109,7 +110,7 @@ final class PubSub {
     return name;
   }
 
-  private Reply subscribe(Kind kind, Session session, List<String> names) {
+  private Reply subscribe(Kind kind, ClientSession session, List<String> names) {
     names.forEach(PubSub::checked);
     List<Reply> confirmations = new ArrayList<>();
     for (String name : names) {
@@ -119,7 +120,7 @@ final class PubSub {
     return new Reply.Sequence(confirmations);
   }
 
-  private Reply unsubscribe(Kind kind, Session session, List<String> names) {
+  private Reply unsubscribe(Kind kind, ClientSession session, List<String> names) {
     List<Reply> confirmations = new ArrayList<>();
     for (String name : names.isEmpty() ? List.copyOf(index(kind).keysOf(session)) : names) {
       session.subscriptions -= index(kind).remove(name, session) ? 1 : 0;
@@ -130,7 +131,7 @@ final class PubSub {
         : new Reply.Sequence(confirmations);
   }
 
-  private Reply confirmation(Kind kind, String action, Reply name, Session session) {
+  private Reply confirmation(Kind kind, String action, Reply name, ClientSession session) {
     int sharded = index(Kind.SHARD).keysOf(session).size();
     return new Reply.Push(
         Texts.items(
@@ -139,13 +140,13 @@ final class PubSub {
             kind == Kind.SHARD ? sharded : session.subscriptions - sharded));
   }
 
-  void unsubscribeAll(Session session) {
+  void unsubscribeAll(ClientSession session) {
     indexes.values().forEach(index -> index.removeAll(session));
     session.subscriptions = 0;
   }
 
   /// Returns whether `user` may hold all subscriptions of the session.
-  boolean permits(User user, Session session) {
+  public boolean permits(User user, ClientSession session) {
     return Arrays.stream(Kind.values())
         .allMatch(
             kind ->
@@ -179,7 +180,7 @@ final class PubSub {
   }
 
   private void address(
-      Kind kind, String channel, byte[] message, BiConsumer<Session, Reply> sender) {
+      Kind kind, String channel, byte[] message, BiConsumer<ClientSession, Reply> sender) {
     Reply payload = Reply.bulk(message);
     address(index(kind).sessionsOf(channel), sender, kind.prefix + "message", channel, payload);
     if (kind == Kind.CHANNEL) {
@@ -200,7 +201,7 @@ final class PubSub {
   }
 
   private static void address(
-      Set<Session> receivers, BiConsumer<Session, Reply> sender, Object... parts) {
+      Set<ClientSession> receivers, BiConsumer<ClientSession, Reply> sender, Object... parts) {
     if (!receivers.isEmpty()) {
       Reply message = new Reply.Push(Texts.items(parts));
       receivers.forEach(receiver -> sender.accept(receiver, message));

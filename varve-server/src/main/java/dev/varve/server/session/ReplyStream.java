@@ -1,10 +1,12 @@
 package dev.varve.server.session;
 
+import dev.varve.server.command.FrozenContext;
 import dev.varve.server.command.Listing;
 import dev.varve.server.command.Streamable;
 import dev.varve.server.config.Setting;
 import dev.varve.server.datatype.Database;
 import dev.varve.server.datatype.Databases;
+import dev.varve.server.flow.Buffers;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.FrozenView;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// A large reply that is read from a snapshot, page by page, as the client receives it.
 ///
 /// @threads one at a time
-final class ReplyStream implements AutoCloseable {
+public final class ReplyStream implements AutoCloseable {
   /// A reply streams if holding it would take more memory than this.
   private static final long WHOLE_BYTES_MAX = 1 << 20;
 
@@ -73,7 +75,7 @@ final class ReplyStream implements AutoCloseable {
   }
 
   /// Takes a snapshot, and sets [Call#stream] to what `lister` makes of it on another thread.
-  static void open(Call call, BiFunction<View, Databases, Listing> lister) {
+  public static void open(Call call, BiFunction<View, Databases, Listing> lister) {
     long now = call.db().now();
     call.shard().view().proceed();
     call.shard().submit();

@@ -43,12 +43,28 @@ final class Routing {
   private static final Set<String> LOCAL =
       Set.of("config|set", "acl|getuser", "acl|list", "acl|users", "acl|save");
 
+  /// The administrative commands that only the leader of shard 0 can run.
+  private static final Set<String> FOR_THE_LEADER =
+      Set.of(
+          "cluster|forget",
+          "cluster|promote",
+          "cluster|transfer",
+          "cluster|checksums",
+          "cluster|rebalance",
+          "cluster|migrate",
+          "cluster|cancel",
+          "cluster|migrationrate",
+          "cluster|backup",
+          "cluster|backups",
+          "cluster|prune",
+          "cluster|recover");
+
   final Cluster cluster;
   private final Service service;
   private final Partitions partitions;
   private final Sharding sharding;
   private final Table messages;
-  private final Set<Session> held = new LinkedHashSet<>();
+  private final Set<ClientSession> held = new LinkedHashSet<>();
   private final Map<Integer, Long> leaderSeenAt = new HashMap<>();
 
   /// The discards of each shard that this node led at the last tick.
@@ -70,7 +86,7 @@ final class Routing {
   }
 
   /// Returns whether the session's next command must wait. Precedes every [#check].
-  boolean holds(Session session, Args args) {
+  boolean holds(ClientSession session, Args args) {
     CommandTable.Entry entry = service.commands.find(args);
     route =
         entry == null || !session.loggedIn || !entry.command().accepts(args.size())
@@ -143,15 +159,15 @@ final class Routing {
   static boolean isReplicated(CommandTable.Entry entry) {
     return entry.onFailure() == Output.OnFailure.REPLACE
         ? !LOCAL.contains(entry.name())
-        : ClusterCommands.needsLeader(entry.name());
+        : FOR_THE_LEADER.contains(entry.name());
   }
 
-  private Route decide(Session session, CommandTable.Entry entry, Args args) {
+  private Route decide(ClientSession session, CommandTable.Entry entry, Args args) {
     if (!isReplicated(entry)) {
       return Route.ANYWHERE;
     }
     boolean exec = entry.name().equals("exec");
-    Transactions.Multi multi = session.multi;
+    MultiExec.Multi multi = session.multi;
     boolean sharded = partitions.isSharded();
     if (exec ? multi == null : multi != null && sharded) {
       return Route.ANYWHERE;
@@ -196,7 +212,7 @@ final class Routing {
   }
 
   /// A script runs in the shard of its keys, or without keys in one that this node leads.
-  private Route decideScript(Session session, List<byte[]> keys, boolean stale) {
+  private Route decideScript(ClientSession session, List<byte[]> keys, boolean stale) {
     if (session.requestId != null) {
       session.requestId = null;
       return new Route.Refused("ERR a script cannot have a request id");
@@ -211,7 +227,7 @@ final class Routing {
     return partitions.led().stream().mapToInt(Partition::id).min().orElse(0);
   }
 
-  private Route decideExec(Session session, Transactions.Multi multi, boolean sharded) {
+  private Route decideExec(ClientSession session, MultiExec.Multi multi, boolean sharded) {
     List<byte[]> keys = new ArrayList<>();
     session.stamps.keySet().forEach(key -> keys.add(key.key()));
     boolean stale = true;
@@ -251,7 +267,7 @@ final class Routing {
         : found;
   }
 
-  private static boolean allowsStale(Session session, CommandTable.Entry entry) {
+  private static boolean allowsStale(ClientSession session, CommandTable.Entry entry) {
     return session.staleReads
         && entry.command().has(Flag.READONLY)
         && !entry.command().has(Flag.BLOCKING);
@@ -325,7 +341,7 @@ final class Routing {
 
   void resumeHeld() {
     if (!held.isEmpty()) {
-      held.forEach(Session::schedule);
+      held.forEach(ClientSession::schedule);
       held.clear();
     }
   }
@@ -371,7 +387,7 @@ final class Routing {
     led = now;
   }
 
-  private void recheck(Session session) {
+  private void recheck(ClientSession session) {
     User user = service.users.find(session.user);
     if (user == null || (session.subscriptions > 0 && !service.pubSub.permits(user, session))) {
       session.kill(null);

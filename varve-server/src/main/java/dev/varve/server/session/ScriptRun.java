@@ -87,7 +87,7 @@ final class ScriptRun implements Caller {
   /// Runs the script. An exception means that the caller must undo its writes.
   Reply execute(List<byte[]> arguments) {
     checkFlags();
-    Session session = outer.session;
+    ClientSession session = outer.session;
     int database = session.database;
     int published = service.pubSub.mark();
     try {

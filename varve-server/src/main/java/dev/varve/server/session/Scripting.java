@@ -1,6 +1,7 @@
 package dev.varve.server.session;
 
 import dev.varve.server.command.Args;
+import dev.varve.server.command.Fields;
 import dev.varve.server.command.Flag;
 import dev.varve.server.command.Keys;
 import dev.varve.server.command.Numbers;
@@ -13,18 +14,19 @@ import dev.varve.server.script.Program;
 import dev.varve.server.script.ScriptCache;
 import dev.varve.server.script.ScriptFlag;
 import dev.varve.server.script.StoredLibraries;
+import java.util.Collection;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// `EVAL`, `FCALL` and their relatives, and `SCRIPT`.
-final class Scripting {
+public final class Scripting {
   private static final Set<String> WRITING = Set.of("eval", "evalsha", "fcall");
   private static final Set<String> READING = Set.of("eval_ro", "evalsha_ro", "fcall_ro");
 
   final Engine engine;
   final ScriptCache cache;
-  final Functions functions;
+  public final Functions functions;
   final Busy busy;
   final ScriptMessages messages = new ScriptMessages();
   volatile @Nullable ScriptRun running;
@@ -79,7 +81,6 @@ final class Scripting {
         traits + " allow_busy",
         "Stops the running script and undoes its writes.",
         (call, _) -> call.service.scripting.kill(false));
-    FunctionCommands.addTo(table);
   }
 
   private static void addRunner(CommandTable table, String name, String subject, String summary) {
@@ -155,7 +156,7 @@ final class Scripting {
     }
   }
 
-  Reply kill(boolean function) {
+  public Reply kill(boolean function) {
     ScriptRun run = running;
     if (run == null) {
       return Reply.error("NOTBUSY No scripts in execution right now.");
@@ -164,5 +165,31 @@ final class Scripting {
     }
     run.killed = true;
     return Reply.OK;
+  }
+
+  public Reply statistics() {
+    ScriptRun run = running;
+    if (run != null && !run.program.function()) {
+      return Busy.refusal(run);
+    }
+    Collection<Functions.Library> libraries = functions.all();
+    Fields counts =
+        new Fields()
+            .put("libraries_count", libraries.size())
+            .put(
+                "functions_count",
+                libraries.stream().mapToInt(library -> library.functions().size()).sum());
+    return new Fields()
+        .put(
+            "running_script",
+            run == null
+                ? Reply.NULL
+                : new Fields()
+                    .put("name", run.program.name())
+                    .put("command", Reply.bulks(run.outer.args.from(0)))
+                    .put("duration_ms", run.millis())
+                    .toMap())
+        .put("engines", new Fields().put("LUA", counts.toMap()).toMap())
+        .toMap();
   }
 }

@@ -10,11 +10,14 @@ import dev.varve.server.auth.Users;
 import dev.varve.server.cluster.Cluster;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
+import dev.varve.server.cluster.SiteStatus;
+import dev.varve.server.cluster.Topology;
 import dev.varve.server.config.EvictionPolicy;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.datatype.Accesses;
 import dev.varve.server.datatype.Databases;
+import dev.varve.server.flow.Buffers;
 import dev.varve.server.forward.Tunnels;
 import dev.varve.server.maintenance.Maintenance;
 import dev.varve.server.partition.Partition;
@@ -23,6 +26,8 @@ import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.Shard;
 import dev.varve.server.shard.Vitals;
 import dev.varve.server.sql.SqlService;
+import dev.varve.server.stats.Lookups;
+import dev.varve.server.stats.ServerStats;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,21 +41,22 @@ import org.jspecify.annotations.Nullable;
 
 /// Everything that sessions share. Listeners open sessions here.
 ///
-/// @threads the public methods are safe
+/// @threads the public methods are safe unless they say otherwise; the public fields are for
+///   commands, on the shard's thread
 public final class Service implements AutoCloseable {
   private static final long CACHE_BYTES_MAX = 256 << 20;
   private static final long ACCESSES_BYTES_MAX = 128 << 20;
 
-  final Shard shard;
+  public final Shard shard;
   final Databases databases;
-  final Users users;
+  public final Users users;
   final Logins logins;
   final AuditLog audit;
-  final SqlService sql;
+  public final SqlService sql;
   final Buffers buffers;
-  final Scripting scripting;
-  final Following following;
-  final @Nullable Partitions partitions;
+  public final Scripting scripting;
+  public final Following following;
+  public final @Nullable Partitions partitions;
   final @Nullable Routing routing;
   final @Nullable Spreading spreading;
   final Accesses accesses =
@@ -62,24 +68,23 @@ public final class Service implements AutoCloseable {
 
   final Notifications notifications = new Notifications(this);
   final Tracking tracking = new Tracking(this);
-  final Hints hints = new Hints();
   final Monitors monitors = new Monitors();
   final LatencyMonitor latency = new LatencyMonitor(this);
   final Disconnections disconnections = new Disconnections();
-  final CommandTable commands = new CommandTable();
+  public final CommandTable commands;
   final Dispatcher dispatcher = new Dispatcher(this);
   final ReadTallies readTallies = new ReadTallies(this);
   final Lookahead lookahead = new Lookahead(this);
-  final Transactions transactions = new Transactions();
+  final MultiExec multiExec = new MultiExec();
   final Blocking blocking = new Blocking(this);
-  final PubSub pubSub = new PubSub();
-  final SlowLog slowLog = new SlowLog();
-  final DenialLog denials = new DenialLog();
-  final Info info = new Info(this);
-  final Map<Long, Session> sessions = new LinkedHashMap<>();
-  final ExecutorService passwordWorker =
+  public final PubSub pubSub = new PubSub();
+  public final SlowLog slowLog = new SlowLog();
+  public final DenialLog denials = new DenialLog();
+  public final Info info = new Info(this);
+  public final Map<Long, ClientSession> sessions = new LinkedHashMap<>();
+  public final ExecutorService passwordWorker =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("varve-login").factory());
-  final ExecutorService readWorkers =
+  public final ExecutorService readWorkers =
       Executors.newFixedThreadPool(
           Math.max(4, Runtime.getRuntime().availableProcessors()),
           Thread.ofPlatform().name("varve-reader-", 0).factory());
@@ -94,19 +99,21 @@ public final class Service implements AutoCloseable {
   private final Store store;
   private final Maintenance maintenance;
   private final Housekeeping housekeeping;
-  private final ServerStats stats =
-      new ServerStats(commands.entries().stream().map(CommandTable.Entry::stats).toList());
+  private final ServerStats stats;
   private final AtomicLong sessionIds = new AtomicLong();
   private final CompletableFuture<Boolean> stopRequest = new CompletableFuture<>();
   private volatile ServerConfig config;
 
-  /// Opens the server's tables in `store`. No thread runs until [#start].
-  public Service(Store store, ServerConfig config, Committer committer) {
-    this(store, config, committer, null);
-  }
-
-  /// Opens the tables of a cluster's node, or of a standalone server if `cluster` is null.
-  public Service(Store store, ServerConfig config, Committer committer, @Nullable Cluster cluster) {
+  /// Opens the tables of a cluster's node, or of a standalone server if `cluster` is null. No
+  /// thread runs until [#start].
+  public Service(
+      Store store,
+      ServerConfig config,
+      CommandTable commands,
+      Committer committer,
+      @Nullable Cluster cluster) {
+    this.commands = commands;
+    stats = new ServerStats(commands.entries().stream().map(CommandTable.Entry::stats).toList());
     this.store = store;
     this.config = config;
     long clientBytes = config.number(Setting.MAX_CLIENT_BUFFER);
@@ -181,7 +188,8 @@ public final class Service implements AutoCloseable {
   /// Opens a session.
   ///
   /// @throws CommandException if there are `max-clients` already
-  public Session open(Transport transport, InetSocketAddress remote, InetSocketAddress local) {
+  public ClientSession open(
+      Transport transport, InetSocketAddress remote, InetSocketAddress local) {
     if (stats.connectedClients.incrementAndGet() > config.number(Setting.MAX_CLIENTS)) {
       stats.connectedClients.decrementAndGet();
       stats.rejectedConnections.increment();
@@ -189,13 +197,14 @@ public final class Service implements AutoCloseable {
       throw CommandException.error("max number of clients reached");
     }
     stats.acceptedConnections.increment();
-    Session session = new Session(this, sessionIds.incrementAndGet(), transport, remote, local);
+    ClientSession session =
+        new ClientSession(this, sessionIds.incrementAndGet(), transport, remote, local);
     scripting.busy.arriving.add(session);
     shard.execute(scripting.busy::admit);
     return session;
   }
 
-  /// Commits the requests that the calling thread has run through [Session#evaluate].
+  /// Commits the requests that the calling thread has run through [ClientSession#evaluate].
   public void endRound() {
     shard.endRound();
   }
@@ -220,6 +229,16 @@ public final class Service implements AutoCloseable {
     return partitions == null ? null : partitions.sharding().layout();
   }
 
+  /// Returns the cluster, or null for a standalone server.
+  public @Nullable Cluster cluster() {
+    return routing == null ? null : routing.cluster;
+  }
+
+  /// Returns the last known state of replication between sites, without blocking.
+  public SiteStatus lastSiteStatus() {
+    return routing == null ? SiteStatus.STANDALONE : routing.cluster.sites().lastStatus();
+  }
+
   /// Returns this node's shards, or null for a standalone server.
   public @Nullable Partitions partitions() {
     return partitions;
@@ -235,7 +254,7 @@ public final class Service implements AutoCloseable {
     return own;
   }
 
-  Topology topology() {
+  public Topology topology() {
     return new Topology(replicas(), partitions == null ? List.of() : partitions.sharding().slots());
   }
 
@@ -256,7 +275,8 @@ public final class Service implements AutoCloseable {
     return config;
   }
 
-  void reconfigure(ServerConfig changed) {
+  /// Applies changed settings. Call it on the shard's thread.
+  public void reconfigure(ServerConfig changed) {
     config = changed;
     notifications.configure(changed.text(Setting.NOTIFY_KEYSPACE_EVENTS));
     accesses.use(EvictionPolicy.of(changed), System.currentTimeMillis());
@@ -333,7 +353,7 @@ public final class Service implements AutoCloseable {
   /// Stops evaluating requests. Each session closes after the replies to those already evaluated.
   public void drain() {
     stopRequest.complete(true);
-    shard.execute(() -> List.copyOf(sessions.values()).forEach(Session::end));
+    shard.execute(() -> List.copyOf(sessions.values()).forEach(ClientSession::end));
   }
 
   /// Stops all threads, after the listeners have closed. The store stays open.

@@ -9,8 +9,8 @@ import java.util.function.ToLongFunction;
 
 /// Sessions by the key or channel that they are interested in, in order of arrival.
 final class SessionIndex<K> {
-  private final Map<K, Set<Session>> sessions = new HashMap<>();
-  private final Map<Session, Set<K>> keys = new HashMap<>();
+  private final Map<K, Set<ClientSession>> sessions = new HashMap<>();
+  private final Map<ClientSession, Set<K>> keys = new HashMap<>();
   private final ToLongFunction<K> heapBytes;
 
   /// @param heapBytes what an entry adds to its session's buffer account
@@ -19,7 +19,7 @@ final class SessionIndex<K> {
   }
 
   /// Returns whether the entry was added. An evicted session gets no more entries.
-  boolean add(K key, Session session) {
+  boolean add(K key, ClientSession session) {
     if (!session.isOpen() || !keys.computeIfAbsent(session, _ -> new LinkedHashSet<>()).add(key)) {
       return false;
     }
@@ -28,7 +28,7 @@ final class SessionIndex<K> {
     return true;
   }
 
-  boolean remove(K key, Session session) {
+  boolean remove(K key, ClientSession session) {
     if (!keysOf(session).contains(key)) {
       return false;
     }
@@ -38,15 +38,15 @@ final class SessionIndex<K> {
     return true;
   }
 
-  void removeAll(Session session) {
+  void removeAll(ClientSession session) {
     List.copyOf(keysOf(session)).forEach(key -> remove(key, session));
   }
 
-  Set<Session> sessionsOf(K key) {
+  Set<ClientSession> sessionsOf(K key) {
     return sessions.getOrDefault(key, Set.of());
   }
 
-  Set<K> keysOf(Session session) {
+  Set<K> keysOf(ClientSession session) {
     return keys.getOrDefault(session, Set.of());
   }
 

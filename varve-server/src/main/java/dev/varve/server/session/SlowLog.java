@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Flag;
+import dev.varve.server.command.Texts;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.reply.Reply;
@@ -14,12 +15,12 @@ import java.util.Deque;
 import java.util.List;
 
 /// The most recent commands whose evaluation took long.
-final class SlowLog {
+public final class SlowLog {
   private static final int ARGUMENTS_MAX = 32;
   private static final int ARGUMENT_BYTES_MAX = 128;
 
   /// Newest first.
-  final Deque<Reply> entries = new ArrayDeque<>();
+  public final Deque<Reply> entries = new ArrayDeque<>();
 
   private long nextId;
 

@@ -3,8 +3,10 @@ package dev.varve.server.session;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.command.Args;
+import dev.varve.server.command.Errors;
 import dev.varve.server.command.Flag;
 import dev.varve.server.command.Numbers;
+import dev.varve.server.command.Texts;
 import dev.varve.server.datatype.DatabaseKey;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.partition.Operation;
@@ -36,7 +38,7 @@ final class Spreading {
 
   /// Starts a command. Returns a placeholder unless it fails at once.
   Reply start(Call call) {
-    Session session = call.session;
+    ClientSession session = call.session;
     int database = session.database;
     Args args = call.args;
     return switch (call.entry.name()) {
@@ -46,7 +48,7 @@ final class Spreading {
               coordinator.submit(
                   session.priority, () -> coordinator.stamps(database, args.from(1))),
               stamps -> {
-                stamps.forEach((key, stamp) -> Transactions.stamp(session, key, stamp));
+                stamps.forEach((key, stamp) -> MultiExec.stamp(session, key, stamp));
                 return Reply.OK;
               });
       case "publish", "spublish" -> call.await(coordinator.publish(args), reply -> reply);
@@ -72,7 +74,7 @@ final class Spreading {
   }
 
   private Reply single(Call call) {
-    Session session = call.session;
+    ClientSession session = call.session;
     if (Routing.keys(call.entry, call.args).isEmpty()) {
       return withoutKeys(call);
     }
@@ -101,10 +103,10 @@ final class Spreading {
   }
 
   private Reply exec(Call exec) {
-    Session session = exec.session;
-    Transactions.Multi multi = requireNonNull(session.multi);
+    ClientSession session = exec.session;
+    MultiExec.Multi multi = requireNonNull(session.multi);
     Map<DatabaseKey, Long> stamps = Map.copyOf(session.stamps);
-    service.transactions.discard(session);
+    service.multiExec.discard(session);
     List<Script.Line> lines = new ArrayList<>();
     int database = session.database;
     for (Call call : multi.calls) {
@@ -118,7 +120,7 @@ final class Spreading {
           service.monitors.show(call, Texts.address(session.remote));
         }
       } else if (Routing.isReplicated(call.entry) && !isPublish(call)) {
-        return Transactions.aborted(
+        return MultiExec.aborted(
             Reply.error(
                 "'" + call.entry.name() + "' cannot be part of a transaction across shards"));
       } else if (call.entry.name().equals("select") && Numbers.isLong(call.args.get(1))) {
@@ -140,7 +142,7 @@ final class Spreading {
   }
 
   /// Sends the messages of a committed transaction, and merges their replies with the others.
-  private CompletableFuture<List<Reply>> publish(Transactions.Multi multi, List<Reply> data) {
+  private CompletableFuture<List<Reply>> publish(MultiExec.Multi multi, List<Reply> data) {
     Iterator<Reply> rest = data.iterator();
     List<CompletableFuture<Reply>> all =
         multi.calls.stream()
@@ -156,13 +158,13 @@ final class Spreading {
   }
 
   /// Runs the commands that concern only this node.
-  private Reply finish(Transactions.Multi multi, CompletableFuture<List<Reply>> outcome) {
+  private Reply finish(MultiExec.Multi multi, CompletableFuture<List<Reply>> outcome) {
     if (outcome.isCompletedExceptionally()) {
       Reply.Failure error = (Reply.Failure) Errors.reply(outcome.exceptionNow());
       if (error.text().equals(Operation.CHANGED)) {
         return Reply.NULL_ARRAY;
       }
-      return error.text().matches("(TRYAGAIN|UNCERTAIN) .*") ? error : Transactions.aborted(error);
+      return error.text().matches("(TRYAGAIN|UNCERTAIN) .*") ? error : MultiExec.aborted(error);
     }
     Iterator<Reply> remote = outcome.resultNow().iterator();
     return Reply.array(

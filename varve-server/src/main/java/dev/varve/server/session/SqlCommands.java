@@ -1,6 +1,7 @@
 package dev.varve.server.session;
 
 import dev.varve.server.command.Args;
+import dev.varve.server.command.Texts;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.sql.ScriptSession;
@@ -98,7 +99,7 @@ final class SqlCommands {
   }
 
   private static ScriptSession script(Call call) {
-    Session session = call.session;
+    ClientSession session = call.session;
     if (session.sql != null && !Texts.wire(session.sql.user()).equals(session.user)) {
       close(session);
     }
@@ -109,7 +110,7 @@ final class SqlCommands {
   }
 
   private static Reply cancel(Call call, Args args) {
-    Session target = call.service.sessions.get(args.integer(2));
+    ClientSession target = call.service.sessions.get(args.integer(2));
     if (target == null || target.sql == null || !target.user.equals(call.session.user)) {
       return Reply.ZERO;
     }
@@ -118,7 +119,7 @@ final class SqlCommands {
   }
 
   /// Ends the connection's SQL session, which rolls back its transaction.
-  static void close(Session session) {
+  static void close(ClientSession session) {
     if (session.sql != null) {
       session.sql.close();
       session.sql = null;

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
+import dev.varve.server.command.Texts;
 import dev.varve.server.config.Setting;
 import dev.varve.server.sql.Principal;
 import dev.varve.sql.catalog.Accounts;
@@ -19,26 +20,26 @@ import org.jspecify.annotations.Nullable;
 
 /// A user's SQL role. The ACL rule `+sql` allows SQL. A user who may also run `ACL SETUSER` could
 /// obtain any privilege anyway, and is an administrator.
-final class SqlPrincipal implements Principal, Accounts {
-  private final Session session;
+public final class SqlPrincipal implements Principal, Accounts {
+  private final ClientSession session;
   private final String storedName;
   private final String name;
   private final int roleId;
   private @Nullable User checked;
   private Role role = Role.NONE;
 
-  SqlPrincipal(Session session, String storedName) {
+  SqlPrincipal(ClientSession session, String storedName) {
     this(session, storedName, 0);
   }
 
-  SqlPrincipal(Session session, String storedName, int roleId) {
+  SqlPrincipal(ClientSession session, String storedName, int roleId) {
     this.roleId = roleId;
     this.session = session;
     this.storedName = storedName;
     name = sqlName(storedName);
   }
 
-  static String sqlName(String storedName) {
+  public static String sqlName(String storedName) {
     return new String(storedName.getBytes(ISO_8859_1), UTF_8);
   }
 
@@ -131,7 +132,7 @@ final class SqlPrincipal implements Principal, Accounts {
     charge(session, bytes);
   }
 
-  static void charge(Session session, long bytes) {
+  static void charge(ClientSession session, long bytes) {
     if (bytes <= 0) {
       session.account.add(bytes);
     } else if (!session.account.tryAdd(bytes)) {

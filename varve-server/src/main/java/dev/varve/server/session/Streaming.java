@@ -1,5 +1,6 @@
 package dev.varve.server.session;
 
+import dev.varve.server.command.Errors;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.CommitFailure;
 import dev.varve.server.wire.ReplyEncoder;
@@ -16,7 +17,7 @@ final class Streaming {
   private static final int PAGES_IN_FLIGHT = 2;
 
   final Output place;
-  private final Session session;
+  private final ClientSession session;
   private final ReplyStream stream;
   private final AtomicInteger inFlight = new AtomicInteger();
   private volatile boolean committed;
@@ -24,7 +25,7 @@ final class Streaming {
   private boolean started;
   private @Nullable CompletableFuture<Output> reading;
 
-  Streaming(Session session, ReplyStream stream, Output place) {
+  Streaming(ClientSession session, ReplyStream stream, Output place) {
     this.session = session;
     this.stream = stream;
     this.place = place;

@@ -3,6 +3,8 @@ package dev.varve.server.session;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.server.command.Fields;
+import dev.varve.server.command.Texts;
 import dev.varve.server.config.Setting;
 import dev.varve.server.datatype.DatabaseKey;
 import dev.varve.server.reply.Reply;
@@ -28,10 +30,10 @@ final class Tracking {
   private static final int READER_BYTES = 64;
 
   /// The keys of one message.
-  private record Pending(Session to, String prefix) {}
+  private record Pending(ClientSession to, String prefix) {}
 
   private final Service service;
-  private final Set<Session> clients = new LinkedHashSet<>();
+  private final Set<ClientSession> clients = new LinkedHashSet<>();
 
   /// The ids of each key's readers, oldest key first. A client that has left stays until the key
   /// goes.
@@ -48,13 +50,13 @@ final class Tracking {
     this.service = service;
   }
 
-  void enable(Session session, Tracker tracker, List<String> added) {
+  void enable(ClientSession session, Tracker tracker, List<String> added) {
     session.tracker = tracker;
     clients.add(session);
     added.forEach(prefix -> prefixes.add(prefix, session));
   }
 
-  void disable(Session session) {
+  void disable(ClientSession session) {
     if (session.tracker != null) {
       session.tracker = null;
       prefixes.removeAll(session);
@@ -71,7 +73,7 @@ final class Tracking {
     bytes = 0;
   }
 
-  Set<String> prefixesOf(Session session) {
+  Set<String> prefixesOf(ClientSession session) {
     return prefixes.keysOf(session);
   }
 
@@ -100,7 +102,7 @@ final class Tracking {
     return service.routing == null || service.routing.vouchesFor(call);
   }
 
-  private void remember(Session session, List<String> names) {
+  private void remember(ClientSession session, List<String> names) {
     for (String name : names) {
       Set<Long> ids = readers.get(name);
       if (ids == null) {
@@ -127,7 +129,7 @@ final class Tracking {
 
   void changed(Shard shard, byte[] key) {
     if (!clients.isEmpty()) {
-      Session writer = service.dispatcher.running();
+      ClientSession writer = service.dispatcher.running();
       shard
           .view()
           .defer(
@@ -140,7 +142,7 @@ final class Tracking {
     }
   }
 
-  private void invalidate(@Nullable Shard shard, String name, @Nullable Session writer) {
+  private void invalidate(@Nullable Shard shard, String name, @Nullable ClientSession writer) {
     Set<Long> ids = readers.remove(name);
     if (ids == null) {
       return;
@@ -148,7 +150,7 @@ final class Tracking {
     items -= ids.size();
     bytes -= KEY_BYTES + name.length() + (long) READER_BYTES * ids.size();
     for (long id : ids) {
-      Session reader = service.sessions.get(id);
+      ClientSession reader = service.sessions.get(id);
       Tracker tracker = reader == null ? null : reader.tracker;
       if (reader != null
           && tracker != null
@@ -160,12 +162,12 @@ final class Tracking {
   }
 
   /// Collects a command's keys into one message for each client and prefix.
-  private void broadcast(Shard shard, String name, @Nullable Session writer) {
+  private void broadcast(Shard shard, String name, @Nullable ClientSession writer) {
     for (String prefix : prefixes.keys()) {
       if (!name.startsWith(prefix)) {
         continue;
       }
-      for (Session client : prefixes.sessionsOf(prefix)) {
+      for (ClientSession client : prefixes.sessionsOf(prefix)) {
         if (client != writer || !requireNonNull(client.tracker).noLoop) {
           if (broadcasts.isEmpty()) {
             shard.view().defer(0, () -> sendBroadcasts(shard));
@@ -208,7 +210,7 @@ final class Tracking {
 
   /// Tells the clients in `BCAST` mode that keys changed, on a node that does not learn which.
   void invalidateBroadcasts() {
-    for (Session client : clients) {
+    for (ClientSession client : clients) {
       if (!prefixesOf(client).isEmpty()) {
         send(null, client, Reply.NULL);
       }
@@ -216,18 +218,19 @@ final class Tracking {
   }
 
   /// Follows a reply with the invalidation of the keys whose changes this node will not see.
-  void revokeUncached(Session session) {
+  void revokeUncached(ClientSession session) {
     send(null, session, Texts.bulks(session.uncached.stream()));
     session.uncached.clear();
   }
 
   /// @param keys an array, or null for all keys
-  private void send(@Nullable Shard shard, Session client, Reply keys) {
+  private void send(@Nullable Shard shard, ClientSession client, Reply keys) {
     Tracker tracker = client.tracker;
     if (tracker == null) {
       return;
     }
-    Session receiver = tracker.redirect == 0 ? client : service.sessions.get(tracker.redirect);
+    ClientSession receiver =
+        tracker.redirect == 0 ? client : service.sessions.get(tracker.redirect);
     if (receiver == null || !receiver.isOpen()) {
       tracker.redirectBroken = true;
       if (client.resp3) {
@@ -240,7 +243,7 @@ final class Tracking {
     }
   }
 
-  private static void push(@Nullable Shard shard, Session to, Object... items) {
+  private static void push(@Nullable Shard shard, ClientSession to, Object... items) {
     to.send(new Reply.Push(Texts.items(items)), Output.OnFailure.KEEP, shard);
   }
 

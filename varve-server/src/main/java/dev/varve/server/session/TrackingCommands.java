@@ -4,6 +4,8 @@ import static dev.varve.server.reply.CommandException.error;
 import static dev.varve.server.reply.CommandException.syntax;
 
 import dev.varve.server.command.Args;
+import dev.varve.server.command.Fields;
+import dev.varve.server.command.Texts;
 import dev.varve.server.reply.Reply;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -48,7 +50,7 @@ final class TrackingCommands {
         (call, _) -> describe(call.session));
   }
 
-  static long redirect(Session session) {
+  static long redirect(ClientSession session) {
     return session.tracker == null ? -1 : session.tracker.redirect;
   }
 
@@ -160,7 +162,7 @@ final class TrackingCommands {
     return Reply.OK;
   }
 
-  private static Reply describe(Session session) {
+  private static Reply describe(ClientSession session) {
     Tracker tracker = session.tracker;
     List<String> flags = new ArrayList<>(List.of(tracker == null ? "off" : "on"));
     if (tracker != null) {

@@ -2,14 +2,14 @@ package dev.varve.server.session;
 
 import org.jspecify.annotations.Nullable;
 
-/// The connection behind a [Session].
+/// The connection behind a [ClientSession].
 ///
 /// @threads called on any thread; must not block
 public interface Transport {
-  /// Sends replies in call order, then calls [Session#written].
+  /// Sends replies in call order, then calls [ClientSession#written].
   void send(Output output);
 
-  /// Continues reading after [Session#acceptsInput] returned false.
+  /// Continues reading after [ClientSession#acceptsInput] returned false.
   void resumeInput();
 
   /// Closes the connection, dropping unsent output.

@@ -1,5 +1,5 @@
-/// Client sessions: dispatch, transactions, blocking, pub/sub and the commands that are not about
-/// Redis data. Unless a class says otherwise, it is used on the shard's thread only.
+/// Client sessions: their state, the commands that change it, and the dispatch of their requests.
+/// Unless a class says otherwise, it is used on the shard's thread only.
 @NullMarked
 package dev.varve.server.session;
 

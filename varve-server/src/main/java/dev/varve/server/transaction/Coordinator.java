@@ -67,7 +67,7 @@ public final class Coordinator implements AutoCloseable {
   private final Partition scratch;
   private final Scheduler scheduler =
       new Scheduler(RUNNING_MAX, WAITING_MAX, System::nanoTime, THREADS);
-  private final Set<Transaction> active = ConcurrentHashMap.newKeySet();
+  private final Set<Attempt> active = ConcurrentHashMap.newKeySet();
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("varve-heartbeat").factory());
@@ -92,7 +92,7 @@ public final class Coordinator implements AutoCloseable {
   }
 
   private void heartbeat() {
-    for (Transaction transaction : active) {
+    for (Attempt transaction : active) {
       if (System.nanoTime() - transaction.startedAt
           > TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_MILLIS)) {
         transaction.heartbeat();
@@ -163,7 +163,7 @@ public final class Coordinator implements AutoCloseable {
     try {
       List<Operation.Result> results =
           attempt(
-              () -> new Transaction(sharding, keys, List.of(), script.resp3()),
+              () -> new Attempt(sharding, keys, List.of(), script.resp3()),
               transaction -> new Execution(script, transaction, scratch).run());
       committed.increment();
       nanos.add(System.nanoTime() - began);
@@ -176,10 +176,10 @@ public final class Coordinator implements AutoCloseable {
   }
 
   /// Runs `body`, with a new transaction each time, until it no longer asks for another attempt.
-  <T> T attempt(Supplier<Transaction> factory, Function<Transaction, T> body) {
+  <T> T attempt(Supplier<Attempt> factory, Function<Attempt, T> body) {
     long began = System.nanoTime();
     for (int pauseMillis = 2; ; pauseMillis = Math.min(2 * pauseMillis, 64)) {
-      Transaction transaction = factory.get();
+      Attempt transaction = factory.get();
       active.add(transaction);
       try {
         return body.apply(transaction);
@@ -199,7 +199,7 @@ public final class Coordinator implements AutoCloseable {
   /// Returns the stamps of keys. Blocks.
   public Map<DatabaseKey, Long> stamps(int database, List<byte[]> keys) {
     return attempt(
-        () -> new Transaction(sharding, keys, List.of(), false),
+        () -> new Attempt(sharding, keys, List.of(), false),
         transaction -> {
           Map<DatabaseKey, Supplier<Operation.Result>> asked = new HashMap<>();
           keys.forEach(

@@ -30,7 +30,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a [Script] in a [Transaction].
+/// Runs a [Script] in an [Attempt].
 ///
 /// A command whose keys are in one shard runs there. One that treats its keys independently is
 /// split. Any other runs on this node, on copies of its keys, and the changed ones are sent back.
@@ -38,10 +38,10 @@ final class Execution {
   private static final long REMEMBER_MILLIS = TimeUnit.HOURS.toMillis(24);
 
   private final Script script;
-  private final Transaction transaction;
+  private final Attempt transaction;
   private final Partition scratch;
 
-  Execution(Script script, Transaction transaction, Partition scratch) {
+  Execution(Script script, Attempt transaction, Partition scratch) {
     this.script = script;
     this.transaction = transaction;
     this.scratch = scratch;

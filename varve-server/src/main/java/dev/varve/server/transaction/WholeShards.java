@@ -36,9 +36,9 @@ public record WholeShards(Coordinator coordinator) {
     return coordinator.sharding;
   }
 
-  private <T> T onAll(Function<Transaction, T> body) {
+  private <T> T onAll(Function<Attempt, T> body) {
     return coordinator.attempt(
-        () -> new Transaction(sharding(), List.of(), sharding().shards(), false), body);
+        () -> new Attempt(sharding(), List.of(), sharding().shards(), false), body);
   }
 
   /// Empties the databases from `first` up to, but excluding, `end` in all shards, atomically.
@@ -115,7 +115,7 @@ public record WholeShards(Coordinator coordinator) {
   /// The lock makes the query wait for transactions that have committed but not yet finished.
   private Reply query(int shard, int database, Args args) {
     return coordinator.attempt(
-        () -> new Transaction(sharding(), List.of(), List.of(shard), false),
+        () -> new Attempt(sharding(), List.of(), List.of(shard), false),
         transaction -> {
           Supplier<Operation.Result> result =
               transaction.add(shard, new Operation(Operation.Kind.COMMAND, database, args, true));
@@ -137,13 +137,13 @@ public record WholeShards(Coordinator coordinator) {
   }
 
   private <T> T pin(
-      Transaction transaction, boolean keep, Function<Map<Integer, Long>, T> whileLocked) {
+      Attempt transaction, boolean keep, Function<Map<Integer, Long>, T> whileLocked) {
     transaction.flush();
     // No SQL commits in a cluster that cannot write, and none is distributed before the upgrade.
     T result =
         sharding().isUpgraded() && sharding().writeRefusal() == null
             ? ShardCoordinator.betweenCommits(
-                message -> Transaction.await(Request.sendSql(sharding(), 0, message)),
+                message -> Attempt.await(Request.sendSql(sharding(), 0, message)),
                 () -> whileLocked.apply(pinLocked(transaction, keep)))
             : whileLocked.apply(pinLocked(transaction, keep));
     if (result == null) {
@@ -153,7 +153,7 @@ public record WholeShards(Coordinator coordinator) {
     return result;
   }
 
-  private Map<Integer, Long> pinLocked(Transaction transaction, boolean keep) {
+  private Map<Integer, Long> pinLocked(Attempt transaction, boolean keep) {
     Map<Integer, CompletableFuture<Packet.Reader>> asked = new TreeMap<>();
     transaction
         .shards()
@@ -166,7 +166,7 @@ public record WholeShards(Coordinator coordinator) {
     BitSet owned = new BitSet();
     int claims = 0;
     for (var each : asked.entrySet()) {
-      Packet.Reader in = Transaction.await(each.getValue());
+      Packet.Reader in = Attempt.await(each.getValue());
       indexes.put(each.getKey(), in.number());
       BitSet slots = BitSet.valueOf(in.bytes());
       claims += slots.cardinality();
@@ -190,7 +190,7 @@ public record WholeShards(Coordinator coordinator) {
               while (!unread.isEmpty()) {
                 int shard = unread.remove();
                 byte[] page =
-                    Transaction.await(
+                    Attempt.await(
                             Request.send(
                                 sharding(), Request.PINNED_PAGE.to(shard).id(transaction.id)))
                         .bytes();

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.server.command.Category;
 import dev.varve.server.command.Command;
-import dev.varve.server.session.CommandTable;
+import dev.varve.server.command.server.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,14 +30,13 @@ class CommandReferenceTest {
   @Test
   void reference_matches_the_command_table() throws IOException {
     Map<String, String> sections =
-        new CommandTable()
-            .commands().stream()
-                .filter(command -> !command.name().endsWith("|help"))
-                .collect(
-                    Collectors.groupingBy(
-                        CommandReferenceTest::section,
-                        TreeMap::new,
-                        Collectors.mapping(CommandReferenceTest::row, Collectors.joining())));
+        Commands.all().commands().stream()
+            .filter(command -> !command.name().endsWith("|help"))
+            .collect(
+                Collectors.groupingBy(
+                    CommandReferenceTest::section,
+                    TreeMap::new,
+                    Collectors.mapping(CommandReferenceTest::row, Collectors.joining())));
     StringBuilder page = new StringBuilder(INTRODUCTION);
     sections.forEach(
         (title, rows) ->

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.server.TestServer;
 import dev.varve.server.command.Command;
+import dev.varve.server.command.server.Commands;
 import dev.varve.server.compat.RedisScript.Step;
-import dev.varve.server.session.CommandTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +59,7 @@ class RedisScriptsTest {
 
   @Test
   void every_command_is_in_a_script() throws IOException {
-    List<String> all = CommandTable.builtIn().commands().stream().map(Command::name).toList();
+    List<String> all = Commands.builtIn().commands().stream().map(Command::name).toList();
     Set<String> missing = new TreeSet<>(all);
     for (String name : names()) {
       for (Step step : read(name).steps().toList()) {
