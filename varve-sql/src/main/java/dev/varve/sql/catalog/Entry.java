@@ -39,7 +39,8 @@ public record Entry(
     ROW_SECURITY,
     /// Changes of the rows are noted for sync.
     SYNCED,
-    /// A table or sequence that needs the privileges which releases before 0.3.0 did not ask for.
+    /// A table, a sequence or a user's view that needs the privileges which releases before 0.3.0
+    /// did not ask for.
     STRICT_PRIVILEGES
   }
 

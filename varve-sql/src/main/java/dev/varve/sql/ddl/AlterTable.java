@@ -271,6 +271,8 @@ final class AlterTable {
     }
     Column column = draft.column(name);
     RowExpression initial = column.defaultSql() == null ? null : definitions.checkDefault(column);
+    draft.requireExecute(column.isVirtual() ? null : column.generatedSql());
+    draft.requireExecute(column.defaultSql());
     if ((add.column().generator() != null && !column.isVirtual())
         || column.type().domain() != null
         || ObjectIdType.isIn(column.type())
@@ -355,6 +357,7 @@ final class AlterTable {
       draft.save();
     } else {
       new ColumnDefinitions(draft).setExpression(name, column.generation(), set.expression());
+      draft.requireExecute(column.isVirtual() ? null : draft.column(name).generatedSql());
       ColumnTypes.recheckForeignKeys(
           ddl, draft.rewrite(draft.space.engine()), Set.of(draft.position(name)));
     }

@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.exec.RowExpression;
+import dev.varve.sql.plan.Rels;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.syntax.Name;
@@ -67,7 +68,8 @@ record ColumnDefinitions(TableDraft draft) {
             : new SequenceDefinitions(draft.ddl).nextValueSql(id);
     draft.change(
         name, c -> c.withDefault(sql).withSequence(id, c.autoIncrement() && id == c.sequenceId()));
-    at(source.position(), () -> checkDefault(draft.column(name)));
+    RowExpression value = at(source.position(), () -> checkDefault(draft.column(name)));
+    Privileges.requireUsage(draft, () -> Rels.concat(value.namedTypes(), List.of(old.type())));
   }
 
   /// Checks the type of a default. Only a literal is evaluated.
@@ -96,7 +98,7 @@ record ColumnDefinitions(TableDraft draft) {
   }
 
   void setExpression(Name name, Column.Generation kind, Ddl.Source source) {
-    String sql = draft.expression(source);
+    String sql = draft.definition(source);
     draft.change(name, c -> c.withGeneration(kind, sql));
     at(source.position(), () -> checkExpression(draft.column(name)));
   }

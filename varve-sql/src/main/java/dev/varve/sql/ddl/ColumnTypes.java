@@ -40,6 +40,11 @@ final class ColumnTypes {
 
   void apply(List<Ddl.SetType> changes) {
     changes.forEach(this::change);
+    if (ddl.schema().entry(old.original.id()).isStrict()) {
+      draft.foreignKeys.stream()
+          .filter(key -> !Collections.disjoint(changed, key.columns()))
+          .forEach(key -> Privileges.requireReferences(ddl.statement(), key));
+    }
     ColumnDefinitions columns = new ColumnDefinitions(draft);
     for (int position : changed) {
       Column column = draft.columns.get(position);
@@ -110,6 +115,7 @@ final class ColumnTypes {
       }
       String sql = old.expression(set.using());
       conversions.put(position, at(set.using().position(), () -> old.compile(sql)));
+      old.requireExecute(sql);
       from = requireNonNull(conversions.get(position)).type();
     }
     if (column.isIdentity()) {

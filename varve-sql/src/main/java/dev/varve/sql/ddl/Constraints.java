@@ -84,7 +84,7 @@ final class Constraints {
   }
 
   private static Check addCheck(TableDraft draft, Ddl.Check spec, Validity validity) {
-    String sql = draft.expression(spec.condition());
+    String sql = draft.definition(spec.condition());
     Set<Integer> used =
         at(spec.condition().position(), () -> draft.condition(sql, "CHECK")).columns();
     List<String> columns =
@@ -147,6 +147,7 @@ final class Constraints {
   private void save(Check check) {
     Table saved = draft.save();
     if (check.validity() == Validity.VALID) {
+      draft.requireExecute(check.sql());
       ddl.editor().validate(saved, check);
     }
   }

@@ -4,12 +4,14 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Privilege;
+import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.setting.Notice;
 import dev.varve.sql.storage.SchemaEditor;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableStatistics;
@@ -20,6 +22,7 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -76,22 +79,35 @@ public final class DdlExecutor {
     return 0;
   }
 
-  /// Without a list, the tables that the caller may not maintain are skipped.
+  /// Skips the tables that the caller may not maintain, with a warning for those that are named.
   private void analyze(Ddl.Analyze analyze) {
-    analyze.tables().forEach(this::requireColumns);
-    List<Table> tables =
-        analyze.tables().isEmpty()
-            ? ddl.schema().tables().stream()
-                .filter(
-                    t ->
-                        ddl.statement()
-                            .rights()
-                            .allows(ddl.schema().entry(t.id()), Privilege.MAINTAIN))
-                .toList()
-            : analyze.tables().keySet().stream().map(ddl.schema()::table).toList();
+    List<Table> tables = new ArrayList<>();
+    if (analyze.tables().isEmpty()) {
+      ddl.schema().tables().stream().filter(this::mayAnalyze).forEach(tables::add);
+    }
+    for (Map.Entry<Name, List<Name>> named : analyze.tables().entrySet()) {
+      Table table = ddl.schema().table(named.getKey());
+      if (mayAnalyze(table)) {
+        requireColumns(named.getKey(), named.getValue());
+        tables.add(table);
+      } else {
+        ddl.statement()
+            .notice(
+                Notice.warning(
+                    SqlState.WARNING,
+                    "permission denied to analyze " + Names.quote(table.name()) + ", skipping it"));
+      }
+    }
     if (analyze.samples()) {
       tables.forEach(table -> TableStatistics.analyze(ddl.statement(), table));
     }
+  }
+
+  private boolean mayAnalyze(Table table) {
+    Rights rights = ddl.statement().rights();
+    return table.isVirtual()
+        || rights.allows(ddl.schema().entry(table.id()), Privilege.MAINTAIN)
+        || rights.allows(ddl.schema().database(), Privilege.OWNER);
   }
 
   private void requireColumns(Name name, List<Name> columns) {
@@ -137,6 +153,7 @@ public final class DdlExecutor {
     RollUp.requireOrdinary(table);
     TableDraft draft = new TableDraft(ddl, ddl.editor().lock(table));
     draft.indexes.add(new IndexDefinitions(draft).index(create).withReady(ready));
+    draft.requireExecute(draft.indexes.getLast().shape().predicate());
     return Optional.of(draft.save());
   }
 
@@ -150,7 +167,9 @@ public final class DdlExecutor {
     List<Entry> targets = new ArrayList<>();
     for (Name name : drop.names()) {
       if (drop.kind() != Ddl.ObjectKind.INDEX) {
-        Optional.ofNullable(new Targets(ddl).owned(drop.kind(), name, drop.ifExists()))
+        Optional.ofNullable(
+                new Targets(ddl, Privileges::requireMayDrop)
+                    .owned(drop.kind(), name, drop.ifExists()))
             .ifPresent(targets::add);
       } else if (!drop.ifExists() || ddl.exists(name)) {
         dropIndex(name, drop);
@@ -162,7 +181,8 @@ public final class DdlExecutor {
   }
 
   private void dropIndex(Name name, Ddl.Drop drop) {
-    Table table = ddl.editor().lock(indexOwner(name));
+    Entry entry = new Targets(ddl, Privileges::requireMayDrop).tableOfIndex(name);
+    Table table = ddl.editor().lock((Table) entry.definition());
     if (drop.table() != null && ddl.schema().table(drop.table()).id() != table.id()) {
       throw DdlContext.error(
           SqlState.UNDEFINED_OBJECT, "index", name, "belongs to " + Names.quote(table.name()));

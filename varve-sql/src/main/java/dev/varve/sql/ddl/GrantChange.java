@@ -19,6 +19,7 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -137,12 +138,18 @@ record GrantChange(DdlContext ddl, AccessCommand.Grant grant) {
       best = options.size() > best.privileges.size() ? new Grantor(role, options) : best;
     }
     boolean none = best.privileges.isEmpty();
+    // Revoking from a table also revokes from its columns, on which only some privileges count.
+    boolean ofColumns =
+        kind == Securable.TABLE
+            && (!right.columns().isEmpty()
+                || (grant.revoke() && !Collections.disjoint(wanted, Securable.COLUMN.possible())));
     if (none
-        && kind.possible().stream()
-            .noneMatch(
-                each ->
-                    rights.allows(user, grants, kind, each)
-                        || rights.allows(user, grants.with(lists.getLast()), kind, each))) {
+        && (ofColumns ? Securable.COLUMN : kind)
+            .possible().stream()
+                .noneMatch(
+                    each ->
+                        rights.allows(user, grants, kind, each)
+                            || rights.allows(user, grants.with(lists.getLast()), kind, each))) {
       throw Privileges.denied(
           "user " + Names.quote(user) + " has no privileges on " + Names.quote(name));
     }

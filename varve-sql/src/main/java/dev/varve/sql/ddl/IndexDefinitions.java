@@ -244,7 +244,7 @@ record IndexDefinitions(TableDraft draft) {
     for (int i = 0; i < create.columns().size(); i++) {
       Ddl.IndexColumn part = create.columns().get(i);
       if (part.expression() != null) {
-        String sql = draft.expression(part.expression());
+        String sql = draft.definition(part.expression());
         expressions.put(i, at(part.expression().position(), () -> typed(sql)));
       }
       if (part.nullsFirst() != part.descending()) {
@@ -256,7 +256,7 @@ record IndexDefinitions(TableDraft draft) {
         nullsLow,
         create.unique() && create.nullsNotDistinct(),
         create.included().stream().map(draft::position).toList(),
-        create.predicate() == null ? null : draft.expression(create.predicate()),
+        create.predicate() == null ? null : draft.definition(create.predicate()),
         null,
         Map.of());
   }

@@ -82,6 +82,14 @@ public final class Owners {
       return;
     }
     requireMayGiveTo(role);
+    requireMayHold(role, entry);
+    for (Entry each : CatalogExecutor.withOwned(ddl, entry)) {
+      put(ddl, each, each.grants().withOwner(rights().owner(role)));
+    }
+  }
+
+  /// A change of owner must not produce what could not have been created.
+  private void requireMayHold(String role, Entry entry) {
     if (entry.kind() == EntryKind.SCHEMA) {
       Privileges.requireOnDatabase(ddl.statement(), Privilege.CREATE);
     }
@@ -91,9 +99,6 @@ public final class Owners {
         && !ddl.schema().isTemporary(entry)
         && !rights().allows(role, home, Privilege.CREATE)) {
       throw Privileges.denied("the new owner lacks CREATE on " + Names.quote(home.name()));
-    }
-    for (Entry each : CatalogExecutor.withOwned(ddl, entry)) {
-      put(ddl, each, each.grants().withOwner(rights().owner(role)));
     }
   }
 
@@ -115,11 +120,19 @@ public final class Owners {
                 from.contains(header.grants().owner())
                     ? header.with(header.grants().withOwner(rights().owner(to)))
                     : header);
-    for (Entry entry : inReach()) {
-      if (from.contains(entry.grants().owner())) {
-        put(ddl, entry, entry.grants().withOwner(rights().owner(to)));
-      }
-    }
+    List<Entry> moved =
+        inReach().stream()
+            .filter(entry -> from.contains(entry.grants().owner()))
+            .filter(entry -> !Objects.equals(entry.grants().owner(), rights().owner(to)))
+            .toList();
+    moved.forEach(entry -> put(ddl, entry, entry.grants().withOwner(rights().owner(to))));
+    // PostgreSQL asks nothing for relations and types. A schema that has moved along counts.
+    moved.stream()
+        .filter(
+            entry ->
+                Set.of(EntryKind.SCHEMA, EntryKind.ROUTINE, EntryKind.COLLATION)
+                    .contains(entry.kind()))
+        .forEach(entry -> requireMayHold(to, entry));
   }
 
   void drop(AccessCommand.DropOwned command) {

@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
+import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Privilege;
@@ -15,17 +16,22 @@ import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.plan.Write;
+import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that the caller may run a statement. A view reads its tables with its owner's privileges.
@@ -53,22 +59,42 @@ public final class Privileges {
 
   /// Checks a query, DML or `EXPLAIN`.
   public static void check(StatementContext context, Prepared plan) {
+    checkQuery(context, plan);
     if (!context.caller().isAdministrator()) {
-      Privileges privileges = new Privileges(context);
-      privileges.reads(plan, Privilege.SELECT);
-      privileges.changes(plan);
-      plan.routines().forEach(id -> context.routines().authorize(context, id));
+      requireExecute(context, plan.routines());
       context.assigns(plan.columnUses()::assigns);
     }
   }
 
-  /// Checks the query of a new view or table.
+  /// Checks the relations that a plan reads and changes.
   static void checkQuery(StatementContext context, Prepared plan) {
-    if (!context.caller().isAdministrator()) {
+    if (context.caller().isAdministrator()) {
+      checkViewOwners(context, plan);
+    } else {
       Privileges privileges = new Privileges(context);
-      privileges.reads(plan, Privilege.SELECT);
-      privileges.changes(plan);
+      needs(plan).forEach(need -> privileges.require(plan, need));
     }
+  }
+
+  /// A user can create a view of any table, so its owner's privileges also limit an administrator.
+  private static void checkViewOwners(StatementContext context, Prepared plan) {
+    if (plan.views().isEmpty()) {
+      return;
+    }
+    for (Write need : needs(plan)) {
+      Entry view = need.through() == 0 ? null : context.schema().entry(need.through());
+      if (view != null
+          && view.isStrict()
+          && view.definition() instanceof View definition
+          && !definition.securityInvoker()) {
+        new Privileges(context).require(plan, need);
+      }
+    }
+  }
+
+  /// Checks that the caller may call routines, whether or not a row will reach them.
+  static void requireExecute(StatementContext context, List<Integer> routines) {
+    routines.forEach(id -> context.routines().authorize(context, id));
   }
 
   /// Checks that the caller may rename a relation, or give it an index or a sequence.
@@ -81,8 +107,11 @@ public final class Privileges {
   /// Checks the query of a materialized view, which runs as its owner whoever refreshes it.
   static void checkSource(StatementContext context, Entry materialized, Prepared plan) {
     String owner = materialized.grants().owner();
-    if (owner != null) {
-      new Privileges(context, owner).reads(plan, Privilege.SELECT);
+    if (owner == null) {
+      checkViewOwners(context, plan);
+    } else {
+      Privileges privileges = new Privileges(context, owner);
+      needs(plan).forEach(need -> privileges.require(plan, need));
     }
   }
 
@@ -97,6 +126,80 @@ public final class Privileges {
     if (!context.caller().isAdministrator()) {
       Privileges privileges = new Privileges(context);
       privileges.require(privileges.user, Privilege.OWNER, entry);
+    }
+  }
+
+  /// Checks that the caller owns an entry or its schema.
+  static void requireMayDrop(StatementContext context, Entry entry) {
+    Entry home = context.schema().catalog().find(entry.namespace());
+    if (home == null
+        || home.kind() != EntryKind.SCHEMA
+        || !context.rights().allows(home, Privilege.OWNER)) {
+      requireOwner(context, entry);
+    }
+  }
+
+  /// Checks that the caller may rebuild a table's indexes or refresh a materialized view.
+  static void requireMaintain(StatementContext context, Entry table) {
+    if (!context.caller().isAdministrator()
+        && (table.isStrict() || !context.rights().allows(table, Privilege.OWNER))) {
+      Privileges privileges = new Privileges(context);
+      privileges.require(privileges.user, Privilege.MAINTAIN, table);
+    }
+  }
+
+  /// Runs the work of `REINDEX` or `REFRESH` as a table's owner. A caller who only holds `MAINTAIN`
+  /// must not choose what the names in the owner's functions mean, so the search path is fixed.
+  static void maintain(DdlContext ddl, Entry table, Runnable work) {
+    StatementContext context = ddl.statement();
+    String owner = table.grants().owner();
+    if (context.rights().allows(table, Privilege.OWNER)) {
+      ddl.editor().runAs(owner, work);
+      return;
+    }
+    Settings.Mark before = context.settings().mark();
+    try {
+      context.settings().set(SettingTable.SEARCH_PATH, "pg_catalog, pg_temp", true);
+      var _ =
+          context.runAs(
+              owner == null ? context.identity().as(null) : context.caller(),
+              () -> {
+                ddl.editor().runAs(owner, work);
+                return true;
+              });
+    } finally {
+      context.settings().rollbackTo(before);
+    }
+  }
+
+  /// Checks that the caller may refer to the key of a foreign key's parent.
+  static void requireReferences(StatementContext context, ForeignKey key) {
+    if (!context.caller().isAdministrator()) {
+      Privileges privileges = new Privileges(context);
+      Table parent = context.schema().table(key.parentId());
+      Entry entry = context.schema().entry(parent.id());
+      List<String> names = parent.columnNames(parent.index(key.parentIndexId()).columns());
+      if (!privileges.allowsColumns(privileges.user, entry, Privilege.REFERENCES, names)) {
+        privileges.require(privileges.user, Privilege.REFERENCES, entry);
+      }
+    }
+  }
+
+  /// Checks that the caller may use types in a new expression of an existing table.
+  static void requireUsage(TableDraft draft, Supplier<List<SqlType>> types) {
+    StatementContext context = draft.ddl.statement();
+    Entry table = draft.ddl.schema().catalog().find(draft.original.id());
+    if (context.caller().isAdministrator() || table == null || !table.isStrict()) {
+      return;
+    }
+    Privileges privileges = new Privileges(context);
+    for (SqlType type : types.get()) {
+      for (Dependency dependency : UserTypes.dependencies(type)) {
+        Entry entry = draft.ddl.schema().entry(dependency.on());
+        if (entry.kind().isDeclaredType()) {
+          privileges.require(privileges.user, Privilege.USAGE, entry);
+        }
+      }
     }
   }
 
@@ -157,12 +260,12 @@ public final class Privileges {
     }
   }
 
-  private void reads(Prepared plan, Privilege privilege) {
-    plan.uses().forEach(use -> require(plan, new Write(use.relation(), privilege, use.through())));
-  }
-
-  private void changes(Prepared plan) {
-    plan.changes().forEach(write -> require(plan, write));
+  private static List<Write> needs(Prepared plan) {
+    List<Write> needs = new ArrayList<>();
+    plan.uses()
+        .forEach(use -> needs.add(new Write(use.relation(), Privilege.SELECT, use.through())));
+    needs.addAll(plan.changes());
+    return needs;
   }
 
   private void require(Prepared plan, Write need) {
@@ -212,13 +315,9 @@ public final class Privileges {
         require(Privilege.OWNER, create.table());
         newName(schema.findOccupant(false, create.table()));
       }
-      case Ddl.Drop drop when drop.kind() == Ddl.ObjectKind.INDEX ->
-          drop.names().forEach(name -> require(Privilege.OWNER, name));
       case Ddl.Alter alter -> alter(alter);
       case Ddl.Truncate truncate ->
           truncate.tables().forEach(name -> require(Privilege.TRUNCATE, name));
-      case Ddl.Analyze analyze ->
-          analyze.tables().keySet().forEach(name -> require(Privilege.MAINTAIN, name));
       // The other statements check each entry as they find it.
       default -> {}
     }

@@ -47,7 +47,9 @@ record QueryTables(DdlContext ddl) {
     }
     String text = ddl.newName(namespace, name);
     Prepared query = planner.get();
-    Privileges.checkQuery(ddl.statement(), query);
+    if (create.withData() || RollUpDefinitions.isRequested(create.options())) {
+      Privileges.checkQuery(ddl.statement(), query);
+    }
     Views views = new Views(ddl);
     StoredQuery stored = create.kind() == Ddl.ObjectKind.TABLE ? null : views.resolve(source);
     if (stored != null
@@ -94,7 +96,8 @@ record QueryTables(DdlContext ddl) {
   /// The rows go into new spaces, so readers keep the old ones until the commit.
   void refresh(CatalogCommand.Refresh refresh) {
     Name name = refresh.name();
-    Entry entry = new Targets(ddl).owned(Ddl.ObjectKind.MATERIALIZED_VIEW, name);
+    Entry entry =
+        new Targets(ddl, Privileges::requireMaintain).owned(Ddl.ObjectKind.MATERIALIZED_VIEW, name);
     Table state = RollUp.stateOf(ddl.schema().catalog(), entry);
     if (state != null) {
       if (!refresh.withData()) {
@@ -108,11 +111,13 @@ record QueryTables(DdlContext ddl) {
       checkConcurrently(refresh, entry, table);
     }
     Prepared query = Prepared.ofSource(entry, ddl.statement(), ddl.functions());
-    Privileges.checkSource(ddl.statement(), entry, query);
+    if (refresh.withData()) {
+      Privileges.checkSource(ddl.statement(), entry, query);
+    }
     Table empty = new TableDraft(ddl, table).saveEmpty(table.space().engine());
     ddl.put(ddl.schema().entry(entry.id()).with(Entry.Flag.UNPOPULATED, !refresh.withData()));
     if (refresh.withData()) {
-      ddl.editor().runAs(entry.grants().owner(), () -> fill(empty, query, new Object[0]));
+      Privileges.maintain(ddl, entry, () -> fill(empty, query, new Object[0]));
     }
   }
 
@@ -158,6 +163,7 @@ record QueryTables(DdlContext ddl) {
   }
 
   private long fill(Table table, Prepared query, @Nullable Object[] values) {
+    Privileges.requireExecute(ddl.statement(), query.routines());
     TableWriter writer = ddl.statement().writer(table);
     long count = 0;
     try (Result rows = query.execute(ddl.statement(), values)) {

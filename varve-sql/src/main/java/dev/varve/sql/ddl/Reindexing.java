@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 record Reindexing(DdlContext ddl) {
   void execute(CatalogCommand.Reindex command) {
     Name name = command.name();
-    Targets targets = new Targets(ddl);
+    Targets targets = new Targets(ddl, Privileges::requireMaintain);
     Entry entry = command.wholeTable() ? targets.relation(name) : targets.tableOfIndex(name);
     if (!(entry.definition() instanceof Table table)) {
       throw DdlContext.error(SqlState.WRONG_OBJECT_TYPE, "relation", name, "is not a table");
@@ -36,7 +36,13 @@ record Reindexing(DdlContext ddl) {
     draft.indexes.replaceAll(
         index -> rebuilt.test(index) ? index.withSpace(draft.indexSpace(index.kind())) : index);
     Table saved = draft.save();
-    saved.indexes().stream().filter(rebuilt).forEach(index -> ddl.editor().fill(saved, index));
+    Privileges.maintain(
+        ddl,
+        entry,
+        () ->
+            saved.indexes().stream()
+                .filter(rebuilt)
+                .forEach(index -> ddl.editor().fill(saved, index)));
   }
 
   /// Names the indexes that hold results of a routine whose body has changed, also through other

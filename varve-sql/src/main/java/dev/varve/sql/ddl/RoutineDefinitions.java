@@ -111,7 +111,8 @@ record RoutineDefinitions(DdlContext ddl) {
     List<Entry> targets = new ArrayList<>();
     for (RoutineCommand.Signature signature : drop.routines()) {
       try {
-        Entry entry = owned(signature);
+        Entry entry = new RoutineLookup(ddl.schema()).find(signature);
+        Privileges.requireMayDrop(ddl.statement(), entry);
         if (signature.kind() == Kind.FUNCTION
             && ((Routine) entry.definition()).routineKind() == Kind.AGGREGATE) {
           throw new SqlException(

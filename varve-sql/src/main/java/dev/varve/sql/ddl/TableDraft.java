@@ -211,6 +211,21 @@ final class TableDraft {
         new Ddl.Source(Identifiers.unqualify(source.text(), name), source.position()), columns);
   }
 
+  /// Like [#expression], for one that becomes part of the table.
+  String definition(Ddl.Source source) {
+    String sql = expression(source);
+    Privileges.requireUsage(
+        this, () -> DdlContext.at(source.position(), () -> compile(sql)).namedTypes());
+    return sql;
+  }
+
+  /// Checks that the caller may call the functions of an expression that is about to run.
+  void requireExecute(@Nullable String sql) {
+    if (sql != null && !ddl.statement().caller().isAdministrator()) {
+      Privileges.requireExecute(ddl.statement(), compile(sql).routines());
+    }
+  }
+
   RowExpression compile(String sql) {
     return ddl.compile(sql, columns);
   }

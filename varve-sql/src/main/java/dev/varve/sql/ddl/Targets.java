@@ -10,16 +10,24 @@ import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserCollation;
+import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlState;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the entry that `DROP`, `ALTER` or `COMMENT` names, and checks that the caller owns it.
-record Targets(DdlContext ddl) {
+///
+/// @param check replaces the test of ownership
+record Targets(DdlContext ddl, BiConsumer<StatementContext, Entry> check) {
+  Targets(DdlContext ddl) {
+    this(ddl, Privileges::requireOwner);
+  }
+
   Entry owned(Ddl.ObjectKind kind, Name name) {
     return requireNonNull(owned(kind, name, false));
   }
@@ -73,7 +81,7 @@ record Targets(DdlContext ddl) {
           name,
           "is the row type of " + ddl.describe(entry) + "; name that instead");
     }
-    Privileges.requireOwner(ddl.statement(), entry);
+    check.accept(ddl.statement(), entry);
     return entry;
   }
 
@@ -94,7 +102,7 @@ record Targets(DdlContext ddl) {
     if (entry.id() == 0) {
       throw error(SqlState.WRONG_OBJECT_TYPE, "table", name, "is read-only");
     }
-    Privileges.requireOwner(ddl.statement(), entry);
+    check.accept(ddl.statement(), entry);
     return entry;
   }
 
@@ -116,7 +124,7 @@ record Targets(DdlContext ddl) {
           "does not exist" + Names.suggest(name.text(), known));
     }
     Entry entry = ddl.schema().entry(table.id());
-    Privileges.requireOwner(ddl.statement(), entry);
+    check.accept(ddl.statement(), entry);
     return entry;
   }
 

@@ -139,9 +139,7 @@ record TriggerDefinitions(DdlContext ddl) {
 
   private void create(RoutineCommand.CreateTrigger create) {
     Entry relation = ddl.schema().relation(create.table());
-    if (relation.id() == 0
-        || create.orReplace()
-        || !ddl.statement().rights().allows(relation, Privilege.TRIGGER)) {
+    if (relation.id() == 0 || !ddl.statement().rights().allows(relation, Privilege.TRIGGER)) {
       relation = new Targets(ddl).relation(create.table());
     }
     if (relation.definition() instanceof Table table) {

@@ -35,7 +35,6 @@ record Views(DdlContext ddl) {
 
     Prepared plan = at(create.query().position(), () -> ddl.prepareView(create.query().text()));
     StoredQuery query = resolve(create.query());
-    Privileges.checkQuery(ddl.statement(), plan);
     int namespace = home(name, query);
     if (create.ifNotExists() && ddl.isTaken(namespace, name.text())) {
       ddl.skipExisting(SqlState.DUPLICATE_TABLE, "relation", name);
@@ -45,17 +44,14 @@ record Views(DdlContext ddl) {
     Entry old = create.orReplace() ? ddl.occupant(namespace, name.text()) : null;
     if (old == null) {
       String text = ddl.newName(namespace, name);
-      ddl.add(
-          namespace,
-          withOptions(
-              new View(ddl.editor().newId(), text, columns, query, false, false),
-              name,
-              create.options()));
+      View view = new View(ddl.editor().newId(), text, columns, query, false, false);
+      ddl.add(namespace, withOptions(view, name, create.options()));
+      markIfByUser(view.id());
       return;
     }
     DdlContext.requireKind(old, name, EntryKind.VIEW);
     Privileges.requireOwner(ddl.statement(), old);
-    if (plan.uses().stream().anyMatch(use -> use.relation() == old.id())) {
+    if (plan.views().contains(old.id())) {
       throw error(SqlState.INVALID_RECURSION, "view", name, "cannot refer to itself");
     }
     List<Column> before = old.definition().columns();
@@ -67,6 +63,15 @@ record Views(DdlContext ddl) {
     new Dependents(ddl).refine(old.id());
     new Dependents(ddl).requireCompatible(old, view.columns());
     put(view);
+    markIfByUser(view.id());
+  }
+
+  /// Nothing has checked that the author may read the view's tables, so every reader must.
+  private void markIfByUser(int id) {
+    Entry entry = ddl.schema().entry(id);
+    if (!ddl.statement().caller().isAdministrator() && !entry.isStrict()) {
+      ddl.put(entry.with(Entry.Flag.STRICT_PRIVILEGES, true));
+    }
   }
 
   /// A view of a temporary object is temporary itself.

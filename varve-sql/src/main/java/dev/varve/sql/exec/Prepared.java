@@ -93,6 +93,7 @@ public final class Prepared {
   private final IdentityHashMap<Rel, Double> estimates;
   private final ColumnUses columnUses;
   private final List<Integer> routines;
+  private final List<Integer> views;
   private @Nullable Execution reusable;
 
   private Prepared(Statement statement, StatementContext context, Binder binder, boolean runs) {
@@ -134,7 +135,8 @@ public final class Prepared {
     uses = binder.uses();
     writes = binder.writes();
     columnUses = binder.columnUses();
-    routines = reader != null && binder.callsRoutines() ? CalledRoutines.of(command) : List.of();
+    routines = CalledRoutines.of(command, schema, binder.callsRoutines());
+    views = binder.views();
     unpopulated = binder.unpopulated();
     isQuery = statement instanceof Query;
     parameterTypes = binder.parameterTypes();
@@ -283,12 +285,17 @@ public final class Prepared {
         && (explain == null || explain.analyze());
   }
 
-  /// Returns the tables and views in all `FROM` clauses.
+  /// Returns the ids of the views and roll-ups that were expanded, even if nothing reads them.
+  public List<Integer> views() {
+    return views;
+  }
+
+  /// Returns the tables and views that the statement reads.
   public List<Use> uses() {
     return uses;
   }
 
-  /// Returns the ids of the users' functions that the plan calls, or none for an administrator.
+  /// Returns the ids of the users' functions that the plan calls.
   public List<Integer> routines() {
     return routines;
   }

@@ -8,7 +8,9 @@ import dev.varve.sql.exec.operator.Correlation;
 import dev.varve.sql.exec.operator.OperatorBuilder;
 import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.plan.CalledRoutines;
 import dev.varve.sql.plan.Immutability;
+import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
@@ -17,6 +19,7 @@ import dev.varve.sql.plan.bind.SessionLiterals;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -87,6 +90,24 @@ public final class RowExpression {
   /// Returns the positions of the columns that the expression reads.
   public Set<Integer> columns() {
     return read.stream().map(layout::indexOf).collect(Collectors.toSet());
+  }
+
+  /// Returns the ids of the users' functions that the expression calls.
+  public List<Integer> routines() {
+    return CalledRoutines.of(value);
+  }
+
+  /// Returns the types of the expression's constants and casts.
+  public List<SqlType> namedTypes() {
+    List<SqlType> types = new ArrayList<>();
+    Scalars.visit(
+        value,
+        part -> {
+          if (part instanceof Scalar.Constant || part.is(Op.CAST)) {
+            types.add(part.type());
+          }
+        });
+    return types;
   }
 
   /// Evaluates the expression.

@@ -104,6 +104,11 @@ public record AggregateFunction(Form form, Method method) implements ScalarFunct
     default boolean takesEmptyGroup() {
       return false;
     }
+
+    /// Returns the id of a user's aggregate, or 0.
+    default int routine() {
+      return 0;
+    }
   }
 
   /// The direction of one key of an aggregate's `ORDER BY`.

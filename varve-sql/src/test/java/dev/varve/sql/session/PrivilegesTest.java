@@ -55,6 +55,8 @@ class PrivilegesTest {
       run(ann, "CREATE TABLE own (id INT)");
       run(ann, "CREATE TABLE IF NOT EXISTS t (id INT)");
       run(ann, "CREATE VIEW IF NOT EXISTS v AS SELECT 1");
+      run(ann, "CREATE VIEW w AS SELECT * FROM t");
+      denied(admin, "SELECT * FROM w", "CREATE TABLE copied AS SELECT * FROM w");
       denied(
           ann,
           "SELECT * FROM t",
@@ -77,7 +79,7 @@ class PrivilegesTest {
           "ALTER TABLE t ADD x INT",
           "CREATE INDEX ON t (n)",
           "CREATE TABLE copied AS SELECT * FROM t",
-          "CREATE VIEW w AS SELECT * FROM t",
+          "SELECT * FROM w",
           "CREATE OR REPLACE VIEW v AS SELECT 1 id, 2 n",
           "CREATE TABLE child (id INT REFERENCES t)",
           "ALTER TABLE own ADD FOREIGN KEY (id) REFERENCES t",

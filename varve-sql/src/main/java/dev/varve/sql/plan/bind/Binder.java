@@ -315,9 +315,14 @@ public final class Binder {
     return resolver.inside(query, () -> resolve(query.sql()));
   }
 
-  /// Returns the tables and views in all `FROM` clauses.
+  /// Returns the tables and views in all `FROM` clauses, apart from unread `WITH` queries.
   public List<Use> uses() {
     return uses.stream().distinct().toList();
+  }
+
+  /// Returns the ids of the views and roll-ups that were expanded, even if nothing reads them.
+  public List<Integer> views() {
+    return expanded.stream().map(Map.Entry::getKey).toList();
   }
 
   /// Returns the columns that need privileges.

@@ -164,7 +164,7 @@ public final class RoutineFunctions {
 
   /// A strict step skips rows with a null, and takes the first value as the state if there is none.
   private record Folding(
-      int id,
+      int routine,
       Routine.Fold fold,
       SqlType stateType,
       BoundFunction step,
@@ -179,7 +179,7 @@ public final class RoutineFunctions {
     public @Nullable Object apply(AggregateFunction.Group group) {
       FunctionContext context = group.context();
       if (context instanceof StatementContext statement) {
-        statement.routines().authorize(statement, id);
+        statement.routines().authorize(statement, routine);
       }
       boolean strict = !step.overload().traits().contains(Trait.ACCEPTS_NULL);
       Object state = Casts.assign(fold.initial(), stateType, context);

@@ -7,6 +7,7 @@ import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Query;
@@ -130,12 +131,17 @@ final class WithBinder {
   }
 
   private Supplier<Relation> query(Query.CommonTable table, Query query) {
+    int earlier = binder.uses.size();
     Relation rows = table.recursive() ? recursive(table, query, scope) : null;
     if (rows == null && (table.search() != null || table.cycle() != null)) {
       throw new SqlException(SqlState.SYNTAX_ERROR, "SEARCH and CYCLE need a recursive query")
           .at(table.name().position());
     }
     Relation named = rows != null ? rows : queries.bind(query, scope).renamed(table.columns());
+    // The query needs privileges only if something reads it.
+    List<Use> own = binder.uses.subList(earlier, binder.uses.size());
+    List<Use> uses = own.stream().distinct().toList();
+    own.clear();
     // A recursion is not stored for one reader, whose limit may be what ends it.
     CommonTable definition =
         new CommonTable(
@@ -144,6 +150,7 @@ final class WithBinder {
             named.columns(),
             (table.materialized() && rows == null) || !query.locking().isEmpty());
     return () -> {
+      binder.uses.addAll(uses);
       Rel.CommonScan scan = definition.reference();
       return new Relation(scan, scan.columns(), named.names());
     };
