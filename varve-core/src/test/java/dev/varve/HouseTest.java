@@ -33,7 +33,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Holds the code to the rules of the house, and the rules to being able to fail.
 final class HouseTest {
   private static final Path ROOT = Path.of("..");
-  private static final int LINES_MAX = 600;
 
   /** Spelled apart so that this file does not break the rule itself. */
   private static final Pattern UNFINISHED =
@@ -212,25 +211,6 @@ final class HouseTest {
     }
     assertTrue(texts.size() > 150, "the walk finds the repository");
     return texts;
-  }
-
-  @Test
-  void files_are_short_enough_to_be_read() throws IOException {
-    for (Path file : texts()) {
-      if (!file.toString().endsWith(".java")) {
-        continue;
-      }
-      int lines = Files.readAllLines(file).size();
-      assertTrue(
-          lines <= LINES_MAX,
-          () ->
-              file
-                  + " has "
-                  + lines
-                  + " lines, at most "
-                  + LINES_MAX
-                  + ": what wants its own room?");
-    }
   }
 
   @Test

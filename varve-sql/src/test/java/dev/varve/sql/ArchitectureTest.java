@@ -27,7 +27,12 @@ class ArchitectureTest {
           "function",
           "term",
           "shard",
+          "storage.row",
+          "storage.column",
           "storage",
+          "storage.spatial",
+          "storage.search",
+          "storage.statistics",
           "table",
           "plan",
           "exec",
@@ -61,7 +66,8 @@ class ArchitectureTest {
   }
 
   private static int rank(String name) {
-    int rank = ORDER.indexOf(name.substring(ROOT.length()).split("\\.", -1)[0]);
+    String path = name.substring(ROOT.length());
+    int rank = ORDER.indexOf(path.startsWith("storage") ? path : path.split("\\.", -1)[0]);
     assertTrue(rank >= 0, name + " is missing from ORDER");
     return rank;
   }

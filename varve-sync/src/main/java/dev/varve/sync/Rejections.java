@@ -3,12 +3,12 @@ package dev.varve.sync;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.IndexRange;
 import dev.varve.sql.storage.Outbox;
 import dev.varve.sql.storage.RejectedRows;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableWriter;
+import dev.varve.sql.storage.row.IndexRange;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlException;

@@ -14,7 +14,7 @@ import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.storage.SchemaEditor;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.storage.TableStatistics;
+import dev.varve.sql.storage.statistics.TableStatistics;
 import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;

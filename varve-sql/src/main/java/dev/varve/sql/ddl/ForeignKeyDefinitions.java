@@ -10,7 +10,7 @@ import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Validity;
-import dev.varve.sql.storage.SpatialKind;
+import dev.varve.sql.storage.spatial.SpatialKind;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;

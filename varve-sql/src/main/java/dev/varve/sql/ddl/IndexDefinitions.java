@@ -10,7 +10,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.storage.DerivedKind;
-import dev.varve.sql.storage.SpatialKind;
+import dev.varve.sql.storage.spatial.SpatialKind;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.syntax.Name;

@@ -22,7 +22,7 @@ import dev.varve.sql.plan.distribute.Distributor;
 import dev.varve.sql.plan.optimize.Optimizer;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.storage.TableStatistics;
+import dev.varve.sql.storage.statistics.TableStatistics;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Statement;

@@ -29,6 +29,7 @@ import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.SyncFlag;
 import dev.varve.sql.storage.TableVerifier;
+import dev.varve.sql.storage.spatial.SpatialKind;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.txn.Channels;
@@ -63,6 +64,9 @@ public final class Database implements AutoCloseable {
               schema ->
                   (sql, columns) ->
                       RowExpression.compile(schema, sql, columns, functions)::evaluate);
+      for (SpatialKind kind : SpatialKind.values()) {
+        tables.register(kind.registration());
+      }
       tables.systemSources(() -> SystemSources.create(functions));
       ServiceLoader.load(Extension.class, Extension.class.getClassLoader())
           .forEach(extension -> extension.install(tables, functions));

@@ -2,7 +2,16 @@ package dev.varve.sql.storage;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.sql.storage.SegmentEncoder.Encoded;
+import dev.varve.sql.storage.column.ByteInput;
+import dev.varve.sql.storage.column.ByteOutput;
+import dev.varve.sql.storage.column.IntegerList;
+import dev.varve.sql.storage.column.IntegerListWriter;
+import dev.varve.sql.storage.column.Segment;
+import dev.varve.sql.storage.column.SegmentEncoder.Encoded;
+import dev.varve.sql.storage.column.SegmentWriter;
+import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.storage.column.SortedRows;
+import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.txn.WriteSet;
 import java.lang.ref.WeakReference;
 import java.util.Arrays;

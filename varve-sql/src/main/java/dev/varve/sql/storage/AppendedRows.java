@@ -6,6 +6,12 @@ import dev.varve.kv.ByteSlice;
 import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.column.SegmentHeader;
+import dev.varve.sql.storage.column.SegmentLimits;
+import dev.varve.sql.storage.column.SegmentWriter;
+import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.storage.column.SortedRows;
+import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.Appended;
 import dev.varve.sql.txn.WriteScan;
@@ -56,7 +62,7 @@ final class AppendedRows implements Appended {
     this.transaction = transaction;
     this.writes = writes;
     state = SpaceState.of(writes);
-    view = new SeriesView(transaction.store, state.space, state.keyspace, true);
+    view = new SeriesView(transaction.store.columns, state.space, state.keyspace, true);
     if (series) {
       try (Cursor segments = view.segments()) {
         floor = segments.seekToLast() ? SeriesKey.of(segments.borrowKey()) : null;
@@ -197,7 +203,7 @@ final class AppendedRows implements Appended {
 
   /// Returns whether a stored segment has rows on both sides of a row of the part.
   boolean overlaps(AppendedPart part) {
-    SeriesView latest = new SeriesView(view.store, state.space, state.keyspace, false);
+    SeriesView latest = new SeriesView(view.host, state.space, state.keyspace, false);
     try (Cursor segments = latest.segments()) {
       return segments.seek(part.first().bytes(latest.segmentPrefix))
           && !latest.segment(segments).first().isAfter(part.last());
@@ -216,8 +222,8 @@ final class AppendedRows implements Appended {
         node = node.next) {
       changes++;
     }
-    return only.rows < view.store.tuning.get(Threshold.APPENDED_ROWS)
-        || changes > SeriesCommit.changesMax(only.rows);
+    return only.rows < transaction.store.tuning.get(Threshold.APPENDED_ROWS)
+        || changes > SegmentLimits.changesMax(only.rows);
   }
 
   /// Copies a part's rows to the write set, unless it has changed them since.

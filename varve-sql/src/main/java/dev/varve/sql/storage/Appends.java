@@ -6,7 +6,11 @@ import dev.varve.kv.Snapshot;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.SegmentEncoder.Encoded;
+import dev.varve.sql.storage.column.SegmentEncoder;
+import dev.varve.sql.storage.column.SegmentEncoder.Encoded;
+import dev.varve.sql.storage.column.SegmentLimits;
+import dev.varve.sql.storage.column.SegmentWriter;
+import dev.varve.sql.storage.column.SeriesView;
 import dev.varve.sql.txn.WriteSet;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -126,7 +130,7 @@ final class Appends {
     SegmentWriter used = spare;
     spare = null;
     if (used == null || used.table != table) {
-      return new SegmentWriter(table, SegmentLimits.of(store, table));
+      return new SegmentWriter(table, SegmentLimits.of(store.storage.store(), store.tuning, table));
     }
     used.truncate(0);
     return used;

@@ -2,6 +2,9 @@ package dev.varve.sql.storage;
 
 import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
+import dev.varve.sql.storage.column.Segment;
+import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.storage.row.SeriesKey;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

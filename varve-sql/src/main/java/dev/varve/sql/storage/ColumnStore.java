@@ -1,15 +1,44 @@
 package dev.varve.sql.storage;
 
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.Store;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.storage.column.ColumnCache;
+import dev.varve.sql.storage.column.SegmentHost;
+import dev.varve.sql.storage.row.SeriesKey;
+
 /// What the column tables and time series of a store share.
-final class ColumnStore {
-  final ColumnCache cache;
+final class ColumnStore implements SegmentHost {
+  private final SqlStore tables;
+  private final ColumnCache cache;
   final SegmentUploads uploads;
   final SegmentMerges merges;
 
   ColumnStore(SqlStore store) {
+    tables = store;
     cache = store.memory().columns;
     uploads = new SegmentUploads(store);
     merges = new SegmentMerges(store);
+  }
+
+  @Override
+  public Store store() {
+    return tables.storage.store();
+  }
+
+  @Override
+  public Keyspace keyspace(Space space) {
+    return tables.keyspace(space.engine());
+  }
+
+  @Override
+  public ColumnCache cache() {
+    return cache;
+  }
+
+  @Override
+  public void requestMerge(Space space, SeriesKey last) {
+    merges.request(space, last, last);
   }
 
   void close() {

@@ -2,6 +2,7 @@ package dev.varve.sql.storage;
 
 import dev.varve.kv.KeyspaceView;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.nio.ByteBuffer;

@@ -5,6 +5,8 @@ import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.row.Entries;
+import dev.varve.sql.storage.row.RowCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

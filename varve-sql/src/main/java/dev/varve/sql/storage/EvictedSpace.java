@@ -6,6 +6,7 @@ import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
 import dev.varve.kv.VarveException;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.storage.row.Keys;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CancellationException;

@@ -6,6 +6,7 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
+import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.nio.ByteBuffer;

@@ -3,6 +3,7 @@ package dev.varve.sql.storage;
 import dev.varve.kv.Change;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.nio.ByteBuffer;

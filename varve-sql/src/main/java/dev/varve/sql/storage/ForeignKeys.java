@@ -10,6 +10,11 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Schema.Reference;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.column.MergedEntries;
+import dev.varve.sql.storage.row.Entries;
+import dev.varve.sql.storage.row.IndexRange;
+import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.syntax.RoutineCommand;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.txn.WriteSet.Node;
@@ -17,6 +22,7 @@ import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.geometry.GeometryType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -447,7 +453,10 @@ final class ForeignKeys {
     SqlType from = child.columns().get(key.columns().get(part)).type();
     SqlType to = parent.index(key.parentIndexId()).type(parent, part);
     return !from.isSame(to)
-        && (to.isString() || SpatialKind.accepts(to) || (to.isFloat() && !from.isFloat()));
+        && (to.isString()
+            || to.kind() == SqlType.Kind.POINT
+            || to.isSame(GeometryType.GEOMETRY)
+            || (to.isFloat() && !from.isFloat()));
   }
 
   /// Returns whether a row violates a foreign key in the statement's snapshot.

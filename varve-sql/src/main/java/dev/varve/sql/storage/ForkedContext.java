@@ -3,6 +3,7 @@ package dev.varve.sql.storage;
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.setting.Notice;
+import dev.varve.sql.storage.row.Entries;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.Set;
@@ -27,7 +28,7 @@ final class ForkedContext extends StatementContext {
   }
 
   @Override
-  Entries entries(Space space, KeyRange range, boolean reverse) {
+  public Entries entries(Space space, KeyRange range, boolean reverse) {
     return view.entries(space, range, reverse);
   }
 

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.row.EntrySorter;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.SqlException;

@@ -5,6 +5,9 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.row.Entries;
+import dev.varve.sql.storage.row.IndexRange;
+import dev.varve.sql.storage.row.Keys;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the distinct values of an ordered index's leading columns, with one seek for each.

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.term.TermClasses;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.TypeContext;
@@ -118,7 +119,9 @@ final class IndexKeys {
       Object value = source[positions.get(part)];
       if (value != null) {
         TermClasses.of(table, index, part)
-            .terms(value, term -> keys.add(Keys.concat(TermSearch.key(index, part, term), rowKey)));
+            .terms(
+                value,
+                term -> keys.add(Keys.concat(Keys.term(index, Keys.numbered(part, term)), rowKey)));
       }
     }
     return keys;

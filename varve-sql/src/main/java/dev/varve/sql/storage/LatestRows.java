@@ -2,6 +2,8 @@ package dev.varve.sql.storage;
 
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Values;
 import java.lang.ref.SoftReference;

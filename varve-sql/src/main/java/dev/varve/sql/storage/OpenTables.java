@@ -6,7 +6,7 @@ import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.SegmentEncoder.Encoded;
+import dev.varve.sql.storage.column.SegmentEncoder.Encoded;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.ModeLock;
 import dev.varve.sql.txn.WriteSet;

@@ -11,6 +11,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.OutboxState.Losses;
+import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;

@@ -1,5 +1,6 @@
 package dev.varve.sql.storage;
 
+import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.nio.ByteBuffer;

@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.shard.MessageReader;
 import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.ShardAccess;
+import dev.varve.sql.storage.row.IndexRange;
 import dev.varve.sql.type.HashSlots;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;

@@ -2,6 +2,8 @@ package dev.varve.sql.storage;
 
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.storage.row.Entries;
+import dev.varve.sql.storage.row.Keys;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

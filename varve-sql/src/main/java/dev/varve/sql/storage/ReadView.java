@@ -10,6 +10,10 @@ import dev.varve.kv.UsageException;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.column.MergedEntries;
+import dev.varve.sql.storage.column.SeriesEntries;
+import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.txn.WriteSet;
 import java.util.BitSet;
 import java.util.Collection;
@@ -21,7 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// A snapshot and the schema that describes it, shared by a transaction and its open results.
-final class ReadView {
+public final class ReadView {
   final Schema schema;
 
   /// The snapshot includes every SQL commit up to this number, and possibly later ones.
@@ -55,7 +59,7 @@ final class ReadView {
     this.snapshot = snapshot;
   }
 
-  KeyspaceView of(Space space) {
+  public KeyspaceView of(Space space) {
     if (lastView == null || lastEngine != space.engine()) {
       lastView = atSnapshot(store.keyspace(space.engine()));
       lastEngine = space.engine();
@@ -63,11 +67,12 @@ final class ReadView {
     return lastView;
   }
 
-  SeriesView series(Space space) {
+  public SeriesView series(Space space) {
     if (series == null) {
       series = new HashMap<>();
     }
-    return series.computeIfAbsent(space, _ -> new SeriesView(store, space, of(space), true));
+    return series.computeIfAbsent(
+        space, _ -> new SeriesView(store.columns, space, of(space), true));
   }
 
   /// Returns the table whose rows are in a space, or null.
@@ -97,7 +102,7 @@ final class ReadView {
     return space.columnar() ? series(space).get(key, slots) : of(space).get(key);
   }
 
-  Entries entries(Space space, KeyRange range, boolean reverse) {
+  public Entries entries(Space space, KeyRange range, boolean reverse) {
     StagedCommit above = staged.isEmpty() ? null : staged.get(space);
     return above == null
         ? stored(space, range, reverse)

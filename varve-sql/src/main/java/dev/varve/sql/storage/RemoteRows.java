@@ -12,6 +12,7 @@ import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.shard.ShardRole;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.syntax.Locking;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;

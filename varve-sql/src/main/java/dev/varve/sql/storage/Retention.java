@@ -12,6 +12,10 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.function.PinAccess;
+import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.storage.row.Entries;
+import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -147,7 +151,8 @@ final class Retention {
     try {
       long horizon = store.rollUps.coarsen(table, checkedHorizon(table));
       SeriesView latest =
-          new SeriesView(store, table.space(), store.keyspace(table.space().engine()), false);
+          new SeriesView(
+              store.columns, table.space(), store.keyspace(table.space().engine()), false);
       for (boolean more = true; more && !closed; more = more && letCommitsPass(onTimer)) {
         try (SqlTransaction transaction =
             store.begin(Isolation.READ_COMMITTED, false, new Interrupts())) {

@@ -11,6 +11,8 @@ import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.Buckets;
+import dev.varve.sql.storage.row.Entries;
+import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;

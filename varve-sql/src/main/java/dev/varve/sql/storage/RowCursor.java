@@ -1,6 +1,11 @@
 package dev.varve.sql.storage;
 
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.column.SeriesEntries;
+import dev.varve.sql.storage.row.BatchDecoder;
+import dev.varve.sql.storage.row.Entries;
+import dev.varve.sql.storage.row.RowCodec;
+import dev.varve.sql.storage.row.ZoneBound;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.ColumnVector;
 import java.util.List;
@@ -18,7 +23,7 @@ public final class RowCursor implements AutoCloseable {
   private @Nullable BatchDecoder batches;
   private int moves;
 
-  RowCursor(StatementContext context, Table table, Entries rows, int[] columns) {
+  public RowCursor(StatementContext context, Table table, Entries rows, int[] columns) {
     this.context = context;
     this.table = table;
     this.rows = rows;

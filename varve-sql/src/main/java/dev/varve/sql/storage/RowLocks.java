@@ -2,6 +2,8 @@ package dev.varve.sql.storage;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.syntax.Locking.Policy;
 import dev.varve.sql.syntax.Locking.Strength;
 import dev.varve.sql.txn.LockMode;

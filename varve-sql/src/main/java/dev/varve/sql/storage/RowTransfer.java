@@ -7,6 +7,8 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.shard.MessageReader;
 import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.storage.row.IndexRange;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.WriteSet;

@@ -17,6 +17,7 @@ import dev.varve.sql.catalog.TableCodec;
 import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardRole;
+import dev.varve.sql.storage.row.SeriesKey;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -185,7 +186,7 @@ public final class SchemaEditor {
 
   /// Returns whether an index kind is registered.
   public boolean hasIndexKind(String name) {
-    return transaction.store.hasIndexKind(name);
+    return transaction.store.findIndexKind(name) != null;
   }
 
   /// Converts all rows and copies them into a table with new spaces. Conversions and new defaults

@@ -3,8 +3,15 @@ package dev.varve.sql.storage;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.ColumnChunk.LargeValue;
-import dev.varve.sql.storage.SegmentEncoder.Encoded;
+import dev.varve.sql.storage.column.ColumnChunk.LargeValue;
+import dev.varve.sql.storage.column.Segment;
+import dev.varve.sql.storage.column.SegmentEncoder;
+import dev.varve.sql.storage.column.SegmentEncoder.Encoded;
+import dev.varve.sql.storage.column.SegmentLimits;
+import dev.varve.sql.storage.column.SegmentWriter;
+import dev.varve.sql.storage.column.SeriesEntries;
+import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.storage.row.SeriesKey;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
@@ -13,23 +20,26 @@ import java.util.function.Consumer;
 /// Adds changes of segments and loose entries to a batch, and keeps the recorded size right. The
 /// caller holds the commit lock.
 final class SegmentChanges {
+  private final SqlStore store;
   private final SeriesView view;
   private final Keyspace keyspace;
   private final WriteBatch batch;
   private final Set<LargeValue> carried = new HashSet<>();
   long size;
 
-  SegmentChanges(SeriesView latest, WriteBatch batch) {
+  SegmentChanges(SqlStore store, SeriesView latest, WriteBatch batch) {
+    this.store = store;
     view = latest;
-    keyspace = view.store.keyspace(view.space.engine());
+    keyspace = store.keyspace(view.space.engine());
     this.batch = batch;
     size = view.size();
   }
 
   /// Encodes rows as segments, none of which spans the rows that a transaction is appending.
-  static void rewrite(Table table, SeriesView view, SeriesEntries rows, Consumer<Encoded> sink) {
-    SpaceState state = view.store.find(view.space);
-    SegmentLimits limits = SegmentLimits.of(view.store, table);
+  static void rewrite(
+      SqlStore store, Table table, SeriesView view, SeriesEntries rows, Consumer<Encoded> sink) {
+    SpaceState state = store.find(view.space);
+    SegmentLimits limits = SegmentLimits.of(store.storage.store(), store.tuning, table);
     Set<LargeValue> owned = new HashSet<>();
     for (boolean more = state != null && rows.next(); more && state != null; ) {
       SegmentWriter writer = new SegmentWriter(table, limits);
@@ -47,7 +57,7 @@ final class SegmentChanges {
     put(segment.last().bytes(view.segmentPrefix), segment.header());
     segment.outside().forEach(entry -> batch.put(keyspace, entry.getKey(), entry.getValue()));
     if (segment.uploaded()) {
-      view.store.columns.uploads.adopt(batch, view.space, segment.number());
+      store.columns.uploads.adopt(batch, view.space, segment.number());
     }
     carried.addAll(segment.carried());
     size += segment.outsideBytes();

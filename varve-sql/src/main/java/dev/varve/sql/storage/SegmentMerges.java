@@ -8,7 +8,12 @@ import dev.varve.kv.VarveException;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.SegmentEncoder.Encoded;
+import dev.varve.sql.storage.column.Segment;
+import dev.varve.sql.storage.column.SegmentEncoder.Encoded;
+import dev.varve.sql.storage.column.SegmentLimits;
+import dev.varve.sql.storage.column.SeriesEntries;
+import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.type.SqlException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -117,7 +122,9 @@ final class SegmentMerges {
         return;
       }
       SeriesView view = snapshot.series(space);
-      Run run = choose(view, state, SegmentLimits.of(store, table), request);
+      Run run =
+          choose(
+              view, state, SegmentLimits.of(store.storage.store(), store.tuning, table), request);
       if (run != null) {
         merge(table, view, run);
         SeriesKey last = run.segments.getLast().last;
@@ -202,6 +209,7 @@ final class SegmentMerges {
     List<Long> uploads = new ArrayList<>();
     try (SeriesEntries rows = new SeriesEntries(view, run.keys(view.rowPrefix), false)) {
       SegmentChanges.rewrite(
+          store,
           table,
           view,
           rows,
@@ -237,7 +245,7 @@ final class SegmentMerges {
     }
     WriteBatch batch = new WriteBatch();
     SegmentChanges changes =
-        new SegmentChanges(new SeriesView(store, view.space, keyspace, true), batch);
+        new SegmentChanges(store, new SeriesView(store.columns, view.space, keyspace, true), batch);
     // A loose entry that has changed since the snapshot stays, and overrides the merged row.
     try (Cursor loose = view.stored.cursor(run.keys(view.rowPrefix))) {
       for (loose.seekToFirst(); loose.isValid(); loose.next()) {

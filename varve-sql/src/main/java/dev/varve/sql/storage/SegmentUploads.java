@@ -8,7 +8,8 @@ import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.VarveException;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
-import dev.varve.sql.storage.SegmentEncoder.Encoded;
+import dev.varve.sql.storage.column.SegmentEncoder.Encoded;
+import dev.varve.sql.storage.column.SeriesView;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.nio.ByteBuffer;
@@ -76,7 +77,8 @@ final class SegmentUploads {
       if (store.catalog().keyspace.contains(key(space, number))) {
         Keyspace keyspace = store.keyspace(space.engine());
         WriteBatch batch = new WriteBatch().markFreesSpace();
-        batch.deleteRange(keyspace, new SeriesView(store, space, keyspace, false).partKeys(number));
+        batch.deleteRange(
+            keyspace, new SeriesView(store.columns, space, keyspace, false).partKeys(number));
         commit(batch.delete(store.catalog().keyspace, key(space, number)));
       }
     } catch (VarveException | SqlException e) {

@@ -1,5 +1,6 @@
 package dev.varve.sql.storage;
 
+import dev.varve.sql.storage.row.SeriesKey;
 import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 

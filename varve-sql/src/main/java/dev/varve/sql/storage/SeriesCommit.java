@@ -10,7 +10,13 @@ import dev.varve.kv.RangeEstimate;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
-import dev.varve.sql.storage.SegmentEncoder.Encoded;
+import dev.varve.sql.storage.column.ReleasedSegmentWriter;
+import dev.varve.sql.storage.column.Segment;
+import dev.varve.sql.storage.column.SegmentEncoder.Encoded;
+import dev.varve.sql.storage.column.SegmentLimits;
+import dev.varve.sql.storage.column.SeriesEntries;
+import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.WriteSet;
 import java.util.List;
@@ -23,9 +29,6 @@ import org.jspecify.annotations.Nullable;
 /// [SegmentMerges] does that for a large segment, unless much of it has changed.
 final class SeriesCommit {
   private static final int LOOSE_BYTES_MAX = 64 << 10;
-
-  /// A segment is rewritten when it has one change for this many rows.
-  private static final int ROWS_PER_CHANGE = 16;
 
   /// A commit rewrites a segment of up to this many rows as soon as that is due.
   private static final int QUICK_ROWS = 4096;
@@ -48,17 +51,13 @@ final class SeriesCommit {
     this.writes = writes;
     this.batch = batch;
     keyspace = writes.space.keyspace;
-    view = new SeriesView(store, table.space(), keyspace, true);
-    changes = new SegmentChanges(view, batch);
-  }
-
-  static int changesMax(int rows) {
-    return rows / ROWS_PER_CHANGE;
+    view = new SeriesView(store.columns, table.space(), keyspace, true);
+    changes = new SegmentChanges(store, view, batch);
   }
 
   /// Returns whether the loose entries of a segment's span pay for rewriting it.
   static boolean isDue(Segment segment, long count, long bytes) {
-    return count >= Math.max(1, changesMax(segment.rows))
+    return count >= Math.max(1, SegmentLimits.changesMax(segment.rows))
         || bytes
             >= Math.max(LOOSE_BYTES_MAX, segment.rows > QUICK_ROWS ? segment.header.weight / 8 : 0);
   }
@@ -138,7 +137,8 @@ final class SeriesCommit {
     if (segment != null && segment.rows > QUICK_ROWS) {
       RangeEstimate loose = keyspace.estimate(span);
       if (2 * (count + loose.count()) >= segment.rows
-          && batch.byteSize() < SegmentLimits.of(store, table).bytes()) {
+          && batch.byteSize()
+              < SegmentLimits.of(store.storage.store(), store.tuning, table).bytes()) {
         return true;
       }
       if (isDue(segment, count + loose.count(), bytes + loose.bytes())) {
@@ -188,6 +188,7 @@ final class SeriesCommit {
         new SeriesEntries(view, span, false).overlay(writes.scan(span, false, Integer.MAX_VALUE))) {
       if (store.gate.isOpen()) {
         SegmentChanges.rewrite(
+            store,
             table,
             view,
             rows,

@@ -4,6 +4,10 @@ import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.column.Segment;
+import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.storage.row.SeriesKey;
+import dev.varve.sql.storage.row.ZoneBound;
 import dev.varve.sql.type.SqlType;
 
 /// Checks what the column store holds besides its values: the row order, zone maps and sizes.

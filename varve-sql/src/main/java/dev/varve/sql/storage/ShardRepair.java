@@ -11,6 +11,7 @@ import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryCodec;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.Names;

@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.TableCodec;
 import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.shard.MessageReader;
 import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.syntax.Locking;
 import dev.varve.sql.txn.WriteSet;
 import java.util.BitSet;

@@ -6,22 +6,30 @@ import dev.varve.kv.Keyspace;
 import dev.varve.kv.Snapshot;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.column.MergedEntries;
+import dev.varve.sql.storage.column.SeriesEntries;
+import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.storage.row.Entries;
+import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.storage.row.RowCodec;
+import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.txn.SharedSpace;
 import dev.varve.sql.txn.WriteScan;
 import dev.varve.sql.txn.WriteSet;
 import java.lang.ref.SoftReference;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /// A space with what its table, index or sequence keeps in memory.
-final class SpaceState extends SharedSpace {
+public final class SpaceState extends SharedSpace {
   volatile @Nullable RowRules rules;
   volatile @Nullable SoftReference<LatestRows> latest;
-  volatile @Nullable SoftReference<TableStatistics> statistics;
   volatile @Nullable SequenceCounter sequence;
   volatile @Nullable SyncedTable synced;
 
@@ -46,11 +54,12 @@ final class SpaceState extends SharedSpace {
   final NavigableSet<SeriesKey> fences = new ConcurrentSkipListSet<>(SeriesKey.ORDER);
 
   private long lastSegmentNumber;
+  private final Map<Class<?>, SoftReference<?>> caches = new ConcurrentHashMap<>();
 
   SpaceState(SqlStore store, Space space, Keyspace keyspace) {
     super(space, keyspace);
     staged = store.staged;
-    series = space.columnar() ? new SeriesView(store, space, keyspace, false) : null;
+    series = space.columnar() ? new SeriesView(store.columns, space, keyspace, false) : null;
   }
 
   /// Returns whether a segment must end between two rows.
@@ -72,6 +81,17 @@ final class SpaceState extends SharedSpace {
       }
       return ++lastSegmentNumber;
     }
+  }
+
+  /// Returns what was last passed to [#cache] with this class, unless memory ran short since.
+  public <T> @Nullable T cached(Class<T> type) {
+    SoftReference<?> kept = caches.get(type);
+    return kept == null ? null : type.cast(kept.get());
+  }
+
+  /// Keeps something that can be computed again.
+  public void cache(Object value) {
+    caches.put(value.getClass(), new SoftReference<>(value));
   }
 
   static SpaceState of(WriteSet writes) {
@@ -132,7 +152,7 @@ final class SpaceState extends SharedSpace {
     if (series == null) {
       return new Entries.Stored(keyspace.cursor(range), reverse);
     }
-    Snapshot snapshot = series.store.storage.store().snapshot();
+    Snapshot snapshot = series.host.store().snapshot();
     return new SeriesEntries(series.at(snapshot), range, reverse).afterClose(snapshot::close);
   }
 

@@ -2,6 +2,7 @@ package dev.varve.sql.storage;
 
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.function.PinAccess;
+import dev.varve.sql.storage.row.SeriesKey;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

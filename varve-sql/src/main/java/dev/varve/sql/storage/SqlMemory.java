@@ -2,6 +2,7 @@ package dev.varve.sql.storage;
 
 import dev.varve.kv.MemoryReservation;
 import dev.varve.kv.Store;
+import dev.varve.sql.storage.column.ColumnCache;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.HashSet;

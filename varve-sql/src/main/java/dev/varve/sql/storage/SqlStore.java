@@ -18,6 +18,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardRole;
+import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.Activities;
 import dev.varve.sql.txn.AdvisoryLocks;
@@ -73,7 +74,7 @@ public final class SqlStore {
   final Map<Integer, SyncedTable> synced = new ConcurrentHashMap<>();
 
   /// The number of tables that `ANALYZE` has read.
-  final AtomicInteger analyses = new AtomicInteger();
+  public final AtomicInteger analyses = new AtomicInteger();
 
   final SubmittedCommits pipeline;
 
@@ -111,9 +112,6 @@ public final class SqlStore {
     columns = new ColumnStore(this);
     staged = new StagedCommits(this);
     channels = new Channels(storage.store().options().memory().bytes());
-    for (SpatialKind kind : SpatialKind.values()) {
-      register(kind.registration());
-    }
     Optional<CatalogRecords> records =
         storage
             .store()
@@ -351,8 +349,8 @@ public final class SqlStore {
     return kind;
   }
 
-  boolean hasIndexKind(String name) {
-    return indexKinds.containsKey(name);
+  @Nullable IndexKind findIndexKind(String name) {
+    return indexKinds.get(name);
   }
 
   Keyspace keyspace(EngineKind engine) {
@@ -385,7 +383,7 @@ public final class SqlStore {
   }
 
   /// Returns null if the space was dropped.
-  @Nullable SpaceState find(Space space) {
+  public @Nullable SpaceState find(Space space) {
     return spaces.get(space);
   }
 

@@ -115,6 +115,16 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
     reads = isolation == Isolation.SERIALIZABLE && !readOnly ? new ReadSet() : null;
   }
 
+  /// Returns the store.
+  public SqlStore store() {
+    return store;
+  }
+
+  /// Returns the state of the transaction's session.
+  public Interrupts session() {
+    return interrupts;
+  }
+
   /// Returns the isolation level.
   public Isolation isolation() {
     return isolation;
@@ -184,6 +194,11 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
     }
     changedSchema = interrupts.schema(changedSchema.catalog().onto(committed.catalog()));
     return changedSchema;
+  }
+
+  /// Returns whether a space exists only in this open transaction.
+  public boolean created(Space space) {
+    return obsolete.contains(space);
   }
 
   boolean hasFixedSnapshot() {

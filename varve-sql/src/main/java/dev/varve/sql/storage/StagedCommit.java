@@ -12,6 +12,7 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.StagedWrites;
 import dev.varve.sql.txn.WriteScan;

@@ -20,6 +20,11 @@ import dev.varve.sql.function.SequenceAccess;
 import dev.varve.sql.function.SessionAccess;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.Settings;
+import dev.varve.sql.storage.column.MergedEntries;
+import dev.varve.sql.storage.row.Entries;
+import dev.varve.sql.storage.row.IndexRange;
+import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.LockMode;
@@ -45,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 /// @threads one at a time
 public sealed class StatementContext extends CallingContext implements AutoCloseable
     permits ForkedContext {
-  ReadView view;
+  public ReadView view;
 
   /// Set when a row was changed after the snapshot. The statement then only collects its locks.
   boolean stale;
@@ -98,6 +103,11 @@ public sealed class StatementContext extends CallingContext implements AutoClose
     generatedId = lastInsertId;
     startsClock = false;
     this.schema = schema;
+  }
+
+  /// Returns the snapshot, without the transaction's own writes.
+  public ReadView view() {
+    return view;
   }
 
   Schema see(Schema current) {
@@ -383,16 +393,11 @@ public sealed class StatementContext extends CallingContext implements AutoClose
   /// Returns, once each, the rows that may satisfy `function(column, constants...)`.
   public RowCursor search(
       Table table, Index index, String function, @Nullable Object[] constants, int[] columns) {
-    SpatialKind spatial = SpatialKind.named(index.kind());
-    if (Arrays.asList(constants).contains(null)
-        || (spatial != null && SpatialKind.isEmpty(constants[0]))) {
-      return spatial == null || spatial.orders(function)
-          ? scan(table, columns)
-          : fetch(table, List.of(), columns);
+    if (transaction.store.findIndexKind(index.kind()) instanceof ScanningKind kind) {
+      return kind.scan(this, table, index, function, constants, columns);
     }
-    if (spatial != null) {
-      return cursor(
-          table, spatial.search(this, table, index, function, constants, columns), columns);
+    if (Arrays.asList(constants).contains(null)) {
+      return scan(table, columns);
     }
     Set<byte[]> found = TermKeys.find(this, index, function, constants);
     return found == null ? scan(table, columns) : fetch(table, found, columns);
@@ -430,11 +435,11 @@ public sealed class StatementContext extends CallingContext implements AutoClose
     return cursor(table, new Entries.Listed(keys, new IndexedRows(this, table, columns)), columns);
   }
 
-  byte[] indexedRow(Table table, byte[] key) {
+  public byte[] indexedRow(Table table, byte[] key) {
     return IndexedRows.read(this, table, key, null);
   }
 
-  RowCursor cursor(Table table, Entries entries, int[] columns) {
+  public RowCursor cursor(Table table, Entries entries, int[] columns) {
     observe(table.space());
     RowCursor cursor =
         new RowCursor(
@@ -469,14 +474,14 @@ public sealed class StatementContext extends CallingContext implements AutoClose
     return view.get(space, key, slots);
   }
 
-  Entries entries(Space space, KeyRange range, boolean reverse) {
+  public Entries entries(Space space, KeyRange range, boolean reverse) {
     if (transaction.reads != null) {
       transaction.reads.add(space, range);
     }
     return untrackedEntries(space, range, reverse);
   }
 
-  Entries untrackedEntries(Space space, KeyRange range, boolean reverse) {
+  public Entries untrackedEntries(Space space, KeyRange range, boolean reverse) {
     Entries stored = view.entries(space, range, reverse);
     WriteSet own = transaction.findWrites(space);
     return own == null || own.isEmpty()

@@ -5,6 +5,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.Names;

@@ -9,6 +9,8 @@ import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.OutboxState.Losses;
+import dev.varve.sql.storage.row.Entries;
+import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.txn.WriteSet;
 import java.nio.ByteBuffer;
 import java.util.List;

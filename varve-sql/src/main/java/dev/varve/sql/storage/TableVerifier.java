@@ -6,6 +6,8 @@ import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Validity;
+import dev.varve.sql.storage.row.Entries;
+import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import java.util.ArrayList;

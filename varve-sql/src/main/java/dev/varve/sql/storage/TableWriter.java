@@ -8,6 +8,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.shard.ShardAccess;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.syntax.RoutineCommand.Event;
 import dev.varve.sql.syntax.RoutineCommand.Timing;
 import dev.varve.sql.txn.WriteSet;

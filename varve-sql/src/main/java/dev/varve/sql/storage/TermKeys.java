@@ -2,6 +2,8 @@ package dev.varve.sql.storage;
 
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.storage.row.Entries;
+import dev.varve.sql.storage.row.Keys;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.TreeSet;

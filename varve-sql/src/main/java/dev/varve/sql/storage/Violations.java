@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableSql;
+import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;

@@ -2,12 +2,15 @@ package dev.varve.sql.storage;
 
 import dev.varve.kv.ByteSlice;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.row.Entries;
+import dev.varve.sql.storage.row.RowCodec;
 import org.jspecify.annotations.Nullable;
 
 /// Stored rows with their `VIRTUAL` columns, which are null on disk, filled in.
-record VirtualColumns(StatementContext context, Table table, Entries rows) implements Entries {
+public record VirtualColumns(StatementContext context, Table table, Entries rows)
+    implements Entries {
   /// Returns whether any of these positions is that of a virtual column.
-  static boolean among(Table table, int[] columns) {
+  public static boolean among(Table table, int[] columns) {
     for (int column : columns) {
       if (column >= 0 && table.columns().get(column).isVirtual()) {
         return true;

@@ -1,7 +1,7 @@
 package dev.varve.sql.table;
 
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.RowAddresses;
+import dev.varve.sql.storage.row.RowAddresses;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.TidType;

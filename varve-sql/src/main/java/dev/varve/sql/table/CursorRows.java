@@ -3,7 +3,7 @@ package dev.varve.sql.table;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.storage.RowCursor;
-import dev.varve.sql.storage.ZoneBound;
+import dev.varve.sql.storage.row.ZoneBound;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;

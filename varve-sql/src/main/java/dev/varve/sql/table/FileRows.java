@@ -2,8 +2,8 @@ package dev.varve.sql.table;
 
 import dev.varve.kv.VarveException;
 import dev.varve.sql.function.FileDirectory;
-import dev.varve.sql.storage.KeyPieces;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.statistics.KeyPieces;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;

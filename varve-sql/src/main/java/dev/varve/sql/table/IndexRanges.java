@@ -2,11 +2,11 @@ package dev.varve.sql.table;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.IndexRange;
-import dev.varve.sql.storage.KeyPieces;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.storage.ZoneBound;
+import dev.varve.sql.storage.row.IndexRange;
+import dev.varve.sql.storage.row.ZoneBound;
+import dev.varve.sql.storage.statistics.KeyPieces;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.ColumnVector;

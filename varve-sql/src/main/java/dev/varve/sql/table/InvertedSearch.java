@@ -2,7 +2,7 @@ package dev.varve.sql.table;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.TermSearch;
+import dev.varve.sql.storage.search.TermSearch;
 import dev.varve.sql.term.TermClasses;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package dev.varve.sql.table;
 
-import dev.varve.sql.storage.KeyPieces;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.storage.ZoneBound;
+import dev.varve.sql.storage.row.ZoneBound;
+import dev.varve.sql.storage.statistics.KeyPieces;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

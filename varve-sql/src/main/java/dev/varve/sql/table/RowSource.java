@@ -1,7 +1,7 @@
 package dev.varve.sql.table;
 
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.storage.ZoneBound;
+import dev.varve.sql.storage.row.ZoneBound;
 import dev.varve.sql.type.ColumnVector;
 import org.jspecify.annotations.Nullable;
 

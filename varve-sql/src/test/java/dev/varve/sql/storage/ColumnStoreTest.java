@@ -21,6 +21,8 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.storage.column.SegmentHeader;
+import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.testing.Samples;

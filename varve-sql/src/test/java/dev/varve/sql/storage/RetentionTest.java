@@ -11,6 +11,7 @@ import dev.varve.kv.Store;
 import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.storage.row.SeriesKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

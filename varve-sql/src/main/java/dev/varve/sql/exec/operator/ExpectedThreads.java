@@ -7,8 +7,8 @@ import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
-import dev.varve.sql.storage.KeyPieces;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.statistics.KeyPieces;
 import java.util.Collection;
 import java.util.List;
 

@@ -6,7 +6,7 @@ import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
 import dev.varve.sql.plan.Var;
-import dev.varve.sql.storage.ZoneBound;
+import dev.varve.sql.storage.row.ZoneBound;
 import dev.varve.sql.table.RowSource;
 import dev.varve.sql.table.WholeTable;
 import dev.varve.sql.tuning.Shortcut;

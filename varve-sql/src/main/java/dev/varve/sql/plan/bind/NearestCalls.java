@@ -8,7 +8,7 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
-import dev.varve.sql.storage.SpatialKind;
+import dev.varve.sql.storage.spatial.SpatialKind;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;

@@ -11,7 +11,7 @@ import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
-import dev.varve.sql.storage.RowAddresses;
+import dev.varve.sql.storage.row.RowAddresses;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;

@@ -6,7 +6,7 @@ import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.storage.IndexKind;
-import dev.varve.sql.storage.SpatialKind;
+import dev.varve.sql.storage.spatial.SpatialKind;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.geometry.GeometryType;
 import java.util.List;

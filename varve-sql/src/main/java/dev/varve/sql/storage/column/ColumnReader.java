@@ -1,0 +1,251 @@
+package dev.varve.sql.storage.column;
+
+import dev.varve.sql.storage.column.ColumnChunk.Words;
+import dev.varve.sql.storage.row.RowCodec;
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.Dictionary;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.ValueCodec;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Decodes a [ColumnChunk] into values, vectors or the fields of rows.
+///
+/// @threads one at a time
+final class ColumnReader {
+  /// Other types than text are decoded as a whole for a dictionary vector, up to this many values.
+  private static final int DECODED_WORDS_MAX = 256;
+
+  /// A batch of this many rows pays for remembering the objects of words.
+  private static final int REMEMBERING_ROWS = 16;
+
+  final ColumnChunk chunk;
+  private final Words words;
+  private final IntegerList.Reader values;
+  private final IntegerList.@Nullable Reader nulls;
+  private final IntegerList.@Nullable Reader corrections;
+  private final Function<ColumnChunk.LargeValue, byte[]> largeValues;
+  private @Nullable Dictionary dictionary;
+  private @Nullable Object @Nullable [] objects;
+
+  ColumnReader(ColumnChunk chunk, Function<ColumnChunk.LargeValue, byte[]> largeValues) {
+    this.chunk = chunk;
+    this.largeValues = largeValues;
+    words = chunk.words;
+    values = chunk.values.reader();
+    nulls = chunk.nulls == null ? null : chunk.nulls.reader();
+    corrections = chunk.corrections == null ? null : chunk.corrections.reader();
+  }
+
+  boolean isNull(int row) {
+    return nulls != null && nulls.get(row) != 0;
+  }
+
+  /// Returns a row's integer, or the bits of its double.
+  long number(int row) {
+    double[] divisors = chunk.divisors;
+    return divisors == null
+        ? values.get(row)
+        : Double.doubleToRawLongBits(values.get(row) / divisors[row >>> IntegerList.BLOCK_BITS])
+            + (corrections == null ? 0 : corrections.get(row));
+  }
+
+  /// Stores the [numbers][#number] of consecutive rows from `out[at]` on.
+  void readNumbers(int from, int count, long[] out, int at) {
+    values.read(from, count, out, at);
+    if (chunk.divisors != null) {
+      long[] more = new long[count];
+      if (corrections != null) {
+        corrections.read(from, count, more);
+      }
+      toBits(out, at, chunk.divisors, from, more);
+    }
+  }
+
+  private static void toBits(long[] digits, int at, double[] divisors, int row, long[] more) {
+    for (int i = 0; i < more.length; i++) {
+      double divisor = divisors[(row + i) >>> IntegerList.BLOCK_BITS];
+      digits[at + i] = Double.doubleToRawLongBits(digits[at + i] / divisor) + more[i];
+    }
+  }
+
+  /// Returns the number of a row's word.
+  int code(int row) {
+    long code = values.get(row);
+    ByteInput.require(code >= 0 && code < words.count());
+    return (int) code;
+  }
+
+  static Object box(SqlType type, long bits) {
+    return type.layout() == SqlType.Layout.DOUBLE
+        ? Double.longBitsToDouble(bits)
+        : type.fromLong(bits);
+  }
+
+  @Nullable Object get(SqlType type, int row) {
+    if (isNull(row)) {
+      return null;
+    }
+    return chunk.kind >= ColumnChunk.WORDS ? word(type, code(row)) : box(type, number(row));
+  }
+
+  private Object word(SqlType type, int code) {
+    if (chunk.kind == ColumnChunk.LARGE_WORDS && words.large().get(code)) {
+      byte[] value = largeValues.apply(words.largeValue(code));
+      return ValueCodec.fromBytes(type, value, 0, value.length);
+    }
+    if (objects == null && words.count() <= DECODED_WORDS_MAX) {
+      objects = new Object[words.count()];
+    }
+    Object word = objects == null ? null : objects[code];
+    if (word == null) {
+      int start = words.offsets()[code];
+      word = ValueCodec.fromBytes(type, words.bytes(), start, words.offsets()[code + 1] - start);
+      if (objects != null && isShareable(word)) {
+        objects[code] = word;
+      }
+    }
+    return word;
+  }
+
+  /// Rows must not share an array, which the caller could change.
+  private static boolean isShareable(Object word) {
+    return !word.getClass().isArray();
+  }
+
+  /// Stores the selected rows at the start of a vector without nulls.
+  ///
+  /// @param encode whether the vector may hold codes of a dictionary
+  void read(RowSelection rows, ColumnVector into, boolean encode) {
+    boolean hasNulls = nulls != null && readNulls(rows.decode(nulls), rows.count, into);
+    switch (into.layout) {
+      case LONG -> {
+        values.read(rows, into.longs);
+        for (int i = 0; hasNulls && i < rows.count; i++) {
+          into.longs[i] = into.nulls[i] ? 0 : into.longs[i];
+        }
+      }
+      case DOUBLE -> {
+        readDoubles(rows, into.doubles);
+        if (hasNulls && nulls != null) {
+          clear(into.doubles, rows.decode(nulls), rows.count);
+        }
+      }
+      case OBJECT -> readWords(rows, into, encode);
+    }
+  }
+
+  private static boolean readNulls(long[] flags, int count, ColumnVector into) {
+    boolean[] out = into.nulls;
+    long any = 0;
+    for (int i = 0; i < count; i++) {
+      out[i] = (flags[i] & 1) != 0;
+      any |= flags[i];
+    }
+    into.hasNulls |= any != 0;
+    return any != 0;
+  }
+
+  private static void clear(double[] out, long[] flags, int count) {
+    for (int i = 0; i < count; i++) {
+      out[i] = Double.longBitsToDouble(Double.doubleToRawLongBits(out[i]) & (flags[i] - 1));
+    }
+  }
+
+  private void readDoubles(RowSelection rows, double[] out) {
+    long[] numbers = rows.decode(values);
+    double[] divisors = chunk.divisors;
+    if (divisors == null) {
+      for (int i = 0; i < rows.count; i++) {
+        out[i] = Double.longBitsToDouble(numbers[i]);
+      }
+      return;
+    }
+    for (int from = 0; from < rows.count; ) {
+      int row = rows.row(from);
+      int to =
+          rows.listed != null
+              ? from + 1
+              : Math.min(rows.count, from + IntegerList.BLOCK - (row & (IntegerList.BLOCK - 1)));
+      divide(numbers, from, to, divisors[row >>> IntegerList.BLOCK_BITS], out);
+      from = to;
+    }
+    if (corrections != null) {
+      long[] more = rows.decode(corrections);
+      for (int i = 0; i < rows.count; i++) {
+        out[i] = Double.longBitsToDouble(Double.doubleToRawLongBits(out[i]) + more[i]);
+      }
+    }
+  }
+
+  private static void divide(long[] digits, int from, int to, double divisor, double[] out) {
+    for (int i = from; i < to; i++) {
+      out[i] = digits[i] / divisor;
+    }
+  }
+
+  private void readWords(RowSelection rows, ColumnVector into, boolean encode) {
+    long[] codes = rows.decode(values);
+    ByteInput.require(areCodes(codes, rows.count));
+    Dictionary entries = encode ? dictionary(into.type) : null;
+    if (entries != null) {
+      narrow(codes, rows.count, into.encode(entries));
+      return;
+    }
+    if (objects == null
+        && rows.count >= REMEMBERING_ROWS
+        && words.count() <= chunk.values.count / 4) {
+      objects = new Object[words.count()];
+    }
+    for (int i = 0; i < rows.count; i++) {
+      into.objects[i] = into.nulls[i] ? null : word(into.type, (int) codes[i]);
+    }
+  }
+
+  private boolean areCodes(long[] codes, int count) {
+    long last = words.count() - 1L;
+    long outside = 0;
+    for (int i = 0; i < count; i++) {
+      outside |= codes[i] | (last - codes[i]);
+    }
+    return outside >= 0;
+  }
+
+  private static void narrow(long[] codes, int count, int[] out) {
+    for (int i = 0; i < count; i++) {
+      out[i] = (int) codes[i];
+    }
+  }
+
+  private @Nullable Dictionary dictionary(SqlType type) {
+    if (dictionary != null || chunk.kind == ColumnChunk.LARGE_WORDS) {
+      return dictionary;
+    }
+    if (type.definition() == SqlType.TEXT.definition()) {
+      dictionary = Dictionary.ofUtf8(words.bytes(), words.offsets(), words.count());
+    } else if (words.count() <= DECODED_WORDS_MAX && isShareable(word(type, 0))) {
+      Object[] all = new Object[words.count()];
+      for (int code = 0; code < all.length; code++) {
+        all[code] = word(type, code);
+      }
+      dictionary = Dictionary.of(all);
+    }
+    return dictionary;
+  }
+
+  void appendTo(RowCodec out, int row) {
+    if (isNull(row)) {
+      out.appendNull();
+    } else if (chunk.kind < ColumnChunk.WORDS) {
+      out.appendNumber(number(row), chunk.kind == ColumnChunk.DOUBLES);
+    } else {
+      int code = code(row);
+      if (words.large().get(code)) {
+        byte[] value = largeValues.apply(words.largeValue(code));
+        out.appendValue(value, 0, value.length);
+      } else {
+        out.appendValue(words.bytes(), words.offsets()[code], words.offsets()[code + 1]);
+      }
+    }
+  }
+}

@@ -1,0 +1,21 @@
+package dev.varve.sql.storage.column;
+
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.Store;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.storage.row.SeriesKey;
+
+/// What readers of segments need from their database.
+public interface SegmentHost {
+  /// Returns the store that holds the segments.
+  Store store();
+
+  /// Returns the keyspace of a table's segments.
+  Keyspace keyspace(Space space);
+
+  /// Returns the store's cache of chunks.
+  ColumnCache cache();
+
+  /// Asks for a segment to be rewritten with its loose entries, in the background.
+  void requestMerge(Space space, SeriesKey last);
+}

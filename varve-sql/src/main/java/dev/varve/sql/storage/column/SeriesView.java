@@ -1,0 +1,190 @@
+package dev.varve.sql.storage.column;
+
+import dev.varve.kv.Cursor;
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.KeyspaceView;
+import dev.varve.kv.Snapshot;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.storage.row.SeriesKey;
+import dev.varve.sql.type.SqlException;
+import java.lang.ref.WeakReference;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the space of a column table or time series as if it held one entry for each row.
+///
+/// Segments do not overlap and are keyed by their last row. *Loose* entries hold recent and late
+/// rows, and override a segment's row with the same key. An empty loose entry deletes it.
+///
+/// @threads one at a time, except for [#get]
+public final class SeriesView implements Segment.Source {
+  public final SegmentHost host;
+  public final Space space;
+  public final KeyspaceView stored;
+  public final byte[] rowPrefix;
+  public final byte[] segmentPrefix;
+  public final byte[] partPrefix;
+  public final byte[] sizeKey;
+  private final boolean isSnapshot;
+  private WeakReference<@Nullable Segment> recent = new WeakReference<>(null);
+  private boolean fetchesRows;
+
+  public SeriesView(SegmentHost host, Space space, KeyspaceView stored, boolean isSnapshot) {
+    this.host = host;
+    this.space = space;
+    this.stored = stored;
+    this.isSnapshot = isSnapshot;
+    rowPrefix = SeriesKey.prefix(space, SeriesKey.ROW);
+    segmentPrefix = SeriesKey.prefix(space, SeriesKey.SEGMENT);
+    partPrefix = SeriesKey.prefix(space, SeriesKey.PART);
+    sizeKey = SeriesKey.prefix(space, SeriesKey.SIZE);
+  }
+
+  public Cursor segments() {
+    return stored.cursor(KeyRange.prefix(segmentPrefix));
+  }
+
+  /// Returns the segment at a cursor, reusing the columns already fetched.
+  public Segment segment(Cursor cursor) {
+    SeriesKey last = SeriesKey.of(cursor.borrowKey());
+    Segment segment = recent.get();
+    if (segment == null
+        || !segment.last.equals(last)
+        || !(isSnapshot || cursor.borrowValue().compareTo(segment.header.bytes) == 0)) {
+      segment = new Segment(last, cursor.value(), this);
+      recent = new WeakReference<>(segment);
+    }
+    return segment;
+  }
+
+  /// Returns the key of a chunk or a large value.
+  byte[] partKey(long segment, int part) {
+    return ByteBuffer.allocate(partPrefix.length + Long.BYTES + Integer.BYTES)
+        .put(partPrefix)
+        .putLong(segment)
+        .putInt(part)
+        .array();
+  }
+
+  /// Returns the keys of the chunks and large values that were first stored with a segment.
+  public KeyRange partKeys(long segment) {
+    return KeyRange.closed(partKey(segment, 0), partKey(segment, Integer.MAX_VALUE));
+  }
+
+  /// Returns the keys after a row, or all if it is null, up to and including another.
+  public static KeyRange span(byte[] prefix, @Nullable SeriesKey after, SeriesKey through) {
+    KeyRange keys = KeyRange.closed(prefix, through.bytes(prefix));
+    return after == null ? keys : keys.intersect(KeyRange.greaterThan(after.bytes(prefix)));
+  }
+
+  @Override
+  public ColumnChunk chunk(SegmentHeader header, int part) {
+    ColumnCache.Key key = new ColumnCache.Key(host, space.id(), header.number, part);
+    ColumnChunk chunk = host.cache().get(key);
+    if (chunk == null) {
+      byte[] bytes = part(header.number, part);
+      chunk = new ColumnChunk(header.parts[part].kind(), new ByteInput(bytes), header.rows);
+      host.cache().offer(key, chunk, chunk.memoryBytes(bytes), !fetchesRows);
+    }
+    return chunk;
+  }
+
+  @Override
+  public byte[] largeValue(ColumnChunk.LargeValue value) {
+    byte[] bytes = part(value.segment(), value.part());
+    ByteInput.require(bytes.length == value.length());
+    return bytes;
+  }
+
+  private byte[] part(long segment, int part) {
+    byte[] bytes = stored.get(partKey(segment, part));
+    if (bytes == null) {
+      throw ByteInput.corrupt();
+    }
+    return bytes;
+  }
+
+  /// Returns a row, or null.
+  ///
+  /// @param slots those that will be read, or null for all
+  public synchronized byte @Nullable [] get(byte[] rowKey, @Nullable BitSet slots) {
+    // Rows move only from loose entries to segments, so reading in that order never misses one.
+    byte[] loose = stored.get(rowKey);
+    if (loose != null) {
+      return loose.length == 0 ? null : loose;
+    }
+    fetchesRows = true;
+    try {
+      return find(SeriesKey.of(rowKey), slots);
+    } catch (SqlException e) {
+      if (isSnapshot) {
+        throw e;
+      }
+      // A commit may have replaced the segment after its header was read.
+      try (Snapshot snapshot = host.store().snapshot()) {
+        return at(snapshot).get(rowKey, slots);
+      }
+    }
+  }
+
+  public SeriesView at(Snapshot snapshot) {
+    return new SeriesView(host, space, host.keyspace(space).at(snapshot), true);
+  }
+
+  private byte @Nullable [] find(SeriesKey key, @Nullable BitSet slots) {
+    Segment segment = isSnapshot ? recent.get() : null;
+    int row = segment == null ? -1 : segment.find(key);
+    if (segment == null || row < 0) {
+      try (Cursor cursor = segments()) {
+        segment = cursor.seek(key.bytes(segmentPrefix)) ? segment(cursor) : null;
+        row = segment == null ? -1 : segment.find(key);
+      }
+    }
+    return segment == null || row < 0 ? null : segment.row(row, slots);
+  }
+
+  /// Divides a range of row keys between segments, into pieces of about this many rows.
+  public List<KeyRange> split(KeyRange range, int rows) {
+    List<KeyRange> pieces = new ArrayList<>();
+    KeyRange rest = range.intersect(KeyRange.prefix(rowPrefix));
+    byte[] from = rest.from();
+    try (Cursor cursor = segments()) {
+      boolean valid =
+          !rest.isEmpty()
+              && from != null
+              && cursor.seek(SeriesKey.ceiling(rowPrefix, from).bytes(segmentPrefix));
+      for (long count = 0; valid; ) {
+        byte[] last = SeriesKey.of(cursor.borrowKey()).bytes(rowPrefix);
+        count += SegmentHeader.rows(cursor.borrowValue());
+        valid = rest.contains(last) && cursor.next();
+        if (valid && count >= rows / 2) {
+          pieces.add(rest.intersect(KeyRange.atMost(last)));
+          rest = rest.intersect(KeyRange.greaterThan(last));
+          count = 0;
+        }
+      }
+    }
+    pieces.add(rest);
+    return pieces;
+  }
+
+  /// Returns the recorded size of all segments and loose entries.
+  public long size() {
+    byte[] size = stored.get(sizeKey);
+    return size == null ? 0 : ByteBuffer.wrap(size).getLong();
+  }
+
+  /// Adds up the keys and values in a range.
+  public long measure(KeyRange range) {
+    long bytes = 0;
+    try (Cursor cursor = stored.cursor(range)) {
+      for (cursor.seekToFirst(); cursor.isValid(); cursor.next()) {
+        bytes += cursor.borrowKey().length() + cursor.valueSize();
+      }
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,128 @@
+package dev.varve.sql.storage.row;
+
+import dev.varve.kv.ByteSlice;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.tuning.Tuning;
+import dev.varve.sql.type.ColumnVector;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// Gathers rows in a buffer that fits the CPU cache, then decodes them column by column.
+public final class BatchDecoder {
+  private static final int CHUNK_ROWS = 256;
+  private static final int CHUNK_BYTES = 24 << 10;
+
+  /// A batch ends early at this size, which bounds the memory of wide rows.
+  private static final int BATCH_BYTES = 1 << 20;
+
+  private final Table table;
+  private final int[] columns;
+  private final @Nullable ColumnDecoder[] decoders;
+  private final boolean wantsKey;
+  private final boolean wantsValue;
+  private int[] firsts = new int[16];
+  private int[] starts = new int[16];
+  private int[] ends = new int[16];
+  private byte[] bytes = new byte[256];
+
+  public BatchDecoder(Table table, int[] columns, Tuning tuning) {
+    this.table = table;
+    this.columns = columns;
+    decoders = new ColumnDecoder[columns.length];
+    int keys = 0;
+    for (int i = 0; i < columns.length; i++) {
+      if (columns[i] == Table.ROW_KEY) {
+        keys++;
+      } else {
+        decoders[i] = new ColumnDecoder(table.columns().get(columns[i]), tuning);
+      }
+    }
+    wantsKey = keys > 0;
+    wantsValue = keys < columns.length;
+  }
+
+  public int read(Entries rows, ColumnVector[] into, int max) {
+    for (int i = 0; i < columns.length; i++) {
+      into[i].clearNulls();
+    }
+    int total = 0;
+    long size = 0;
+    while (total < max && size < BATCH_BYTES) {
+      int count = gather(rows, Math.min(max - total, ends.length), into, total);
+      if (count == 0) {
+        break;
+      }
+      decode(count, into, total);
+      total += count;
+      size += ends[count - 1];
+      if (count == ends.length && count < CHUNK_ROWS) {
+        firsts = new int[4 * count];
+        starts = new int[4 * count];
+        ends = new int[4 * count];
+      }
+    }
+    return total;
+  }
+
+  private int gather(Entries rows, int max, ColumnVector[] into, int first) {
+    int size = Long.BYTES;
+    int count = 0;
+    for (; count < max && size < CHUNK_BYTES && rows.next(); count++) {
+      if (wantsKey) {
+        putKey(rows.key(), into, first + count);
+      }
+      if (wantsValue) {
+        ByteSlice row = rows.value();
+        if (size + row.length() > bytes.length) {
+          bytes = Arrays.copyOf(bytes, 2 * size + row.length());
+        }
+        System.arraycopy(row.array(), row.offset(), bytes, size, row.length());
+        firsts[count] = size;
+        size += row.length();
+        ends[count] = size;
+      }
+    }
+    return count;
+  }
+
+  private void putKey(byte[] key, ColumnVector[] into, int row) {
+    for (int i = 0; i < columns.length; i++) {
+      if (columns[i] == Table.ROW_KEY) {
+        into[i].objects[row] = key;
+      }
+    }
+  }
+
+  private void decode(int count, ColumnVector[] into, int first) {
+    int slot = Integer.MAX_VALUE;
+    for (int i = 0; i < columns.length; i++) {
+      ColumnDecoder decoder = decoders[i];
+      if (decoder == null) {
+        continue;
+      }
+      int wanted = table.columns().get(columns[i]).slot();
+      if (wanted < slot) {
+        rewind(count);
+        slot = 0;
+      }
+      for (; slot < wanted; slot++) {
+        skipField(count);
+      }
+      decoder.decode(bytes, starts, ends, count, into[i], first);
+    }
+  }
+
+  private void rewind(int count) {
+    for (int i = 0; i < count; i++) {
+      starts[i] = RowCodec.firstField(bytes, firsts[i]);
+    }
+  }
+
+  private void skipField(int count) {
+    for (int i = 0; i < count; i++) {
+      if (starts[i] < ends[i]) {
+        starts[i] = RowCodec.skip(bytes, starts[i]);
+      }
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package dev.varve.sql.storage.row;
+
+import dev.varve.kv.ByteSlice;
+import dev.varve.kv.Cursor;
+import dev.varve.sql.type.ColumnVector;
+import java.util.Iterator;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// A stream of stored keys and values.
+public interface Entries extends AutoCloseable {
+  /// Moves to the next entry. Keeps returning false at the end.
+  boolean next();
+
+  byte[] key();
+
+  /// Returns the value, which is valid until the next move.
+  ByteSlice value();
+
+  /// Returns the key, which is valid until the next move.
+  default ByteSlice borrowKey() {
+    return new ByteSlice().wrap(key());
+  }
+
+  /// Reads the cursor's columns without the stored row. Returns false if this source cannot.
+  default boolean readRow(@Nullable Object[] into, int offset) {
+    return false;
+  }
+
+  /// Like [#readRow] for up to `max` further rows. Returns their number, or -1 if it cannot.
+  default int readBatch(ColumnVector[] into, int max) {
+    return -1;
+  }
+
+  @Override
+  void close();
+
+  /// The committed entries of a key range.
+  final class Stored implements Entries {
+    public final Cursor cursor;
+    private final boolean reverse;
+    private boolean started;
+    private boolean valid;
+
+    public Stored(Cursor cursor, boolean reverse) {
+      this.cursor = cursor;
+      this.reverse = reverse;
+    }
+
+    @Override
+    public boolean next() {
+      if (valid) {
+        valid = reverse ? cursor.previous() : cursor.next();
+      } else if (!started) {
+        started = true;
+        valid = reverse ? cursor.seekToLast() : cursor.seekToFirst();
+      }
+      return valid;
+    }
+
+    @Override
+    public byte[] key() {
+      return cursor.key();
+    }
+
+    @Override
+    public ByteSlice borrowKey() {
+      return cursor.borrowKey();
+    }
+
+    @Override
+    public ByteSlice value() {
+      return cursor.borrowValue();
+    }
+
+    @Override
+    public void close() {
+      cursor.close();
+    }
+  }
+
+  /// The rows for a list of keys.
+  final class Listed implements Entries {
+    private final Iterator<byte[]> keys;
+    private final UnaryOperator<byte[]> fetch;
+    private byte[] key = {};
+
+    public Listed(Iterable<byte[]> keys, UnaryOperator<byte[]> fetch) {
+      this.keys = keys.iterator();
+      this.fetch = fetch;
+    }
+
+    @Override
+    public boolean next() {
+      if (!keys.hasNext()) {
+        return false;
+      }
+      key = keys.next();
+      return true;
+    }
+
+    @Override
+    public byte[] key() {
+      return key;
+    }
+
+    @Override
+    public ByteSlice value() {
+      return new ByteSlice().wrap(fetch.apply(key));
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  /// The rows to which index entries point.
+  record Indexed(Entries index, UnaryOperator<byte[]> fetch) implements Entries {
+    @Override
+    public boolean next() {
+      return index.next();
+    }
+
+    @Override
+    public byte[] key() {
+      return index.value().toArray();
+    }
+
+    @Override
+    public ByteSlice value() {
+      return new ByteSlice().wrap(fetch.apply(key()));
+    }
+
+    @Override
+    public void close() {
+      index.close();
+    }
+  }
+}

@@ -1,0 +1,231 @@
+package dev.varve.sql.storage.row;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.KeyWriter;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Decimals;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Encodes row keys, index keys and their ranges.
+public final class Keys {
+  /// The names of the spatial index kinds, whose terms have their own encoding.
+  public static final String SPATIAL = "spatial";
+
+  public static final String GEOGRAPHIC = "geographic";
+
+  /// Longer terms of an inverted index are cut, which only adds rows to a result.
+  private static final int TERM_BYTES_MAX = 200;
+
+  /// The maximum size of a row key, an index key or a term.
+  public static final int BYTES_MAX = 8192;
+
+  private static final int LONG_ID = 254;
+  private static final int NULL_LOW = 0;
+  private static final int PRESENT = 1;
+  private static final int NULL = 2;
+
+  private Keys() {}
+
+  public static KeyWriter start(Space space) {
+    KeyWriter key = new KeyWriter();
+    return space.id() < LONG_ID
+        ? key.writeByte(space.id())
+        : key.writeByte(LONG_ID).writeInt(space.id());
+  }
+
+  /// Returns the id of the space to which a key belongs.
+  public static int spaceId(byte[] key) {
+    int first = key[0] & 0xff;
+    return first < LONG_ID ? first : ByteBuffer.wrap(key).getInt(1) ^ Integer.MIN_VALUE;
+  }
+
+  public static KeyRange all(Space space) {
+    return KeyRange.prefix(start(space).toByteArray());
+  }
+
+  /// Encodes the index's columns, taking their values from these positions of `row`.
+  public static byte[] of(
+      Table table, Index index, @Nullable Object[] row, List<Integer> positions) {
+    KeyWriter key = start(index.space());
+    for (int i = 0; i < positions.size(); i++) {
+      field(key, table, index, i, row[positions.get(i)]);
+    }
+    return checked(key.toByteArray(), index);
+  }
+
+  public static byte[] term(Index index, byte[] term) {
+    // Spatial terms are read in place, and none is a prefix of another, so they are not escaped.
+    if (index.kind().equals(SPATIAL) || index.kind().equals(GEOGRAPHIC)) {
+      return concat(start(index.space()).toByteArray(), term);
+    }
+    return checked(start(index.space()).writeBytes(term).toByteArray(), index);
+  }
+
+  /// Returns the term of an inverted index for a part of its key.
+  public static byte[] numbered(int part, byte[] term) {
+    int length = Math.min(term.length, TERM_BYTES_MAX);
+    return ByteBuffer.allocate(1 + length).put((byte) part).put(term, 0, length).array();
+  }
+
+  public static KeyRange terms(Index index, KeyRange terms) {
+    KeyRange keys = all(index.space());
+    if (terms.from() != null) {
+      keys = keys.intersect(KeyRange.atLeast(term(index, terms.from())));
+    }
+    return terms.to() == null ? keys : keys.intersect(KeyRange.lessThan(term(index, terms.to())));
+  }
+
+  public static boolean hasNull(@Nullable Object[] row, List<Integer> positions) {
+    for (int i = 0; i < positions.size(); i++) {
+      if (row[positions.get(i)] == null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  public static Object[] pick(@Nullable Object[] row, List<Integer> positions) {
+    Object[] values = new Object[positions.size()];
+    for (int i = 0; i < values.length; i++) {
+      values[i] = row[positions.get(i)];
+    }
+    return values;
+  }
+
+  public static byte[] concat(byte[] a, byte[] b) {
+    byte[] both = Arrays.copyOf(a, a.length + b.length);
+    System.arraycopy(b, 0, both, a.length, b.length);
+    return both;
+  }
+
+  private static byte[] checked(byte[] key, Index index) {
+    if (key.length > BYTES_MAX) {
+      throw new SqlException(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "a key of "
+              + key.length
+              + " bytes exceeds the limit of "
+              + BYTES_MAX
+              + " for index "
+              + Names.quote(index.name()));
+    }
+    return key;
+  }
+
+  /// Encodes search values for the leading columns; returns null if no row can equal them.
+  public static byte @Nullable [] prefix(Table table, Index index, @Nullable Object[] values) {
+    KeyWriter key = start(index.space());
+    for (int i = 0; i < values.length; i++) {
+      Object value = values[i];
+      SqlType type = type(table, index, i);
+      if (value == null && index.primary()) {
+        return null;
+      }
+      if (value != null && !(value instanceof Long && type.isInteger())) {
+        Object near = nearest(value, type);
+        if (rounding(near, value) != 0) {
+          return null;
+        }
+        value = near;
+      }
+      field(key, table, index, i, value);
+    }
+    byte[] bytes = key.toByteArray();
+    return bytes.length > BYTES_MAX ? null : bytes;
+  }
+
+  /// Returns the keys of a range, or null if it is empty.
+  public static @Nullable KeyRange range(Table table, Index index, IndexRange range) {
+    byte[] prefix = prefix(table, index, range.equal());
+    if (prefix == null) {
+      return null;
+    }
+    if (range.low() == null && range.high() == null) {
+      return KeyRange.prefix(prefix);
+    }
+    KeyRange low = bound(table, index, prefix, range, true);
+    KeyRange high = bound(table, index, prefix, range, false);
+    KeyRange both = low.intersect(high).intersect(KeyRange.prefix(prefix));
+    return both.isEmpty() ? null : both;
+  }
+
+  private static KeyRange bound(
+      Table table, Index index, byte[] prefix, IndexRange range, boolean low) {
+    int column = range.equal().length;
+    Object value = low ? range.low() : range.high();
+    if (value == null && (low != isNullLow(index, column) || index.primary())) {
+      return KeyRange.all();
+    }
+    boolean inclusive = false;
+    if (value != null) {
+      Object near = nearest(value, type(table, index, column));
+      int moved = rounding(near, value);
+      inclusive =
+          moved != 0 ? (moved > 0) == low : low ? range.lowInclusive() : range.highInclusive();
+      value = near;
+    }
+    byte[] key = concat(prefix, field(new KeyWriter(), table, index, column, value).toByteArray());
+    if (key.length > 3 * BYTES_MAX) {
+      key = Arrays.copyOf(key, 3 * BYTES_MAX);
+    }
+    boolean first = low != index.descending().get(column);
+    byte[] edge = inclusive == first ? key : requireNonNull(KeyRange.prefix(key).to());
+    return first ? KeyRange.atLeast(edge) : KeyRange.lessThan(edge);
+  }
+
+  /// Returns a value that the key encoding can hold, with no other such value in between.
+  private static Object nearest(Object value, SqlType type) {
+    if (type.isInteger() && value instanceof Number number) {
+      return Values.compare(value, Long.MAX_VALUE) >= 0
+          ? Long.MAX_VALUE
+          : Values.compare(value, Long.MIN_VALUE) <= 0 ? Long.MIN_VALUE : number.longValue();
+    }
+    if (type.isFloat() && value instanceof Number number) {
+      return Decimals.toDouble(number);
+    }
+    if (type.isNumeric() && value instanceof Number number) {
+      return Casts.decimal(number);
+    }
+    return Casts.convert(value, type.unconstrained());
+  }
+
+  private static int rounding(Object near, Object value) {
+    return value instanceof String ? 0 : Values.compare(near, value);
+  }
+
+  private static boolean isNullLow(Index index, int column) {
+    return index.shape().nullsLow().contains(column);
+  }
+
+  private static SqlType type(Table table, Index index, int column) {
+    return index.type(table, column);
+  }
+
+  private static KeyWriter field(
+      KeyWriter key, Table table, Index index, int column, @Nullable Object value) {
+    key.descending(index.descending().get(column));
+    if (!index.primary()) {
+      key.writeByte(value != null ? PRESENT : isNullLow(index, column) ? NULL_LOW : NULL);
+    }
+    if (value instanceof Long number) {
+      return key.writeLong(number);
+    }
+    if (value != null) {
+      type(table, index, column).definition().writeKey(key, value);
+    }
+    return key;
+  }
+}

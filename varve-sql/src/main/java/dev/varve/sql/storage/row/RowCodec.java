@@ -1,0 +1,295 @@
+package dev.varve.sql.storage.row;
+
+import dev.varve.kv.ByteSlice;
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.ValueCodec;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The stored form of a row: a version byte, then a header and a payload for each slot.
+///
+/// A header is 0 for null, the payload's length plus one, or 255 followed by a four-byte length. An
+/// instance holds the buffer for encoding.
+public final class RowCodec {
+  static final int LONG_FIELD = 255;
+  private static final byte VERSION = 1;
+  private static final int ROW_BYTES_MAX = 256 << 20;
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+
+  /// A payload that is too large to copy twice, and its place in the buffer.
+  private record Large(int at, byte[] bytes, int from, int length) {}
+
+  private static final int LARGE_BYTES = 32 << 10;
+  private static final int SHORT_TEXT = 24;
+
+  private final List<Large> large = new ArrayList<>(0);
+  private int largeBytes;
+  private byte[] buffer = new byte[128];
+  private int size;
+
+  public byte[] encode(Table table, @Nullable Object[] row) {
+    return encode(table, row, false);
+  }
+
+  public byte[] encode(Table table, @Nullable Object[] row, boolean withVirtual) {
+    start();
+    int slot = 0;
+    for (int i = 0; i < row.length; i++) {
+      Column column = table.columns().get(i);
+      reserve(column.slot() - slot + 1 + Long.BYTES);
+      while (slot++ < column.slot()) {
+        buffer[size++] = 0;
+      }
+      Object value = row[i];
+      if (value == null || (column.isVirtual() && !withVirtual)) {
+        buffer[size++] = 0;
+      } else if (value instanceof Double d) {
+        putBits(Double.doubleToLongBits(d), Long.BYTES);
+      } else if (column.type().layout() == SqlType.Layout.LONG) {
+        long number = column.type().toLong(value);
+        putBits(number, length(number));
+      } else if (!(value instanceof String text && putShortAscii(text))) {
+        putBytes(ValueCodec.toBytes(value), column);
+      }
+    }
+    return finish();
+  }
+
+  private static int length(long number) {
+    return (72 - Long.numberOfLeadingZeros(number ^ (number >> 63))) >> 3;
+  }
+
+  /// Starts a row that is built field by field.
+  public void start() {
+    buffer[0] = VERSION;
+    size = 1;
+    forgetLarge();
+  }
+
+  public void appendNull() {
+    reserve(1);
+    buffer[size++] = 0;
+  }
+
+  public void appendNumber(long bits, boolean isFloat) {
+    reserve(1 + Long.BYTES);
+    putBits(bits, isFloat ? Long.BYTES : length(bits));
+  }
+
+  /// Appends a field with these bytes as its payload.
+  public void appendValue(byte[] bytes, int from, int to) {
+    reserve(5);
+    buffer[size++] = (byte) Math.min(to - from + 1, LONG_FIELD);
+    if (to - from + 1 >= LONG_FIELD) {
+      INT.set(buffer, size, to - from);
+      size += 4;
+    }
+    appendPayload(bytes, from, to);
+  }
+
+  private void appendPayload(byte[] bytes, int from, int to) {
+    if (to - from >= LARGE_BYTES) {
+      large.add(new Large(size, bytes, from, to - from));
+      largeBytes += to - from;
+      return;
+    }
+    reserve(to - from);
+    System.arraycopy(bytes, from, buffer, size, to - from);
+    size += to - from;
+  }
+
+  public byte[] finish() {
+    if (largeBytes == 0) {
+      return Arrays.copyOf(buffer, size);
+    }
+    ByteBuffer row = ByteBuffer.allocate(size + largeBytes);
+    int copied = 0;
+    for (Large part : large) {
+      row.put(buffer, copied, part.at - copied).put(part.bytes, part.from, part.length);
+      copied = part.at;
+    }
+    forgetLarge();
+    return row.put(buffer, copied, size - copied).array();
+  }
+
+  private void forgetLarge() {
+    if (largeBytes > 0) {
+      large.clear();
+      largeBytes = 0;
+    }
+  }
+
+  private void putBits(long bits, int length) {
+    buffer[size] = (byte) (length + 1);
+    LONG.set(buffer, size + 1, bits);
+    size += length + 1;
+  }
+
+  /// Adds text without an intermediate array, or returns false.
+  private boolean putShortAscii(String text) {
+    int length = text.length();
+    if (length > SHORT_TEXT || largeBytes > 0) {
+      return false;
+    }
+    reserve(1 + length);
+    int seen = 0;
+    for (int i = 0; i < length; i++) {
+      seen |= text.charAt(i);
+      buffer[size + 1 + i] = (byte) text.charAt(i);
+    }
+    if (seen >= 0x80) {
+      return false;
+    }
+    buffer[size] = (byte) (length + 1);
+    size += 1 + length;
+    return true;
+  }
+
+  private void putBytes(byte[] bytes, Column column) {
+    if (bytes.length > SqlType.VALUE_BYTES_MAX
+        || size + largeBytes + bytes.length > ROW_BYTES_MAX) {
+      throw new SqlException(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "column "
+              + Names.quote(column.name())
+              + " exceeds the limit of 64 MiB per value or 256 MiB per row");
+    }
+    appendValue(bytes, 0, bytes.length);
+  }
+
+  private void reserve(int bytes) {
+    if (size + bytes > buffer.length) {
+      buffer = Arrays.copyOf(buffer, size + bytes + Math.min(size + 64, 1 << 16));
+    }
+  }
+
+  /// Checks the version and returns the offset of the first field.
+  public static int firstField(byte[] bytes, int offset) {
+    if (bytes[offset] != VERSION) {
+      throw unknownVersion(bytes[offset]);
+    }
+    return offset + 1;
+  }
+
+  private static SqlException unknownVersion(int version) {
+    return new SqlException(
+        SqlState.DATA_CORRUPTED, "expected row format " + VERSION + ", found " + version);
+  }
+
+  /// Returns the offset of the payload of the field at `at`.
+  public static int payload(byte[] bytes, int at) {
+    return at + ((bytes[at] & 0xff) == LONG_FIELD ? 5 : 1);
+  }
+
+  /// Returns the offset after the field at `at`.
+  public static int skip(byte[] bytes, int at) {
+    int header = bytes[at] & 0xff;
+    return header == LONG_FIELD ? at + 5 + (int) INT.get(bytes, at + 1) : at + Math.max(header, 1);
+  }
+
+  /// Reads a signed little-endian integer of 1 to 8 bytes.
+  public static long bits(byte[] bytes, int from, int length) {
+    if (from + length >= Long.BYTES) {
+      return (long) LONG.get(bytes, from + length - Long.BYTES) >> (64 - 8 * length);
+    }
+    return bitsNearStart(bytes, from, length);
+  }
+
+  private static long bitsNearStart(byte[] bytes, int from, int length) {
+    long value = bytes[from + length - 1];
+    for (int i = length - 2; i >= 0; i--) {
+      value = value << 8 | (bytes[from + i] & 0xff);
+    }
+    return value;
+  }
+
+  static @Nullable Object field(SqlType type, byte[] bytes, int at) {
+    int header = bytes[at] & 0xff;
+    if (header == 0) {
+      return null;
+    }
+    int from = payload(bytes, at);
+    return switch (type.layout()) {
+      case LONG -> type.fromLong(bits(bytes, from, header - 1));
+      case DOUBLE -> Double.longBitsToDouble(bits(bytes, from, Long.BYTES));
+      case OBJECT -> ValueCodec.fromBytes(type, bytes, from, skip(bytes, at) - from);
+    };
+  }
+
+  /// Returns the row in which each column has its value for rows that are older than it.
+  public static byte[] missing(Table table) {
+    return new RowCodec().encode(table, decode(table, new byte[] {VERSION}));
+  }
+
+  /// Returns whether two rows have identical values in the table's columns.
+  public static boolean isSame(Table table, byte[] a, byte[] b) {
+    List<ByteBuffer> missing = fields(missing(table), List.of());
+    List<ByteBuffer> left = fields(a, missing);
+    List<ByteBuffer> right = fields(b, missing);
+    return table.columns().stream()
+        .allMatch(column -> left.get(column.slot()).equals(right.get(column.slot())));
+  }
+
+  private static List<ByteBuffer> fields(byte[] row, List<ByteBuffer> missing) {
+    List<ByteBuffer> fields = new ArrayList<>();
+    for (int at = firstField(row, 0); at < row.length; at = skip(row, at)) {
+      fields.add(ByteBuffer.wrap(row, at, skip(row, at) - at));
+    }
+    fields.addAll(missing.subList(Math.min(fields.size(), missing.size()), missing.size()));
+    return fields;
+  }
+
+  public static Object[] decode(Table table, byte[] bytes) {
+    Object[] row = new Object[table.columns().size()];
+    decode(table, new ByteSlice().wrap(bytes), null, table.allColumns(), row, 0);
+    return row;
+  }
+
+  /// Decodes some columns into consecutive elements of `into`.
+  public static void decode(
+      Table table,
+      ByteSlice row,
+      byte @Nullable [] key,
+      int[] columns,
+      @Nullable Object[] into,
+      int offset) {
+    byte[] bytes = row.array();
+    int first = firstField(bytes, row.offset());
+    int end = row.offset() + row.length();
+    int at = first;
+    int slot = 0;
+    for (int i = 0; i < columns.length; i++) {
+      if (columns[i] == Table.ROW_KEY) {
+        into[offset + i] = key;
+        continue;
+      }
+      Column column = table.columns().get(columns[i]);
+      if (column.slot() < slot) {
+        at = first;
+        slot = 0;
+      }
+      for (; slot < column.slot() && at < end; slot++) {
+        at = skip(bytes, at);
+      }
+      into[offset + i] =
+          at < end
+              ? field(column.type(), bytes, at)
+              : Casts.assign(column.missing(), column.type());
+    }
+  }
+}
