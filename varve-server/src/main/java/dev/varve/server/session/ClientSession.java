@@ -123,7 +123,6 @@ public final class ClientSession {
   private final AtomicBoolean scheduled = new AtomicBoolean();
 
   private final Runnable turn = this::runQueuedTurn;
-  private final Runnable shortTurn = () -> runTurn(true);
 
   /// Whether the last command was one that an event loop does not run.
   private volatile boolean slow;
@@ -214,7 +213,7 @@ public final class ClientSession {
   /// Like [#schedule], but evaluates short commands on the calling thread if the shard is free. If
   /// it returns true, the caller must call [Service#endRound] once it has no more input.
   public boolean evaluate() {
-    if (!slow && !service.isRunningScript() && service.shard.tryRun(shortTurn)) {
+    if (!slow && !service.isRunningScript() && service.shard.tryRun(() -> runTurn(true))) {
       return true;
     }
     schedule();
