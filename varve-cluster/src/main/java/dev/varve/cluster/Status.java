@@ -6,7 +6,7 @@ import dev.varve.cluster.storage.Member;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.partition.Partition;
-import dev.varve.sql.storage.SlotMap;
+import dev.varve.sql.storage.remote.SlotMap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

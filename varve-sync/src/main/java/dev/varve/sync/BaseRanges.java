@@ -2,10 +2,10 @@ package dev.varve.sync;
 
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.PinAccess.Range;
-import dev.varve.sql.storage.Outbox;
-import dev.varve.sql.storage.PlacedRows;
-import dev.varve.sql.storage.RowIdentity;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.outbox.Outbox;
+import dev.varve.sql.storage.outbox.RowIdentity;
+import dev.varve.sql.storage.remote.PlacedRows;
 import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;

@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.Outbox;
-import dev.varve.sql.storage.PlacedRows;
-import dev.varve.sql.storage.RowIdentity;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.storage.TableWriter;
+import dev.varve.sql.storage.outbox.Outbox;
+import dev.varve.sql.storage.outbox.RowIdentity;
+import dev.varve.sql.storage.remote.PlacedRows;
+import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Names;
@@ -63,7 +63,7 @@ final class BaseRows {
     this.newest = newest;
     device = table.columnIndex(Shape.DEVICE);
     syncId = table.columnIndex(Shape.SYNC_ID);
-    writer = context.writer(table);
+    writer = TableWriter.of(context, table);
     placed = rowsOf(context, table, shape);
   }
 

@@ -12,7 +12,7 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.RowIdentity;
+import dev.varve.sql.storage.outbox.RowIdentity;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Names;

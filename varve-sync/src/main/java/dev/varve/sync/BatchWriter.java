@@ -1,9 +1,9 @@
 package dev.varve.sync;
 
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.Outbox;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.outbox.Outbox;
 import dev.varve.sql.type.SqlException;
 import java.util.Comparator;
 import java.util.List;

@@ -2,9 +2,9 @@ package dev.varve.sync;
 
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.function.PinAccess.Range;
-import dev.varve.sql.storage.Outbox;
-import dev.varve.sql.storage.OutboxRows;
-import dev.varve.sql.storage.RowIdentity;
+import dev.varve.sql.storage.outbox.Outbox;
+import dev.varve.sql.storage.outbox.OutboxRows;
+import dev.varve.sql.storage.outbox.RowIdentity;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.storage.TableWriter;
+import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.Arrays;
@@ -84,7 +84,7 @@ final class DevicePosition {
     if (table.columnIndex("last_contact") >= 0) {
       set("last_contact", context.now());
     }
-    TableWriter writer = context.writer(table);
+    TableWriter writer = TableWriter.of(context, table);
     if (key == null) {
       writer.insert(row);
     } else {

@@ -1,7 +1,7 @@
 package dev.varve.sync;
 
-import dev.varve.sql.storage.Outbox;
-import dev.varve.sql.storage.SyncGeneration;
+import dev.varve.sql.storage.outbox.Outbox;
+import dev.varve.sql.storage.outbox.SyncGeneration;
 import java.sql.SQLException;
 
 /// What a device has told its base of a table, and the reply.

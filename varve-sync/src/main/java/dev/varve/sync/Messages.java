@@ -1,10 +1,10 @@
 package dev.varve.sync;
 
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.Outbox;
-import dev.varve.sql.storage.RejectedRows;
-import dev.varve.sql.storage.RowIdentity;
-import dev.varve.sql.storage.SyncGeneration;
+import dev.varve.sql.storage.outbox.Outbox;
+import dev.varve.sql.storage.outbox.RejectedRows;
+import dev.varve.sql.storage.outbox.RowIdentity;
+import dev.varve.sql.storage.outbox.SyncGeneration;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;

@@ -3,12 +3,12 @@ package dev.varve.sync;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.Outbox;
-import dev.varve.sql.storage.RejectedRows;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.storage.TableWriter;
+import dev.varve.sql.storage.outbox.Outbox;
+import dev.varve.sql.storage.outbox.RejectedRows;
 import dev.varve.sql.storage.row.IndexRange;
+import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlException;
@@ -70,7 +70,7 @@ final class Rejections {
   }
 
   void clear() {
-    TableWriter writer = context.writer(table);
+    TableWriter writer = TableWriter.of(context, table);
     try (RowCursor rows = scan(Long.MIN_VALUE, ID)) {
       while (rows.next()) {
         var _ = writer.delete(rows.key());
@@ -85,7 +85,7 @@ final class Rejections {
         return;
       }
     }
-    TableWriter writer = context.writer(table);
+    TableWriter writer = TableWriter.of(context, table);
     for (long id : applied.stream().mapToLong(digest::id).distinct().toArray()) {
       if (find(id, Table.ROW_KEY) instanceof byte[] key) {
         var _ = writer.delete(key);
@@ -127,9 +127,9 @@ final class Rejections {
       context.now()
     };
     if (find(id, Table.ROW_KEY) instanceof byte[] key) {
-      var _ = context.writer(table).update(key, row);
+      var _ = TableWriter.of(context, table).update(key, row);
     } else {
-      context.writer(table).insert(row);
+      TableWriter.of(context, table).insert(row);
     }
   }
 

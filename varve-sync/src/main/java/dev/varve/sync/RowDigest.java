@@ -1,7 +1,7 @@
 package dev.varve.sync;
 
-import dev.varve.sql.storage.Outbox;
-import dev.varve.sql.storage.RowIdentity;
+import dev.varve.sql.storage.outbox.Outbox;
+import dev.varve.sql.storage.outbox.RowIdentity;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;

@@ -1,7 +1,7 @@
 package dev.varve.sync;
 
 import dev.varve.kv.StoreClosedException;
-import dev.varve.sql.storage.Outbox;
+import dev.varve.sql.storage.outbox.Outbox;
 import dev.varve.sql.type.SqlException;
 import java.sql.SQLException;
 import java.util.ArrayList;

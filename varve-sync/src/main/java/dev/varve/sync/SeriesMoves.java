@@ -3,9 +3,9 @@ package dev.varve.sync;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.Outbox;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.storage.TableWriter;
+import dev.varve.sql.storage.outbox.Outbox;
+import dev.varve.sql.storage.write.TableWriter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +82,7 @@ final class SeriesMoves {
       }
     }
     if (!times.isEmpty()) {
-      TableWriter writer = context.writer(Registry.table(context, TABLE));
+      TableWriter writer = TableWriter.of(context, Registry.table(context, TABLE));
       times.forEach((identity, time) -> write(writer, identity, time));
     }
   }

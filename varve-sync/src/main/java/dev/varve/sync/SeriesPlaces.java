@@ -3,10 +3,10 @@ package dev.varve.sync;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.Outbox;
-import dev.varve.sql.storage.RowIdentity;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.storage.TableWriter;
+import dev.varve.sql.storage.outbox.Outbox;
+import dev.varve.sql.storage.outbox.RowIdentity;
+import dev.varve.sql.storage.write.TableWriter;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -118,7 +118,7 @@ final class SeriesPlaces {
       block.changed = true;
     }
     if (!removed.isEmpty() || !stored.isEmpty()) {
-      TableWriter writer = context.writer(Registry.table(context, TABLE));
+      TableWriter writer = TableWriter.of(context, Registry.table(context, TABLE));
       blocks.forEach((number, block) -> write(writer, number, block));
     }
   }

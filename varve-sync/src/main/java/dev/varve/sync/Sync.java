@@ -4,7 +4,7 @@ import dev.varve.kv.ByteSize;
 import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.session.Database;
-import dev.varve.sql.storage.Outbox;
+import dev.varve.sql.storage.outbox.Outbox;
 import dev.varve.sql.type.SqlException;
 import java.nio.file.Path;
 import java.time.Duration;

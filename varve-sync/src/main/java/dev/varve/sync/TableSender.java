@@ -1,7 +1,7 @@
 package dev.varve.sync;
 
-import dev.varve.sql.storage.Outbox;
-import dev.varve.sql.storage.RejectedRows;
+import dev.varve.sql.storage.outbox.Outbox;
+import dev.varve.sql.storage.outbox.RejectedRows;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;

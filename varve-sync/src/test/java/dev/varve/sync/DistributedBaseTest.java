@@ -3,7 +3,7 @@ package dev.varve.sync;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import dev.varve.sql.storage.TestShards;
+import dev.varve.sql.storage.shard.TestShards;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package dev.varve.sync;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.varve.sql.storage.Outbox;
+import dev.varve.sql.storage.outbox.Outbox;
 import java.sql.SQLException;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.kv.UsageException;
-import dev.varve.sql.storage.RowIdentity;
+import dev.varve.sql.storage.outbox.RowIdentity;
 import dev.varve.sql.type.SqlException;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;

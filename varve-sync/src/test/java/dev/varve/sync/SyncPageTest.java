@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.Outbox;
-import dev.varve.sql.storage.SyncGeneration;
+import dev.varve.sql.storage.outbox.Outbox;
+import dev.varve.sql.storage.outbox.SyncGeneration;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

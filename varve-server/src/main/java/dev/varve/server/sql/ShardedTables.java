@@ -7,9 +7,10 @@ import dev.varve.server.cluster.Sharding;
 import dev.varve.server.partition.Request;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.Vitals;
-import dev.varve.sql.storage.ShardCoordinator;
 import dev.varve.sql.storage.SqlMemory;
 import dev.varve.sql.storage.Storage;
+import dev.varve.sql.storage.remote.ShardCoordinator;
+import dev.varve.sql.storage.shard.RowMover;
 import dev.varve.sql.type.SqlException;
 import java.util.List;
 import java.util.Map;
@@ -99,10 +100,8 @@ public final class ShardedTables implements AutoCloseable {
 
   /// On the leader of shard 0, returns whether a data shard may still be needed for rows.
   public boolean uses(int shard) {
-    ShardCoordinator coordinator = service.openCoordinator();
-    return coordinator != null
-        ? coordinator.mover().uses(shard)
-        : first.layers().contains(Storage.LAYER);
+    RowMover mover = service.openMover();
+    return mover != null ? mover.uses(shard) : first.layers().contains(Storage.LAYER);
   }
 
   /// Answers a [Request#SQL] from any node.
@@ -133,17 +132,17 @@ public final class ShardedTables implements AutoCloseable {
   /// Moves rows until they are where the layout has their slots. While the cluster has clients, it
   /// rests after each step for as long as the step took. It also keeps the limit on migrations.
   private void moveRows() {
-    ShardCoordinator coordinator = service.openCoordinator();
+    RowMover mover = service.openMover();
     long began = System.nanoTime();
     try {
-      while (coordinator != null && !closed && coordinator.mover().isNeeded()) {
+      while (mover != null && !closed && mover.isNeeded()) {
         began = System.nanoTime();
-        long bytes = coordinator.mover().step();
+        long bytes = mover.step();
         if (bytes < 0) {
           return;
         }
         long took = System.nanoTime() - began;
-        boolean rests = coordinator.mover().hasClients() || servesCommands();
+        boolean rests = mover.hasClients() || servesCommands();
         while (bytes > 0
             && !closed
             && System.nanoTime() - began

@@ -15,9 +15,9 @@ import dev.varve.server.shard.NotCommittedException;
 import dev.varve.server.shard.Vitals;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.session.Database;
-import dev.varve.sql.storage.ShardCoordinator;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.Storage;
+import dev.varve.sql.storage.shard.RowMover;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -118,10 +118,10 @@ public final class SqlService implements AutoCloseable {
     return requireNonNull(sharded);
   }
 
-  /// Returns the coordinator if this node leads and has opened the tables, or null.
-  @Nullable ShardCoordinator openCoordinator() {
+  /// Returns the mover of rows if this node leads and has opened the tables, or null.
+  @Nullable RowMover openMover() {
     Tables open = tables;
-    return open != null && open.isCurrent() ? open.database().coordinator() : null;
+    return open != null && open.isCurrent() ? open.database().mover() : null;
   }
 
   /// Sets how `SQL COPY` runs. The formats belong to the PostgreSQL protocol, a higher layer.

@@ -15,7 +15,7 @@ import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.NotCommittedException;
-import dev.varve.sql.storage.ShardCoordinator;
+import dev.varve.sql.storage.remote.ShardCoordinator;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -18,4 +18,9 @@ public record TimeSeries(int slot, long ttlSeconds, long maxBytes, @Nullable Rol
   public boolean hasRetention() {
     return ttlSeconds > 0 || maxBytes > 0;
   }
+
+  /// Returns the time in microseconds before which rows have expired.
+  public long horizon(long nowMillis) {
+    return ttlSeconds == 0 ? Long.MIN_VALUE : 1000 * (nowMillis - 1000 * ttlSeconds);
+  }
 }

@@ -11,8 +11,8 @@ import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.exec.Result;
-import dev.varve.sql.storage.RollUps;
-import dev.varve.sql.storage.TableWriter;
+import dev.varve.sql.storage.series.RollUps;
+import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
@@ -164,7 +164,7 @@ record QueryTables(DdlContext ddl) {
 
   private long fill(Table table, Prepared query, @Nullable Object[] values) {
     Privileges.requireExecute(ddl.statement(), query.routines());
-    TableWriter writer = ddl.statement().writer(table);
+    TableWriter writer = TableWriter.of(ddl.statement(), table);
     long count = 0;
     try (Result rows = query.execute(ddl.statement(), values)) {
       for (Object[] row = rows.next(); row != null; row = rows.next(), count++) {

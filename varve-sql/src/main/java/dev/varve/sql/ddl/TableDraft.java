@@ -13,7 +13,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.setting.Notice;
-import dev.varve.sql.storage.TableWriter;
+import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.syntax.Name;

@@ -3,7 +3,7 @@ package dev.varve.sql.ddl;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.setting.Notice;
-import dev.varve.sql.storage.Triggers;
+import dev.varve.sql.storage.write.Triggers;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.RoutineCommand;

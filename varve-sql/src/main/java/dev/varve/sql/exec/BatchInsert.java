@@ -4,7 +4,8 @@ import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Var;
-import dev.varve.sql.storage.VectorInsert;
+import dev.varve.sql.storage.TableRows;
+import dev.varve.sql.storage.write.VectorInsert;
 import dev.varve.sql.type.ColumnVector;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ final class BatchInsert {
 
   /// Returns false if the batch must be inserted row by row.
   boolean insert(Batch batch) {
-    if (!asked && VectorInsert.isBulk(environment.tuning, batch.size)) {
+    if (!asked && TableRows.isBulk(environment.tuning, batch.size)) {
       asked = true;
       target = VectorInsert.of(environment.statement(), insert.target().table(), insert.ordinals());
     }

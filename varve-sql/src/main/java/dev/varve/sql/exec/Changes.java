@@ -12,8 +12,9 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.storage.TableWriter;
-import dev.varve.sql.storage.Triggers;
+import dev.varve.sql.storage.remote.RowConflict;
+import dev.varve.sql.storage.write.TableWriter;
+import dev.varve.sql.storage.write.Triggers;
 import dev.varve.sql.syntax.RoutineCommand;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.Casts;
@@ -142,7 +143,7 @@ final class Changes {
   }
 
   private TableWriter writer(Rel.Scan target) {
-    return environment.statement().writer(target.table());
+    return TableWriter.of(environment.statement(), target.table());
   }
 
   private Correlation returning(Rel.Scan target) {
@@ -287,7 +288,7 @@ final class Changes {
         before.take(false);
         return complete(inserted);
       }
-      TableWriter.Conflict conflict = writer(target).insertOrConflict(row, upsert.arbiters());
+      RowConflict conflict = writer(target).insertOrConflict(row, upsert.arbiters());
       stored.bind(conflict == null ? row : conflict.row());
       if (conflict == null) {
         before.take(false);

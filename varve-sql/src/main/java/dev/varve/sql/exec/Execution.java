@@ -21,6 +21,7 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.Values;
@@ -235,7 +236,7 @@ final class Execution {
     root = rows;
     return () -> {
       // The table's lock on the coordinator orders the change with those of the schema.
-      var _ = environment.statement().writer(target.table());
+      var _ = TableWriter.of(environment.statement(), target.table());
       rows.open(Operator.ALL_ROWS);
       Spool returned = new Spool(environment.workspace, rows.types);
       for (Batch batch = rows.next(); batch != null; batch = rows.next()) {

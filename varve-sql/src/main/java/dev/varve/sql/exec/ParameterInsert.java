@@ -7,8 +7,9 @@ import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.storage.TableWriter;
-import dev.varve.sql.storage.VectorInsert;
+import dev.varve.sql.storage.TableRows;
+import dev.varve.sql.storage.write.TableWriter;
+import dev.varve.sql.storage.write.VectorInsert;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.DateTimes;
@@ -44,7 +45,7 @@ final class ParameterInsert implements Prepared.RowInserter {
     this.insert = insert;
     this.template = template;
     this.sources = sources;
-    writer = context.writer(insert.target().table());
+    writer = TableWriter.of(context, insert.target().table());
   }
 
   /// Returns null if the command does more, or its rows could notice each other.
@@ -88,7 +89,7 @@ final class ParameterInsert implements Prepared.RowInserter {
 
   @Override
   public boolean prefersColumns(int rows) {
-    if (VectorInsert.isBulk(context.tuning(), rows)) {
+    if (TableRows.isBulk(context.tuning(), rows)) {
       target = VectorInsert.of(context, insert.target().table(), insert.ordinals());
     }
     return target != null;

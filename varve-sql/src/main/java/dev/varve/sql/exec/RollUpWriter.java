@@ -15,8 +15,9 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.bind.RollUpPlan;
 import dev.varve.sql.plan.optimize.Optimizer;
-import dev.varve.sql.storage.RollUps;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.series.RollUps;
+import dev.varve.sql.storage.write.TableWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -74,7 +75,7 @@ public final class RollUpWriter implements RollUps.Writer {
     run(
         new Rel.Filter(stored, conditions),
         List.of(stored.columns().getLast()),
-        row -> context.writer(state).delete((byte[]) requireNonNull(row[0])));
+        row -> TableWriter.of(context, state).delete((byte[]) requireNonNull(row[0])));
   }
 
   private void insert(List<Rel.Branch> parts, boolean total, boolean retired) {
@@ -83,7 +84,7 @@ public final class RollUpWriter implements RollUps.Writer {
     run(
         plan.merged(parts),
         Rels.concat(plan.columns(), flags),
-        row -> context.writer(state).insert(row.clone()));
+        row -> TableWriter.of(context, state).insert(row.clone()));
   }
 
   private void run(Rel rows, List<Scalar> values, Consumer<@Nullable Object[]> consumer) {

@@ -5,7 +5,8 @@ import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Var;
-import dev.varve.sql.storage.Triggers;
+import dev.varve.sql.storage.write.TableWriter;
+import dev.varve.sql.storage.write.Triggers;
 import dev.varve.sql.syntax.RoutineCommand.Event;
 import java.util.EnumSet;
 import java.util.List;
@@ -77,7 +78,7 @@ final class StatementTriggers {
           .ifPresent(all -> all.begin(instead.event(), instead.assigned()));
     }
     Triggers triggers =
-        target == null ? null : environment.statement().writer(target.table()).triggers();
+        target == null ? null : TableWriter.of(environment.statement(), target.table()).triggers();
     if (triggers != null) {
       ORDER.stream().filter(events::contains).forEach(event -> triggers.begin(event, assigned));
     }

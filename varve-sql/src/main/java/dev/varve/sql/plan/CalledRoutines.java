@@ -5,7 +5,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.function.AggregateFunction;
-import dev.varve.sql.storage.TableWriter;
+import dev.varve.sql.storage.write.TableWriter;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -20,16 +20,17 @@ import dev.varve.sql.routine.RoutineRunner;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.IndexKind;
 import dev.varve.sql.storage.Interrupts;
-import dev.varve.sql.storage.Outbox;
-import dev.varve.sql.storage.ShardCoordinator;
-import dev.varve.sql.storage.ShardHost;
-import dev.varve.sql.storage.ShardRepair;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.Storage;
-import dev.varve.sql.storage.SyncFlag;
 import dev.varve.sql.storage.TableVerifier;
-import dev.varve.sql.storage.spatial.SpatialKind;
+import dev.varve.sql.storage.outbox.Outbox;
+import dev.varve.sql.storage.outbox.SyncFlag;
+import dev.varve.sql.storage.remote.ShardCoordinator;
+import dev.varve.sql.storage.series.RollUps;
+import dev.varve.sql.storage.shard.RowMover;
+import dev.varve.sql.storage.shard.ShardHost;
+import dev.varve.sql.storage.shard.ShardRepair;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.txn.Channels;
@@ -64,14 +65,12 @@ public final class Database implements AutoCloseable {
               schema ->
                   (sql, columns) ->
                       RowExpression.compile(schema, sql, columns, functions)::evaluate);
-      for (SpatialKind kind : SpatialKind.values()) {
-        tables.register(kind.registration());
-      }
+      Features.install(tables, storage);
       tables.systemSources(() -> SystemSources.create(functions));
       ServiceLoader.load(Extension.class, Extension.class.getClassLoader())
           .forEach(extension -> extension.install(tables, functions));
       functions.addPlugins();
-      tables.rollUps().writeWith((context, state) -> new RollUpWriter(context, functions, state));
+      RollUps.of(tables).writeWith((context, state) -> new RollUpWriter(context, functions, state));
       tables.serveShardsWith(new Fragments(functions)::serve);
       tables.runRoutinesWith(() -> new RoutineRunner(functions, null));
       temporary = new TemporaryObjects(tables, functions);
@@ -82,7 +81,7 @@ public final class Database implements AutoCloseable {
       } catch (UsageException | DiskFullException _) {
         // The store cannot be written now. Queries ignore these indexes; a later open drops them.
       }
-      tables.enforceRetention();
+      tables.maintain();
     }
   }
 
@@ -172,7 +171,12 @@ public final class Database implements AutoCloseable {
 
   /// Returns the coordinator of the distributed tables, or null unless this leads a cluster.
   public @Nullable ShardCoordinator coordinator() {
-    return shared.tables.coordinator();
+    return shared.tables.findFeature(ShardCoordinator.class);
+  }
+
+  /// Returns what moves rows to the shards of their slots, or null unless this leads a cluster.
+  public @Nullable RowMover mover() {
+    return shared.tables.findFeature(RowMover.class);
   }
 
   /// Starts to serve a coordinator as a data shard. The caller closes the result first.

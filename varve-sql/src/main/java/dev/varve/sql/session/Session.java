@@ -22,6 +22,7 @@ import dev.varve.sql.storage.SqlMemory;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.remote.ShardSession;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.txn.Activity;
@@ -161,9 +162,9 @@ public final class Session implements AutoCloseable {
     store.awaitDurable(interrupts);
   }
 
-  /// See [Interrupts#takeShardQuery].
+  /// See [ShardSession#takeQuery].
   public synchronized @Nullable BooleanSupplier takeShardQuery() {
-    return interrupts.takeShardQuery();
+    return ShardSession.takeQuery(interrupts);
   }
 
   /// Runs one statement with the application's objects as parameters.

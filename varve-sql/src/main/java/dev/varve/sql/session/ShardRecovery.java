@@ -2,8 +2,8 @@ package dev.varve.sql.session;
 
 import dev.varve.kv.Store;
 import dev.varve.sql.shard.ShardRole;
-import dev.varve.sql.storage.ShardRepair;
 import dev.varve.sql.storage.Storage;
+import dev.varve.sql.storage.shard.ShardRepair;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -27,10 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// because a concurrent commit has stored one in its place, is copied to the write set first.
 ///
 /// @threads one at a time
-final class Appends {
-  /// The mark of a transaction that has appended nothing.
-  static final long[] NONE = {};
-
+final class Appends implements Participant {
   /// A writer, its spare capacity and the one that is being uploaded.
   private static final int COPIES = 3;
 
@@ -89,7 +86,8 @@ final class Appends {
     return tables.stream().allMatch(rows -> rows.count == 0);
   }
 
-  long[] mark() {
+  @Override
+  public long[] mark(Point point) {
     long[] counts = new long[tables.size()];
     for (int i = 0; i < counts.length; i++) {
       counts[i] = tables.get(i).count;
@@ -97,7 +95,8 @@ final class Appends {
     return counts;
   }
 
-  void undo(long[] mark) {
+  @Override
+  public void rollBack(long[] mark, int statement, boolean releasesLocks) {
     for (int i = 0; i < tables.size(); i++) {
       tables.get(i).truncate(i < mark.length ? mark[i] : 0);
     }
@@ -198,7 +197,8 @@ final class Appends {
   }
 
   /// Runs the transaction's commit, which calls [#validate] and [#segments] under the commit lock.
-  <T> T commit(boolean hasReaders, Supplier<T> commit) {
+  @Override
+  public CompletableFuture<Void> commit(Supplier<CompletableFuture<Void>> commit) {
     Schema schema = transaction.changedSchema != null ? transaction.changedSchema : store.schema();
     while (true) {
       settle();
@@ -209,7 +209,7 @@ final class Appends {
           prepare(table);
         }
       }
-      keepReadable(hasReaders);
+      keepReadable();
       try {
         return commit.get();
       } catch (Overlap _) {
@@ -258,8 +258,8 @@ final class Appends {
   }
 
   /// Lets open results read the uploads, which may be deleted once the transaction has ended.
-  private void keepReadable(boolean hasReaders) {
-    if (hasReaders && forReaders == null && !uploads.isEmpty()) {
+  private void keepReadable() {
+    if (transaction.hasReaders() && forReaders == null && !uploads.isEmpty()) {
       Snapshot snapshot = store.storage.store().snapshot();
       forReaders = snapshot;
       tables.forEach(table -> table.view = table.view.at(snapshot));
@@ -272,15 +272,15 @@ final class Appends {
     }
   }
 
-  /// Deletes the uploads that no commit has adopted.
-  ///
-  /// @param undecided whether the commit may still take effect, so that the next open must do that
-  void close(boolean hasReaders, boolean undecided) {
+  /// Deletes the uploads that no commit has adopted. If the commit may still take effect, the next
+  /// open does that.
+  @Override
+  public void close() {
     discardFlight();
     transaction.memory.charge(-charged);
     tables.forEach(AppendedRows::close);
-    keepReadable(hasReaders);
-    if (!undecided) {
+    keepReadable();
+    if (!transaction.isUndecided()) {
       uploads.forEach(upload -> store.columns.uploads.abandon(upload.space, upload.number));
     }
   }

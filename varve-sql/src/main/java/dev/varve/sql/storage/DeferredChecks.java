@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One transaction's deferrable constraints that were violated when last seen, and its `SET
 /// CONSTRAINTS`. Each record carries a statement number, so a savepoint can undo it.
-final class DeferredChecks {
+public final class DeferredChecks implements Participant {
   private static final class Pending {
     final int statement;
     final Table table;
@@ -52,6 +52,7 @@ final class DeferredChecks {
   /// A `SET CONSTRAINTS`. The name is null for `ALL`.
   private record Mode(int statement, int tableId, @Nullable String name, boolean deferred) {}
 
+  private final SqlTransaction transaction;
   private List<Pending> pending = Lazy.list();
   private List<Mode> modes = Lazy.list();
 
@@ -63,9 +64,17 @@ final class DeferredChecks {
   /// Whether several statements count as one, so that no check is due when one of them ends.
   boolean suspended;
 
+  DeferredChecks(SqlTransaction transaction) {
+    this.transaction = transaction;
+  }
+
+  public boolean isSuspended() {
+    return suspended;
+  }
+
   /// Notes a check of a constraint of `table` that also reads `other`. The check throws if the
   /// latest state violates the constraint.
-  void add(
+  public void add(
       StatementContext context,
       Table table,
       Table other,
@@ -80,12 +89,12 @@ final class DeferredChecks {
     return pending.size();
   }
 
-  boolean hasUnchecked() {
+  public boolean hasUnchecked() {
     return !pending.isEmpty() && pending.reversed().stream().anyMatch(check -> check.passed == 0);
   }
 
   /// Returns the modes for the transaction's branches on data shards.
-  byte[] encodeModes() {
+  public byte[] encodeModes() {
     if (modes.isEmpty() && !suspended) {
       return ShardMessage.EMPTY;
     }
@@ -95,7 +104,7 @@ final class DeferredChecks {
   }
 
   /// Takes over the coordinator's modes. No rollback in the branch undoes them.
-  void adoptModes(byte[] encoded) {
+  public void adoptModes(byte[] encoded) {
     MessageReader in = new MessageReader(encoded);
     suspended = in.hasMore() && in.flag();
     modes = Lazy.list();
@@ -109,7 +118,7 @@ final class DeferredChecks {
     return isDeferred(check.table, check.name, check.deferral);
   }
 
-  boolean isDeferred(Table table, String name, Deferral deferral) {
+  public boolean isDeferred(Table table, String name, Deferral deferral) {
     if (deferral == Deferral.NOT_DEFERRABLE) {
       return false;
     }
@@ -132,7 +141,8 @@ final class DeferredChecks {
   }
 
   /// Runs the checks that are due when a statement ends.
-  void checkImmediate(StatementContext context) {
+  @Override
+  public void settle(StatementContext context, boolean staysOpen) {
     if (context.isNested()) {
       // The enclosing statements have not ended, so their checks are not due.
       for (int i = context.firstCheck; !suspended && i < pending.size(); i++) {
@@ -149,7 +159,8 @@ final class DeferredChecks {
     }
   }
 
-  void checkBeforeCommit(SqlTransaction transaction) {
+  @Override
+  public void prepare() {
     if (!pending.isEmpty() && pending.stream().anyMatch(check -> check.passed == 0)) {
       transaction.run(
           0,
@@ -163,7 +174,7 @@ final class DeferredChecks {
   }
 
   /// A check cannot outlive the definitions of its tables, so it must pass before they change.
-  void settleBeforeAltering(StatementContext context, Table table) {
+  public void settleBeforeAltering(StatementContext context, Table table) {
     for (int i = 0; i < pending.size(); i++) {
       Pending check = pending.get(i);
       try {
@@ -196,7 +207,7 @@ final class DeferredChecks {
         modes = Lazy.add(modes, new Mode(context.statement, table.id(), name.text(), deferred));
       }
     }
-    context.transaction.charge(64L * (1 + names.size()));
+    transaction.charge(64L * (1 + names.size()));
     examined = 0;
     context.firstCheck = 0;
   }
@@ -251,8 +262,8 @@ final class DeferredChecks {
         .orElse(null);
   }
 
-  /// Forgets what the statements after this one did.
-  void undoAfter(int statement) {
+  @Override
+  public void rollBack(long[] mark, int statement, boolean releasesLocks) {
     while (!pending.isEmpty() && pending.getLast().statement > statement) {
       pending.removeLast();
     }

@@ -101,7 +101,7 @@ public final class FollowedLog {
 
   private static void written(SpaceState state, long number) {
     state.lastCommit = number;
-    state.latest = null;
+    state.summary = null;
   }
 
   /// Takes a snapshot that holds whole entries and matches the schema.

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Computes the entries that a row has in one index.
 ///
 /// @threads safe
-final class IndexKeys {
+public final class IndexKeys {
   final Index index;
 
   private final Table table;
@@ -128,7 +128,7 @@ final class IndexKeys {
   }
 
   /// Returns whether two versions of a row have different entries.
-  boolean differ(StatementContext context, @Nullable Object[] old, @Nullable Object[] row) {
+  public boolean differ(StatementContext context, @Nullable Object[] old, @Nullable Object[] row) {
     @Nullable Object[] before = source(context, old);
     @Nullable Object[] after = source(context, row);
     if (before == null || after == null) {

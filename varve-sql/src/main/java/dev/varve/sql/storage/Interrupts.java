@@ -11,8 +11,9 @@ import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.LockOwner;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// One session's user, settings and notices, and the execution to which its timeouts apply.
@@ -36,10 +37,10 @@ public final class Interrupts implements LockOwner {
   @Nullable SqlTransaction changing;
 
   final SessionSequences sequences = new SessionSequences();
-  final SessionSchema names = new SessionSchema();
-  final ZoneLags zoneLags = new ZoneLags();
+  public final SessionSchema names = new SessionSchema();
+  public final ZoneLags zoneLags = new ZoneLags();
   private @Nullable Routines routines;
-  private @Nullable ShardSession shardSession;
+  private final Map<Class<?>, Object> kept = new HashMap<>(0);
 
   /// The last commit that the session's results may depend on, and the last known to be durable.
   long observed;
@@ -176,20 +177,15 @@ public final class Interrupts implements LockOwner {
     return routines;
   }
 
-  ShardSession shardSession() {
-    shardSession = shardSession != null ? shardSession : new ShardSession();
-    return shardSession;
+  /// Returns what a feature has passed to [#keep] with this class, or null.
+  public <T> @Nullable T kept(Class<T> type) {
+    return type.cast(kept.get(type));
   }
 
-  /// Returns null unless a query has read data shards since the last call. The result then tells
-  /// whether its transaction has also read a table of this store so far.
-  public @Nullable BooleanSupplier takeShardQuery() {
-    SqlTransaction queried = shardSession == null ? null : shardSession.queried;
-    if (queried == null) {
-      return null;
-    }
-    shardSession().queried = null;
-    return () -> queried.hasRead;
+  /// Keeps a feature's state for as long as the session lasts, and returns it.
+  public <T> T keep(T state) {
+    kept.put(state.getClass(), state);
+    return state;
   }
 
   boolean tracksReads() {

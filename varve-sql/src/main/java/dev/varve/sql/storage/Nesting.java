@@ -19,7 +19,7 @@ public final class Nesting {
   private List<StatementContext> callers = Lazy.list();
 
   /// The ids of the tables whose rows a schema change is reading.
-  List<Integer> scanned = Lazy.list();
+  private List<Integer> scanned = Lazy.list();
 
   Nesting(SqlTransaction transaction) {
     this.transaction = transaction;
@@ -78,12 +78,22 @@ public final class Nesting {
   }
 
   /// Keeps a routine from changing the definition of a table that a waiting statement changes.
-  void requireUnused(Table table) {
+  public void requireUnused(Table table) {
     if (isActive()
         && (scanned.contains(table.id())
             || callers.stream().anyMatch(caller -> caller.changes(table)))) {
       throw inUse(table);
     }
+  }
+
+  /// Notes that a schema change reads a table's rows, until [#endScan].
+  public void beginScan(Table table) {
+    scanned = Lazy.add(scanned, table.id());
+  }
+
+  /// Ends the last scan.
+  public void endScan() {
+    scanned.removeLast();
   }
 
   /// Keeps a routine from changing the rows that a waiting schema change reads.

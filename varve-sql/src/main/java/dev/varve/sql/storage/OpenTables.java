@@ -15,13 +15,11 @@ import dev.varve.sql.type.SqlState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The tables that one transaction changes or locks rows of.
-final class OpenTables {
-  /// The changed times of each time series.
-  Map<Space, SeriesChanges> seriesChanges = Map.of();
+public final class OpenTables {
+  private Map<Space, SeriesChanges> seriesChanges = Map.of();
 
   /// Null until the transaction appends rows to the column store.
   private @Nullable Appends appends;
@@ -98,12 +96,14 @@ final class OpenTables {
   }
 
   /// Returns whether one of the tables is not spread by slot.
-  boolean anyLocal() {
+  public boolean anyLocal() {
     return tables.values().stream().anyMatch(rows -> Distribution.of(rows.table) == null);
   }
 
   AppendedRows appending(WriteSet writes, boolean series) {
-    appends = appends == null ? new Appends(transaction) : appends;
+    if (appends == null) {
+      appends = transaction.join(Participant.Role.APPENDS, new Appends(transaction));
+    }
     return appends.of(writes, series);
   }
 
@@ -111,32 +111,9 @@ final class OpenTables {
     return appends != null && !appends.isEmpty();
   }
 
-  long[] markAppends() {
-    return appends == null ? Appends.NONE : appends.mark();
-  }
-
-  void undoAppends(long[] mark) {
-    if (appends != null) {
-      appends.undo(mark);
-    }
-  }
-
-  /// Prepares the appended rows for the transaction's commit, and runs that.
-  <T> T commit(boolean hasReaders, Supplier<T> commit) {
-    return appends == null ? commit.get() : appends.commit(hasReaders, commit);
-  }
-
   void noteReaders(int count) {
     if (appends != null && count == 0) {
       appends.readersEnded();
-    }
-  }
-
-  /// @param submitted whether the transaction's batch has gone to the storage
-  void close(boolean hasReaders, boolean submitted) {
-    if (appends != null) {
-      // A prepared commit that fails may still take effect.
-      appends.close(hasReaders, submitted && transaction.vote != null);
     }
   }
 
@@ -151,14 +128,19 @@ final class OpenTables {
     tables.values().forEach(TableRows::reportChanges);
   }
 
-  SeriesChanges changesOf(Space series) {
+  /// Returns the changed times of each time series.
+  public Map<Space, SeriesChanges> seriesChanges() {
+    return seriesChanges;
+  }
+
+  public SeriesChanges changesOf(Space series) {
     if (seriesChanges.isEmpty()) {
       seriesChanges = new HashMap<>(2);
     }
     return seriesChanges.computeIfAbsent(series, _ -> new SeriesChanges());
   }
 
-  static void requireStored(Table table) {
+  public static void requireStored(Table table) {
     if (table.isVirtual()) {
       throw new SqlException(SqlState.WRONG_OBJECT_TYPE, table.name() + " is read-only");
     }

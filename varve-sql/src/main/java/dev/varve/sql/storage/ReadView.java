@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
 
 /// A snapshot and the schema that describes it, shared by a transaction and its open results.
 public final class ReadView {
-  final Schema schema;
+  public final Schema schema;
 
   /// The snapshot includes every SQL commit up to this number, and possibly later ones.
-  final long commit;
+  public final long commit;
 
   /// The commits that may have writes in the staging keyspace.
-  final Map<Space, StagedCommit> staged;
+  public final Map<Space, StagedCommit> staged;
 
   private final SqlStore store;
   private final Snapshot snapshot;
@@ -87,7 +87,7 @@ public final class ReadView {
     return atSnapshot(store.catalog().keyspace);
   }
 
-  byte @Nullable [] get(Space space, byte[] key) {
+  public byte @Nullable [] get(Space space, byte[] key) {
     return get(space, key, null);
   }
 
@@ -118,7 +118,7 @@ public final class ReadView {
         : new Entries.Stored(of(space).cursor(range), reverse);
   }
 
-  KeyspaceView atSnapshot(Keyspace keyspace) {
+  public KeyspaceView atSnapshot(Keyspace keyspace) {
     try {
       return keyspace.at(snapshot);
     } catch (UsageException _) {
@@ -155,7 +155,7 @@ public final class ReadView {
     }
   }
 
-  ReadView retain() {
+  public ReadView retain() {
     users++;
     return this;
   }
@@ -171,7 +171,7 @@ public final class ReadView {
     return other;
   }
 
-  void release() {
+  public void release() {
     if (--users == 0 && (sharers == null || sharers.decrementAndGet() == 0)) {
       snapshot.close();
     }

@@ -97,13 +97,13 @@ public final class RowCursor implements AutoCloseable {
     return row;
   }
 
-  /// Returns the key that identifies the current row to a [TableWriter].
+  /// Returns the key that identifies the current row to a `TableWriter`.
   public byte[] key() {
     return rows.key();
   }
 
   /// Returns a copy of the current row as it is stored.
-  byte[] stored() {
+  public byte[] stored() {
     return rows.value().toArray();
   }
 

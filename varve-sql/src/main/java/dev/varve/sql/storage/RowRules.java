@@ -42,7 +42,7 @@ public final class RowRules {
   }
 
   /// Why a row is completed.
-  enum Purpose {
+  public enum Purpose {
     INSERT,
     UPDATE,
     /// A schema change copies the row, so constraints that are `NOT VALID` do not apply.
@@ -55,7 +55,7 @@ public final class RowRules {
   final IndexKeys[] secondary;
 
   /// The unique indexes that are not deferrable.
-  final IndexKeys[] immediateKeys;
+  public final IndexKeys[] immediateKeys;
 
   private final Table table;
   private final Column[] columns;
@@ -120,7 +120,7 @@ public final class RowRules {
             .toArray(IndexKeys[]::new);
   }
 
-  IndexKeys keys(Index index) {
+  public IndexKeys keys(Index index) {
     for (IndexKeys keys : indexes) {
       if (keys.index.id() == index.id()) {
         return keys;
@@ -147,7 +147,7 @@ public final class RowRules {
   }
 
   /// Fills in the columns that a stored row lacks.
-  void computeVirtual(StatementContext context, @Nullable Object[] row) {
+  public void computeVirtual(StatementContext context, @Nullable Object[] row) {
     for (int i : generated) {
       if (columns[i].isVirtual()) {
         row[i] = convert(context, defaults[i].evaluate(context, row), columns[i]);
@@ -157,7 +157,8 @@ public final class RowRules {
 
   /// Fills in defaults and generated columns, converts the values to their columns' types and
   /// checks the row.
-  void complete(StatementContext context, WriteSet rows, @Nullable Object[] row, Purpose purpose) {
+  public void complete(
+      StatementContext context, WriteSet rows, @Nullable Object[] row, Purpose purpose) {
     if (ZoneLags.apply(table)) {
       context.transaction.interrupts.zoneLags.note(table, context.zone());
     }
@@ -182,7 +183,8 @@ public final class RowRules {
   }
 
   /// Fills in defaults and converts the values, and returns whether a null may be rejected.
-  boolean supply(StatementContext context, WriteSet rows, @Nullable Object[] row, Purpose purpose) {
+  public boolean supply(
+      StatementContext context, WriteSet rows, @Nullable Object[] row, Purpose purpose) {
     boolean hasNull = false;
     for (int i = 0; i < columns.length; i++) {
       row[i] = supplied(context, rows, i, row[i], purpose);
@@ -191,8 +193,8 @@ public final class RowRules {
     return hasNull;
   }
 
-  @Nullable Object defaultOf(StatementContext context, WriteSet rows, int ordinal) {
-    return supplied(context, rows, ordinal, TableWriter.DEFAULT, Purpose.INSERT);
+  public @Nullable Object defaultOf(StatementContext context, WriteSet rows, int ordinal) {
+    return supplied(context, rows, ordinal, Column.DEFAULT, Purpose.INSERT);
   }
 
   private @Nullable Object supplied(
@@ -213,7 +215,7 @@ public final class RowRules {
     }
     return convert(
         context,
-        given == TableWriter.DEFAULT ? defaults[ordinal].evaluate(context, NO_COLUMNS) : given,
+        given == Column.DEFAULT ? defaults[ordinal].evaluate(context, NO_COLUMNS) : given,
         column);
   }
 
@@ -226,7 +228,7 @@ public final class RowRules {
   /// Takes a value from a column's sequence, unless one is given.
   private @Nullable Object number(
       StatementContext context, Column column, @Nullable Object given, Purpose purpose) {
-    if (given != TableWriter.DEFAULT
+    if (given != Column.DEFAULT
         && (given != null || purpose != Purpose.INSERT || !followsValues(column))) {
       return convert(context, given, column);
     }
@@ -241,9 +243,9 @@ public final class RowRules {
   }
 
   /// Returns whether a row that is not complete yet has a value that a sequence would follow.
-  boolean givesNumber(@Nullable Object[] row) {
+  public boolean givesNumber(@Nullable Object[] row) {
     for (int i : numbered) {
-      if (row[i] != null && row[i] != TableWriter.DEFAULT) {
+      if (row[i] != null && row[i] != Column.DEFAULT) {
         return true;
       }
     }
@@ -251,7 +253,7 @@ public final class RowRules {
   }
 
   /// Raises the sequences of the columns to which a stored row gave values of its own.
-  void follow(StatementContext context, Object @Nullable [] old, @Nullable Object[] row) {
+  public void follow(StatementContext context, Object @Nullable [] old, @Nullable Object[] row) {
     if (numbered.length > 0 && context.role() == ShardRole.DATA_SHARD) {
       return;
     }
@@ -271,7 +273,7 @@ public final class RowRules {
   }
 
   /// Rejects a change that would move a row to another shard.
-  static void requireSameSlot(
+  public static void requireSameSlot(
       Table from, @Nullable Object[] old, Table to, @Nullable Object[] row) {
     if (Distribution.of(from) instanceof Distribution(int before)
         && Distribution.of(to) instanceof Distribution(int after)
@@ -297,7 +299,7 @@ public final class RowRules {
       @Nullable Object given,
       Purpose purpose) {
     Object value = given;
-    if (value == TableWriter.DEFAULT || (value == null && purpose == Purpose.INSERT)) {
+    if (value == Column.DEFAULT || (value == null && purpose == Purpose.INSERT)) {
       context.generatedId =
           rows.space.lastAutoIncrement.updateAndGet(
               last -> Arithmetic.integers('+', last, 1, column.type()));

@@ -15,7 +15,7 @@ import dev.varve.sql.type.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /// One statement's use of sequences.
-record Sequences(StatementContext context) implements SequenceAccess {
+public record Sequences(StatementContext context) implements SequenceAccess {
   /// Returns the transaction's own definition if it has changed it, and otherwise the latest.
   @SuppressWarnings("ReferenceEquality") // An unchanged entry keeps its instance.
   private Entry entry(int id) {
@@ -88,7 +88,7 @@ record Sequences(StatementContext context) implements SequenceAccess {
   }
 
   /// Makes a sequence that counts up by one continue after a value that a row was given.
-  void raise(int id, long value) {
+  public void raise(int id, long value) {
     Sequence sequence = sequence(id);
     if (sequence.increment() == 1 && !sequence.cycle()) {
       change(sequence).raise(sequence, value);
@@ -101,7 +101,7 @@ record Sequences(StatementContext context) implements SequenceAccess {
   }
 
   /// Gives a new space its first position.
-  void start(Sequence sequence, long last, boolean called) {
+  public void start(Sequence sequence, long last, boolean called) {
     records().create(sequence);
     change(sequence).set(sequence, last, called);
   }

@@ -1,22 +1,23 @@
 package dev.varve.sql.storage;
 
 import dev.varve.sql.storage.row.SeriesKey;
+import dev.varve.sql.storage.row.TimeRanges;
 import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /// The times at which rows of a time series were changed. A rollback to a savepoint leaves them.
-final class SeriesChanges {
+public final class SeriesChanges {
   /// The times of inserted, updated and deleted rows.
-  final TimeRanges written = new TimeRanges();
+  public final TimeRanges written = new TimeRanges();
 
   /// The times of updated and deleted rows.
-  final TimeRanges removed = new TimeRanges();
+  public final TimeRanges removed = new TimeRanges();
 
   /// The keys that retention has deleted, if the table has roll-ups. They are not in [#written].
-  @Nullable NavigableSet<byte[]> retired;
+  public @Nullable NavigableSet<byte[]> retired;
 
   /// Whether the changes leave the results of roll-ups as they are.
-  boolean keepsRollUps;
+  public boolean keepsRollUps;
 
   void inserted(byte[] key) {
     long time = SeriesKey.of(key).time();
@@ -40,7 +41,7 @@ final class SeriesChanges {
   }
 
   /// Adds other changes, and returns these.
-  SeriesChanges addAll(@Nullable SeriesChanges other) {
+  public SeriesChanges addAll(@Nullable SeriesChanges other) {
     if (other != null) {
       written.addAll(other.written);
       removed.addAll(other.removed);

@@ -89,7 +89,7 @@ final class SeriesCommit {
     if (series == null) {
       return false;
     }
-    long horizon = Retention.horizon(series, System.currentTimeMillis());
+    long horizon = series.horizon(System.currentTimeMillis());
     return (series.maxBytes() > 0 && changes.size > series.maxBytes())
         || (oldest < horizon && oldest < horizon - ZoneLags.micros(store, table));
   }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One session's view of the catalog. It returns the same [Schema] while the catalog, the search
 /// path and the user's privileges stay the same, by which cached plans are known to be current.
-final class SessionSchema {
+public final class SessionSchema {
   private static final int RECENT_MAX = 8;
 
   final DomainChecks domains = new DomainChecks();
@@ -71,13 +71,13 @@ final class SessionSchema {
   }
 
   /// Puts a schema before the search path; null removes it.
-  void first(@Nullable String schema) {
+  public void first(@Nullable String schema) {
     first = schema;
     setting = null;
   }
 
   /// Returns the id of the session's temporary schema, and allocates it on first use.
-  int temporary(SqlStore store) {
+  public int temporary(SqlStore store) {
     if (path.temporary() == 0) {
       path = new SearchPath(path.names(), store.nextId(), path.database(), path.searcher());
     }

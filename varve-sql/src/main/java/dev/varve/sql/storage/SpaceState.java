@@ -24,18 +24,21 @@ import java.util.NavigableSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A space with what its table, index or sequence keeps in memory.
 public final class SpaceState extends SharedSpace {
   volatile @Nullable RowRules rules;
-  volatile @Nullable SoftReference<LatestRows> latest;
   volatile @Nullable SequenceCounter sequence;
-  volatile @Nullable SyncedTable synced;
+  volatile @Nullable Consumer<WriteSet> onLeave;
+
+  /// What is kept in step with the commits of this store, and so is dropped by a follower.
+  volatile @Nullable SoftReference<Object> summary;
 
   /// For the source or the state of a roll-up, the last commit that may have changed the roll-up's
   /// result. A refresh does not count, and neither does the retention of the source.
-  volatile long lastRollUpChange;
+  public volatile long lastRollUpChange;
 
   /// The position of a sequence that is stored with the counters, and the one that replaces it in
   /// the running commit. The commit lock guards both.
@@ -94,7 +97,32 @@ public final class SpaceState extends SharedSpace {
     caches.put(value.getClass(), new SoftReference<>(value));
   }
 
-  static SpaceState of(WriteSet writes) {
+  /// Returns what was last passed to [#summarize], if it has this class and is still kept.
+  public <T> @Nullable T summary(Class<T> type) {
+    SoftReference<Object> kept = summary;
+    Object value = kept == null ? null : kept.get();
+    return type.isInstance(value) ? type.cast(value) : null;
+  }
+
+  /// Keeps something that a feature updates with each commit, and that can be computed again.
+  public void summarize(Object value) {
+    summary = new SoftReference<>(value);
+  }
+
+  /// Reports the write set of each transaction that ends. Commits to this space are then not
+  /// pipelined.
+  public void onLeave(Consumer<WriteSet> listener) {
+    onLeave = listener;
+  }
+
+  /// Returns the latest committed value of a record, or null.
+  public byte @Nullable [] read(byte[] key) {
+    try (Entries entries = committed(KeyRange.closed(key, key))) {
+      return entries.next() ? entries.value().toArray() : null;
+    }
+  }
+
+  public static SpaceState of(WriteSet writes) {
     return (SpaceState) writes.space;
   }
 
@@ -106,9 +134,9 @@ public final class SpaceState extends SharedSpace {
   @Override
   protected void leaving(WriteSet writes) {
     backfills.forEach(backfill -> backfill.note(writes));
-    SyncedTable table = synced;
-    if (table != null) {
-      table.leave(writes);
+    Consumer<WriteSet> listener = onLeave;
+    if (listener != null) {
+      listener.accept(writes);
     }
   }
 
@@ -135,11 +163,11 @@ public final class SpaceState extends SharedSpace {
   }
 
   /// Scans the latest committed entries.
-  Entries committed(KeyRange range) {
+  public Entries committed(KeyRange range) {
     return committed(range, false);
   }
 
-  Entries committed(KeyRange range, boolean reverse) {
+  public Entries committed(KeyRange range, boolean reverse) {
     StagedCommit commit = staged.of(space);
     if (commit == null) {
       return stored(range, reverse);

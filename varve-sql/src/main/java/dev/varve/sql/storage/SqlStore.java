@@ -16,6 +16,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.row.Keys;
@@ -40,6 +41,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The committed SQL state of one store. A store must have only one instance at a time.
@@ -49,15 +51,15 @@ public final class SqlStore {
   private static final Space CATALOG = new Space(0, EngineKind.RBTREE);
 
   final ExportedSnapshots exportedSnapshots = new ExportedSnapshots();
-  final Storage storage;
+  public final Storage storage;
   public final Tuning tuning;
   volatile Supplier<Routines> routines =
       () -> {
         throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "routines cannot run here");
       };
-  volatile @Nullable Function<StatementContext, ShardAccess.Handler> handlers;
+  public volatile @Nullable Function<StatementContext, ShardAccess.Handler> handlers;
   private final Function<Schema, RowRules.Compiler> compiler;
-  final LockWaits lockWaits = new LockWaits();
+  public final LockWaits lockWaits = new LockWaits();
   final AdvisoryLocks.Table advisoryLocks = new AdvisoryLocks.Table(lockWaits);
   private final Activities activities = new Activities(lockWaits);
   private final Channels channels;
@@ -69,9 +71,7 @@ public final class SqlStore {
   final DerivedIndexes derivedIndexes = new DerivedIndexes(this);
 
   /// The number of open transactions that hold a lock.
-  final AtomicInteger writers = new AtomicInteger();
-
-  final Map<Integer, SyncedTable> synced = new ConcurrentHashMap<>();
+  public final AtomicInteger writers = new AtomicInteger();
 
   /// The number of tables that `ANALYZE` has read.
   public final AtomicInteger analyses = new AtomicInteger();
@@ -79,21 +79,22 @@ public final class SqlStore {
   final SubmittedCommits pipeline;
 
   /// Null unless the role is [ShardRole#COORDINATOR].
-  final @Nullable ShardCoordinator coordinator;
+  volatile ShardWork.@Nullable Source shards;
+
+  volatile List<Feature> features = List.of();
+  volatile @Nullable Function<StatementContext, PinAccess> pins;
 
   /// Null unless this is a follower's copy.
   final @Nullable FollowedLog followed;
 
-  final UpgradeGate gate;
-  final StagedCommits staged;
-  final ColumnStore columns;
+  public final UpgradeGate gate;
+  public final StagedCommits staged;
+  public final ColumnStore columns;
   private final SqlMemory memory;
 
   private final Map<EngineKind, Keyspace> keyspaces = new ConcurrentHashMap<>();
   private final Map<Space, SpaceState> spaces = new ConcurrentHashMap<>();
   private final Map<String, IndexKind> indexKinds = new ConcurrentHashMap<>();
-  private final Retention retention = new Retention(this);
-  final RollUps rollUps = new RollUps(this, retention);
   final WorkerPool workers = new WorkerPool();
   private final AtomicInteger lastId = new AtomicInteger();
   private volatile Schema schema = new Schema(Catalog.initial(), SearchPath.PUBLIC);
@@ -125,15 +126,43 @@ public final class SqlStore {
       followed = null;
       records.ifPresent(this::load);
     }
-    coordinator =
-        storage.role() == ShardRole.COORDINATOR
-            ? new ShardCoordinator(this, requireNonNull(storage.link()))
-            : null;
   }
 
-  /// Returns the coordinator of the distributed tables, or null in any other role.
-  public @Nullable ShardCoordinator coordinator() {
-    return coordinator;
+  /// Adds a feature, before the first transaction. Features take their steps in this order, and
+  /// close in the opposite one.
+  public void install(Feature feature) {
+    features = Stream.concat(features.stream(), Stream.of(feature)).toList();
+    shards = feature instanceof ShardWork.Source source ? source : shards;
+  }
+
+  /// Returns the feature of a class, or null if it is not installed.
+  public <F extends Feature> @Nullable F findFeature(Class<F> type) {
+    for (Feature feature : features) {
+      if (type.isInstance(feature)) {
+        return type.cast(feature);
+      }
+    }
+    return null;
+  }
+
+  /// Returns an installed feature.
+  public <F extends Feature> F feature(Class<F> type) {
+    return requireNonNull(findFeature(type));
+  }
+
+  @Nullable RowWatcher watch(SqlTransaction transaction, Table table, WriteSet rows) {
+    for (Feature feature : features) {
+      RowWatcher watcher = feature.watch(transaction, table, rows);
+      if (watcher != null) {
+        return watcher;
+      }
+    }
+    return null;
+  }
+
+  /// Tells the features that a table's rows will be in another space, which starts empty.
+  public void replacing(StatementContext context, Table table, SpaceState next) {
+    features.forEach(feature -> feature.replacing(context, table, next));
   }
 
   /// Reads a role from a store whose tables need not be open, or returns null.
@@ -170,7 +199,7 @@ public final class SqlStore {
         .ifPresent(staging -> staged.load(catalog, staging));
   }
 
-  RowRules.Compiler compiler(Schema names) {
+  public RowRules.Compiler compiler(Schema names) {
     return compiler.apply(names);
   }
 
@@ -215,11 +244,6 @@ public final class SqlStore {
       followed.refresh();
     }
     return schema;
-  }
-
-  /// Returns what maintains the roll-ups.
-  public RollUps rollUps() {
-    return rollUps;
   }
 
   /// Returns the open sessions.
@@ -286,20 +310,18 @@ public final class SqlStore {
   /// Stops the background work of indexes. The store stays open.
   public void close() {
     workers.close();
-    rollUps.close();
+    features.reversed().forEach(Feature::close);
     staged.close();
     columns.close();
-    retention.close();
     derivedIndexes.close(true);
     if (storage.isLocal()) {
       new SequenceRecords(this).releaseReserved();
     }
   }
 
-  /// Deletes the rows of time series that exceed a limit, now and until [#close].
-  public void enforceRetention() {
-    retention.enforce();
-    rollUps.start();
+  /// Has the features do their upkeep, now and until [#close].
+  public void maintain() {
+    features.forEach(Feature::maintain);
   }
 
   /// Applies a write to a derived index's own data.
@@ -314,7 +336,7 @@ public final class SqlStore {
   }
 
   /// Applies a small write that no query reads, unless the table has changed.
-  synchronized boolean commitFor(Table table, WriteBatch batch) {
+  public synchronized boolean commitFor(Table table, WriteBatch batch) {
     if (schema.findTable(table.id()) != table) {
       return false;
     }
@@ -323,7 +345,7 @@ public final class SqlStore {
   }
 
   /// Applies a write that belongs to no transaction and that no snapshot reads.
-  synchronized void commitAside(WriteBatch batch) {
+  public synchronized void commitAside(WriteBatch batch) {
     lastDurable = storage.commit(batch, false);
   }
 
@@ -349,18 +371,18 @@ public final class SqlStore {
     return kind;
   }
 
-  @Nullable IndexKind findIndexKind(String name) {
+  public @Nullable IndexKind findIndexKind(String name) {
     return indexKinds.get(name);
   }
 
-  Keyspace keyspace(EngineKind engine) {
+  public Keyspace keyspace(EngineKind engine) {
     Keyspace known = keyspaces.get(engine);
     return known != null
         ? known
         : keyspaces.computeIfAbsent(engine, _ -> keyspace(engine.name().toLowerCase(Locale.ROOT)));
   }
 
-  Keyspace keyspace(String name) {
+  public Keyspace keyspace(String name) {
     return storage
         .store()
         .findLayerKeyspace(Storage.LAYER, name)
@@ -368,16 +390,16 @@ public final class SqlStore {
   }
 
   /// Returns the space in which schema changes take their locks.
-  SpaceState catalog() {
+  public SpaceState catalog() {
     return spaces.computeIfAbsent(
         CATALOG, _ -> new SpaceState(this, CATALOG, keyspace(CatalogRecords.NAME)));
   }
 
-  int nextId() {
+  public int nextId() {
     return lastId.updateAndGet(Math::incrementExact);
   }
 
-  SpaceState open(Space space) {
+  public SpaceState open(Space space) {
     return spaces.computeIfAbsent(
         space, _ -> new SpaceState(this, space, keyspace(space.engine())));
   }
@@ -387,12 +409,12 @@ public final class SqlStore {
     return spaces.get(space);
   }
 
-  long commits() {
+  public long commits() {
     return pipeline.visible();
   }
 
   /// Takes a snapshot. This waits only while a schema change or a staged commit is being decided.
-  ReadView view() {
+  public ReadView view() {
     if (followed != null) {
       return followed.view(this::snapshot);
     }
@@ -430,13 +452,13 @@ public final class SqlStore {
   }
 
   /// Throws if a serializable transaction's reads are outdated.
-  synchronized void validate(SqlTransaction transaction) {
+  public synchronized void validate(SqlTransaction transaction) {
     pipeline.drain();
     transaction.validateReads();
   }
 
   /// Waits for the commit that holds the lock.
-  synchronized void awaitCommitLock() {}
+  public synchronized void awaitCommitLock() {}
 
   /// Validates a transaction and applies its batch, adding counters and catalog changes.
   ///
@@ -482,8 +504,6 @@ public final class SqlStore {
     transaction.interrupts.zoneLags.write(this, batch, changed == null ? schema : changed);
     transaction.retentionDue |=
         transaction.tables.writeSeries(batch, changed == null ? schema : changed);
-    rollUps.committing(transaction, batch, changed == null ? schema : changed);
-    LatestRows.committing(transaction);
     CatalogRecords catalog = new CatalogRecords(catalog().keyspace);
     long number = pipeline.upcoming();
     for (WriteSet.Node last : lastWrites) {
@@ -498,15 +518,23 @@ public final class SqlStore {
     }
     if (changed != null) {
       catalog.putChanges(batch, changed.catalog(), changes, lastId.get());
-      ExpiryClock.carryOver(this, batch, changes);
-      SyncName.followChanges(this, batch, changes, lastId.get());
-      SyncedTable.followChanges(this, batch, changes, decision);
-      for (Space dropped : unused) {
-        batch.deleteRange(keyspace(dropped.engine()), Keys.all(dropped));
-        catalog.deleteCounters(batch, dropped);
-        open(dropped).lastCommit = number;
-        open(dropped).lastRollUpChange = number;
-      }
+    }
+    Feature.Commit commit =
+        new Feature.Commit(
+            transaction,
+            batch,
+            changed == null ? schema : changed,
+            changes,
+            lastId.get(),
+            decision);
+    for (Feature feature : features) {
+      feature.committing(commit);
+    }
+    for (Space dropped : unused) {
+      batch.deleteRange(keyspace(dropped.engine()), Keys.all(dropped));
+      catalog.deleteCounters(batch, dropped);
+      open(dropped).lastCommit = number;
+      open(dropped).lastRollUpChange = number;
     }
 
     staged.supersede(batch, transaction.writeSets(), unused);
@@ -570,6 +598,16 @@ public final class SqlStore {
   /// Sets what serves the coordinator's calls to a statement's counterpart on this shard.
   public void serveShardsWith(Function<StatementContext, ShardAccess.Handler> factory) {
     handlers = factory;
+  }
+
+  /// Sets what gives a statement the pinned ranges of time series.
+  public void pinWith(Function<StatementContext, PinAccess> factory) {
+    pins = factory;
+  }
+
+  /// Returns what serves the coordinator's calls to a statement's counterpart on this shard.
+  public ShardAccess.Handler newHandler(StatementContext context) {
+    return requireNonNull(handlers).apply(context);
   }
 
   /// Sets what runs routines for work that belongs to no session.

@@ -3,6 +3,7 @@ package dev.varve.sql.storage;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.Isolation;
+import dev.varve.kv.KeyRange;
 import dev.varve.kv.LimitException;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.SpillFile;
@@ -16,38 +17,46 @@ import dev.varve.sql.txn.Channels;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.Signals;
 import dev.varve.sql.txn.Spill;
+import dev.varve.sql.txn.Transaction;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.WorkMeter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A SQL transaction: a snapshot, statements, tables and an optional schema change.
 ///
 /// @threads one at a time
 /// @lifetime until [#commit] or [#close]
-public final class SqlTransaction extends DistributedTransaction implements AutoCloseable {
+public final class SqlTransaction extends Transaction implements AutoCloseable {
   /// A point to which the transaction can be rolled back.
-  @SuppressWarnings("ArrayRecordComponent")
   public record Mark(
       int statement,
       long writes,
-      long[] appended,
       long locks,
       TransactionLocks.Mark others,
       @Nullable Schema schema,
-      long shards) {}
+      List<long[]> participants) {}
+
+  /// Why a transaction changes rows.
+  public enum Purpose {
+    CHANGE,
+    /// Its deletes are those of retention.
+    EVICT,
+    /// It only moves rows between shards.
+    MOVE
+  }
 
   /// Signals that the statement must run again on a newer snapshot.
-  static final class Restart extends RuntimeException {
+  public static final class Restart extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     Restart() {
@@ -65,18 +74,26 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
   /// Whether a derived index must be told of the commit.
   boolean recordedChanges;
 
-  /// Whether its deletes are those of retention.
-  boolean evicts;
+  private Purpose purpose = Purpose.CHANGE;
 
   /// Whether it may commit on a full disk although it deletes no rows.
   boolean usesReserve;
 
   final SqlMemory.Account memory;
-  final DeferredChecks deferred = new DeferredChecks();
-  final TriggerQueue triggers = new TriggerQueue();
+  final DeferredChecks deferred = new DeferredChecks(this);
+  final Participants participants = new Participants();
+
+  /// The schema with this transaction's changes, if it has made any.
+  @Nullable Schema changedSchema;
+
+  /// Commits the batch in place of the storage.
+  @Nullable Function<WriteBatch, CompletableFuture<Void>> vote;
+
+  private boolean hasRead;
+  private boolean importedSnapshot;
 
   /// The files of backlogs, which close with the transaction.
-  List<SpillFile> spillFiles = Lazy.list();
+  private List<SpillFile> spillFiles = Lazy.list();
 
   final Nesting nesting = new Nesting(this);
 
@@ -92,7 +109,7 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
   private @Nullable Snapshot stagedWrites;
 
   private final Isolation isolation;
-  final boolean readOnly;
+  private final boolean readOnly;
   final OpenTables tables = new OpenTables(this);
   private @Nullable ReadView view;
   @Nullable Instant now;
@@ -113,6 +130,7 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
     this.interrupts = interrupts;
     memory = store.memory().of(interrupts);
     reads = isolation == Isolation.SERIALIZABLE && !readOnly ? new ReadSet() : null;
+    participants.add(Participant.Role.CHECKS, deferred);
   }
 
   /// Returns the store.
@@ -123,6 +141,109 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
   /// Returns the state of the transaction's session.
   public Interrupts session() {
     return interrupts;
+  }
+
+  /// Returns the participant in a role, or null if none has joined.
+  public @Nullable Participant participant(Participant.Role role) {
+    return participants.find(role);
+  }
+
+  /// Adds the participant in a role, and returns it.
+  public <P extends Participant> P join(Participant.Role role, P participant) {
+    participants.add(role, participant);
+    return participant;
+  }
+
+  /// Returns why the transaction changes rows.
+  public Purpose purpose() {
+    return purpose;
+  }
+
+  /// Sets [#purpose].
+  public void purpose(Purpose value) {
+    purpose = value;
+  }
+
+  /// Lets the transaction commit on a full disk although it deletes no rows.
+  public void useReserve() {
+    usesReserve = true;
+  }
+
+  /// Hands the finished batch to a two-phase commit, in place of the storage.
+  public void voteWith(Function<WriteBatch, CompletableFuture<Void>> commit) {
+    vote = commit;
+  }
+
+  /// Returns whether a commit would change rows or the schema.
+  public boolean hasChanges() {
+    return hasLocalChanges() || participants.any(Participant::hasChanges);
+  }
+
+  /// Returns whether a commit would change this store.
+  public boolean hasLocalChanges() {
+    return hasWrites() || tables.hasAppended() || changesSchema();
+  }
+
+  /// Returns whether the transaction has changed the schema.
+  public boolean changesSchema() {
+    return changedSchema != null;
+  }
+
+  /// Returns whether the transaction has read a table of this store.
+  public boolean hasRead() {
+    return hasRead;
+  }
+
+  /// Returns whether the snapshot is that of another transaction.
+  public boolean hasImportedSnapshot() {
+    return importedSnapshot;
+  }
+
+  /// Returns the checks that wait for the end of a statement or for the commit.
+  public DeferredChecks deferred() {
+    return deferred;
+  }
+
+  /// Returns the tables that the transaction changes or locks rows of.
+  public OpenTables tables() {
+    return tables;
+  }
+
+  /// Returns whether the commit fails if something that the transaction has read has changed.
+  public boolean validatesReads() {
+    return reads != null;
+  }
+
+  /// Notes keys that the commit must find unchanged, if it [#validatesReads].
+  public void noteRead(Space space, KeyRange range) {
+    if (reads != null) {
+      reads.add(space, range);
+    }
+  }
+
+  /// Like [#noteRead], for the result of a roll-up.
+  public void noteRollUpRead(Space source, Space state) {
+    if (reads != null) {
+      reads.addRollUp(source, state);
+    }
+  }
+
+  /// Creates a spill file, which is closed at the latest with the transaction.
+  public SpillFile openSpillFile() {
+    SpillFile file = store.storage.store().createSpillFile();
+    spillFiles = Lazy.add(spillFiles, file);
+    return file;
+  }
+
+  /// Closes a file of [#openSpillFile].
+  public void closeSpillFile(SpillFile file) {
+    spillFiles.remove(file);
+    file.close();
+  }
+
+  /// Returns whether the transaction was read-only from its start.
+  public boolean beganReadOnly() {
+    return readOnly;
   }
 
   /// Returns the isolation level.
@@ -196,12 +317,20 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
     return changedSchema;
   }
 
+  /// Starts to use an empty space, which is forgotten unless the commit keeps it.
+  public Space create(Space empty) {
+    Space space = store.open(empty).space;
+    obsolete = obsolete.isEmpty() ? new HashSet<>() : obsolete;
+    obsolete.add(space);
+    return space;
+  }
+
   /// Returns whether a space exists only in this open transaction.
   public boolean created(Space space) {
     return obsolete.contains(space);
   }
 
-  boolean hasFixedSnapshot() {
+  public boolean hasFixedSnapshot() {
     return isolation != Isolation.READ_COMMITTED;
   }
 
@@ -209,8 +338,9 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
   /// changed after its snapshot. The context is then closed, unless [StatementContext#keepOpen] was
   /// called.
   public <T> T run(long lastInsertId, Function<StatementContext, T> body) {
-    Mark start = point();
-    startStatement(nesting.isActive());
+    Mark start =
+        point(
+            nesting.isActive() ? Participant.Point.NESTED_STATEMENT : Participant.Point.STATEMENT);
     int notices = interrupts.notices().count();
     while (true) {
       interrupts.check();
@@ -248,13 +378,13 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
 
   private ReadView currentView() {
     if (view == null || (!hasFixedSnapshot() && view.commit != store.commits())) {
-      boolean cuts = store.coordinator != null && hasFixedSnapshot();
-      replaceView(cuts ? requireNonNull(store.coordinator).firstView(this) : store.view());
+      ShardWork.Source shards = hasFixedSnapshot() ? store.shards : null;
+      replaceView(shards != null ? shards.firstView(this) : store.view());
     }
     return requireNonNull(view);
   }
 
-  void replaceView(ReadView fresh) {
+  public void replaceView(ReadView fresh) {
     releaseView();
     view = fresh;
   }
@@ -274,13 +404,18 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
     nextStatement();
   }
 
-  int lastStatement() {
+  public int lastStatement() {
     return statement;
   }
 
   int nextStatement() {
     statement = Math.incrementExact(statement);
     return statement;
+  }
+
+  /// Takes over the start time of the coordinator's transaction.
+  public void now(Instant start) {
+    now = start;
   }
 
   public Instant now() {
@@ -291,7 +426,7 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
   }
 
   /// Returns the exception to throw when something has changed since the snapshot.
-  RuntimeException conflict() {
+  public RuntimeException conflict() {
     return hasFixedSnapshot()
         ? new SqlException(
             SqlState.SERIALIZATION_FAILURE,
@@ -302,21 +437,18 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
 
   /// Returns the current point, for [#rollbackTo].
   public Mark mark() {
-    pinBranches();
-    return point();
+    return point(Participant.Point.SAVEPOINT);
   }
 
-  private Mark point() {
+  private Mark point(Participant.Point point) {
     requireOpen();
-    long shards = branches == null ? 0 : branches.position;
     return new Mark(
         statement,
         writeCount(),
-        tables.markAppends(),
         lockCount(),
         locks.mark(),
         changedSchema,
-        shards);
+        participants.mark(point));
   }
 
   /// Undoes later changes, and releases the locks taken for them.
@@ -330,19 +462,16 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
     trimMemory();
   }
 
-  void undo(Mark mark, boolean releasesLocks) {
-    undoBranches(mark.shards(), releasesLocks);
+  public void undo(Mark mark, boolean releasesLocks) {
     undoAfter(mark.writes());
-    tables.undoAppends(mark.appended());
     if (signals != null) {
       signals.undoAfter(mark.statement());
     }
     changedSchema = mark.schema();
-    deferred.undoAfter(mark.statement());
-    triggers.undoAfter(mark.statement());
+    participants.rollBack(mark.participants(), mark.statement(), releasesLocks);
   }
 
-  void requireOpen() {
+  public void requireOpen() {
     if (ended) {
       throw new SqlException(
           SqlState.IN_FAILED_SQL_TRANSACTION,
@@ -350,7 +479,7 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
     }
   }
 
-  void requireWritable() {
+  public void requireWritable() {
     requireOpen();
     if (isReadOnly()) {
       throw new SqlException(
@@ -358,7 +487,7 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
     }
   }
 
-  SpaceState state(Space space) {
+  public SpaceState state(Space space) {
     SpaceState state = store.find(space);
     if (state == null) {
       throw conflict();
@@ -367,11 +496,11 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
   }
 
   /// Locks a table against schema changes, and checks that `schema` still describes it.
-  TableRows rows(Table table, Schema schema) {
+  public TableRows rows(Table table, Schema schema) {
     return rows(table, schema, LockMode.ROW_SHARE);
   }
 
-  TableRows rows(Table table, Schema schema, LockMode mode) {
+  public TableRows rows(Table table, Schema schema, LockMode mode) {
     return tables.rows(table, schema, mode);
   }
 
@@ -404,7 +533,7 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
   }
 
   /// Notes that a result depends on any keys of a space.
-  void observe(Space space) {
+  public void observe(Space space) {
     hasRead = true;
     if (interrupts.tracksReads()) {
       SpaceState state = store.find(space);
@@ -414,7 +543,7 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
 
   /// Returns whether a bulk operation should commit now to stay well within the memory limit.
   public boolean isLarge() {
-    return spilled() != null || reserves(1.0 / 16) || (branches != null && branches.isLarge());
+    return spilled() != null || reserves(1.0 / 16) || participants.any(Participant::isLarge);
   }
 
   private boolean reserves(double share) {
@@ -432,7 +561,7 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
     if (!ended && deferred.count() > 0) {
       boolean working = interrupts.setWorking(true);
       try {
-        deferred.checkBeforeCommit(this);
+        deferred.prepare();
       } finally {
         interrupts.setWorking(working);
       }
@@ -474,10 +603,9 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
         takeTicket();
         return;
       }
-      deferred.checkBeforeCommit(this);
+      participants.forEach(Participant::prepare);
       takeTicket();
-      Supplier<CompletableFuture<Void>> local = () -> tables.commit(readers > 0, this::apply);
-      durable = branches == null ? local.get() : branches.commit(local);
+      durable = participants.commit(this::apply);
     } catch (OutOfMemoryError e) {
       if (!submitted) {
         throw e;
@@ -505,10 +633,10 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
       tables.reportChanges();
     }
     if (retentionDue || changedSchema != null) {
-      store.enforceRetention();
+      store.maintain();
     }
-    if (changedSchema != null && store.coordinator != null) {
-      store.coordinator.mover().schemaChanged();
+    if (changedSchema != null) {
+      store.features.forEach(Feature::schemaChanged);
     }
   }
 
@@ -526,7 +654,7 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
     }
     if (!isStaged()) {
       try {
-        WriteBatch batch = newBatch();
+        WriteBatch batch = participants.newBatch();
         return store.commit(this, batch, addWrites(batch), changedSchema, null);
       } catch (LimitException e) {
         // Several batches may pass where one is too large, or changes too many leaves.
@@ -538,7 +666,7 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
       }
     }
     Spill spill = keptForReaders(spill());
-    WriteBatch batch = newBatch();
+    WriteBatch batch = participants.newBatch();
     return store.staged.decide(this, spill, batch, addWrites(batch));
   }
 
@@ -571,6 +699,15 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
     tables.noteReaders(readers);
   }
 
+  boolean hasReaders() {
+    return readers > 0;
+  }
+
+  /// Returns whether a prepared commit that has failed may still take effect.
+  boolean isUndecided() {
+    return submitted && vote != null;
+  }
+
   private void releaseView() {
     if (view != null) {
       view.release();
@@ -591,14 +728,13 @@ public final class SqlTransaction extends DistributedTransaction implements Auto
     if (!exports.isEmpty()) {
       exports.forEach(store.exportedSnapshots::remove);
     }
-    tables.close(readers > 0, submitted);
+    participants.forEach(Participant::close);
     store.forget(obsolete);
     if (isWriter()) {
       store.writers.decrementAndGet();
     }
     // Table locks go first, because leaving also forgets the waits for this transaction.
     locks.release();
-    endBranches();
     leave();
     releaseView();
     spillFiles.forEach(SpillFile::close);

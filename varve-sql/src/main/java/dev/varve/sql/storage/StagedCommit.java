@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// therefore shows the whole transaction, and moving an entry again changes nothing.
 ///
 /// @threads safe
-final class StagedCommit {
+public final class StagedCommit {
   private static final int FORMAT = 1;
 
   /// Moved entries are deleted together, because each deletion has the files at its end rewritten.
@@ -119,7 +119,7 @@ final class StagedCommit {
   }
 
   /// Adds the removal of the staged writes in a range to a batch that deletes it.
-  void supersede(WriteBatch batch, Space space, KeyRange keys) {
+  public void supersede(WriteBatch batch, Space space, KeyRange keys) {
     if (spaces.contains(space)) {
       batch.deleteRange(staging, writes.entries(keys));
     }

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// the writes are then [applied][StagedCommit] in steps.
 ///
 /// @threads safe
-final class StagedCommits {
+public final class StagedCommits {
   static final String KEYSPACE = "staging";
 
   private static final System.Logger LOG = System.getLogger(StagedCommits.class.getName());
@@ -64,7 +64,7 @@ final class StagedCommits {
   }
 
   /// Returns the commit that has staged writes for a space, or null.
-  @Nullable StagedCommit of(Space space) {
+  public @Nullable StagedCommit of(Space space) {
     Map<Space, StagedCommit> commits = pending;
     return commits.isEmpty() ? null : commits.get(space);
   }
@@ -274,7 +274,7 @@ final class StagedCommits {
         for (StagedCommit commit : new HashSet<>(pending.values())) {
           apply(commit, new Interrupts());
         }
-        store.enforceRetention();
+        store.maintain();
       } catch (RuntimeException | OutOfMemoryError e) {
         if (!reported && closed.getCount() > 0) {
           reported = true;

@@ -7,8 +7,10 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
@@ -16,19 +18,29 @@ import dev.varve.sql.catalog.SqlText;
 import dev.varve.sql.catalog.SystemRow;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.function.FunctionContext;
+import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.function.SequenceAccess;
 import dev.varve.sql.function.SessionAccess;
+import dev.varve.sql.function.Variables;
 import dev.varve.sql.setting.Notice;
+import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
+import dev.varve.sql.shard.ShardAccess;
+import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.column.MergedEntries;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.IndexRange;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.RowCodec;
+import dev.varve.sql.storage.row.TimeRanges;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.WriteSet;
+import dev.varve.sql.type.DomainType;
+import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlType;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -36,27 +48,54 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The data that one statement sees: a snapshot and the transaction's earlier statements. A
 /// statement never reads its own writes, so a scan can feed a writer of the same table.
 ///
 /// @threads one at a time
-public sealed class StatementContext extends CallingContext implements AutoCloseable
+public sealed class StatementContext implements FunctionContext, AutoCloseable
     permits ForkedContext {
-  public ReadView view;
+  final SqlTransaction transaction;
+
+  int statement;
+
+  /// The transaction's last statement when this one called the routine that it waits for.
+  int suspendedAt;
+
+  /// The first deferred check that a nested statement examines.
+  int firstCheck;
+
+  /// The statement that the client sent, if a routine of it runs this one.
+  final @Nullable StatementContext outermost;
+
+  /// Whether the snapshot and the statement number are those of an enclosing statement.
+  private final boolean borrows;
+
+  /// The numbers of the statements that this one's routines ran, counted from its own.
+  private @Nullable BitSet nestedStatements;
+
+  private @Nullable Variables variables;
+
+  private @Nullable Set<Runnable> cleanups;
+
+  private @Nullable ShardWork shardWork;
+  ReadView view;
 
   /// Set when a row was changed after the snapshot. The statement then only collects its locks.
   boolean stale;
 
   /// Whether a later change of the statement may supply a parent that is missing now.
-  boolean hasSeveralChanges;
+  private boolean hasSeveralChanges;
 
   long generatedId;
 
@@ -68,18 +107,18 @@ public sealed class StatementContext extends CallingContext implements AutoClose
   /// Tests by table id and name whether the statement assigns a column. Errors may show its value.
   BiPredicate<Integer, String> assigns = (_, _) -> false;
 
-  @Nullable BiConsumer<Table, @Nullable Object[]> rowListener;
+  private @Nullable BiConsumer<Table, @Nullable Object[]> rowListener;
 
   /// The stale buckets of the roll-ups that the statement has read, by their state tables.
-  Map<Integer, TimeRanges> staleBuckets = Map.of();
+  private Map<Integer, TimeRanges> staleBuckets = Map.of();
 
   private final long lastInsertId;
   private List<RowCursor> cursors = Lazy.list();
-  private List<TableWriter> writers = Lazy.list();
+  private List<StatementWriter> writers = Lazy.list();
   private @Nullable Map<Space, DerivedIndex.Reader> readers;
   private Schema schema;
   private final boolean startsClock;
-  @Nullable Instant start;
+  private @Nullable Instant start;
   private long charged;
   private long scratch;
   private boolean keepOpen;
@@ -87,7 +126,11 @@ public sealed class StatementContext extends CallingContext implements AutoClose
   private boolean closed;
 
   StatementContext(SqlTransaction transaction, ReadView view, long lastInsertId) {
-    super(transaction, transaction.nextStatement(), false);
+    this.transaction = transaction;
+    statement = transaction.nextStatement();
+    borrows = false;
+    outermost = transaction.nesting.outermost();
+    firstCheck = transaction.deferred.count();
     this.view = view;
     this.lastInsertId = lastInsertId;
     generatedId = lastInsertId;
@@ -97,7 +140,11 @@ public sealed class StatementContext extends CallingContext implements AutoClose
 
   /// Creates a context that sees what another one sees.
   StatementContext(StatementContext enclosing, ReadView view, Schema schema) {
-    super(enclosing.transaction, enclosing.statement, true);
+    transaction = enclosing.transaction;
+    statement = enclosing.statement;
+    borrows = true;
+    outermost = transaction.nesting.outermost();
+    firstCheck = transaction.deferred.count();
     this.view = view;
     lastInsertId = enclosing.generatedId;
     generatedId = lastInsertId;
@@ -105,9 +152,222 @@ public sealed class StatementContext extends CallingContext implements AutoClose
     this.schema = schema;
   }
 
+  /// Returns the transaction.
+  public SqlTransaction transaction() {
+    return transaction;
+  }
+
+  /// Returns the database's thresholds and shortcuts.
+  public Tuning tuning() {
+    return transaction.store.tuning;
+  }
+
+  /// Returns what the database does with distributed tables.
+  public ShardRole role() {
+    return transaction.store.storage.role();
+  }
+
+  /// Returns the cluster's shards. The role must be [ShardRole#COORDINATOR].
+  public ShardAccess shards() {
+    return shardWork().access();
+  }
+
+  /// Returns the statement's work on data shards. The role must be [ShardRole#COORDINATOR].
+  public ShardWork shardWork() {
+    if (shardWork == null) {
+      shardWork = requireNonNull(transaction.store.shards).open(this);
+    }
+    return shardWork;
+  }
+
+  /// Returns the session's `ef_search`, or 0 if each vector index uses its own.
+  public int efSearch() {
+    int pgvector = settings().get(SettingTable.HNSW_EF_SEARCH);
+    return pgvector > 0 ? pgvector : settings().get(SettingTable.EF_SEARCH);
+  }
+
+  @Override
+  public void checkDomain(DomainType domain, @Nullable Object value) {
+    transaction.interrupts.names.domains.check(this, domain, domain, value);
+  }
+
+  @Override
+  public long estimateBytesOfAllShards(Space space) {
+    for (Table table : schema().catalog().distributed()) {
+      if (Distribution.of(table) != null && table.spaces().contains(space)) {
+        role().requireAllShards();
+        return estimateBytes(space)
+            + (role() == ShardRole.COORDINATOR ? shardWork().bytes(table, space) : 0);
+      }
+    }
+    return estimateBytes(space);
+  }
+
+  /// Waits until other shards have made the statement's changes so far.
+  public void flushRemoteRows() {
+    if (shardWork != null) {
+      shardWork.flush();
+    }
+  }
+
+  /// Returns a context that sees what this one sees, for a routine.
+  StatementContext borrow() {
+    return new StatementContext(
+        this, view.retain(), transaction.interrupts.schema(schema().catalog()));
+  }
+
+  /// Returns a context in which another thread reads the snapshot while this one's thread waits or
+  /// works in a fork too. It sees no uncommitted changes and records no reads. This context's
+  /// thread must close it.
+  public StatementContext fork() {
+    checkCancelled();
+    return new ForkedContext(this);
+  }
+
+  /// Returns the threads that help the database's statements.
+  public WorkerPool workers() {
+    return transaction.store.workers;
+  }
+
+  /// Announces a number of inserts that are about to follow.
+  public void expectInserts(int rows) {
+    transaction.tables.expectsBulk |= TableRows.isBulk(tuning(), rows);
+  }
+
+  /// Returns whether the transaction has changed a table.
+  public boolean hasOwnWrites(Table table) {
+    WriteSet own = transaction.findWrites(table.space());
+    return own != null && !own.isEmpty();
+  }
+
+  /// Notes that the result depends on any key of a space.
+  void observe(Space space) {
+    transaction.observe(space);
+  }
+
+  /// Returns what runs the users' routines.
+  public Routines routines() {
+    flushRemoteRows();
+    return transaction.interrupts.routines(transaction.store);
+  }
+
+  @Override
+  public int triggerDepth() {
+    return routines().triggerDepth();
+  }
+
+  @Override
+  public PinAccess pins() {
+    return requireNonNull(transaction.store.pins).apply(this);
+  }
+
+  /// Returns the variables of the routine that runs this statement, or null.
+  public @Nullable Variables variables() {
+    return variables;
+  }
+
+  /// Sets [#variables].
+  public void variables(Variables value) {
+    variables = value;
+  }
+
+  /// Runs an action with another user's name and privileges.
+  public <T extends @Nullable Object> T runAs(Caller user, Supplier<T> action) {
+    Caller before = caller();
+    transaction.interrupts.caller(user);
+    try {
+      return action.get();
+    } finally {
+      transaction.interrupts.caller(before);
+    }
+  }
+
+  /// For work without a session: runs an action in a schema's database, with that schema at the end
+  /// of the search path.
+  public <T extends @Nullable Object> T runIn(Namespace home, Supplier<T> action) {
+    Interrupts session = transaction.interrupts;
+    int database = session.activity().database();
+    Settings.Mark before = settings().mark();
+    try {
+      session.enterDatabase(home.database());
+      settings()
+          .set(
+              SettingTable.SEARCH_PATH,
+              settings().get(SettingTable.SEARCH_PATH) + ", " + Names.quote(home.name()),
+              true);
+      return action.get();
+    } finally {
+      settings().rollbackTo(before);
+      session.enterDatabase(database);
+    }
+  }
+
+  /// Throws if the client could not receive a row that the statement returns.
+  public void checkReturned(@Nullable Object[] row) {
+    if (!isNested()) {
+      caller().checkReturned(row);
+    }
+  }
+
+  /// Returns the actions that run when the context closes.
+  public Set<Runnable> cleanups() {
+    cleanups = cleanups != null ? cleanups : new HashSet<>();
+    return cleanups;
+  }
+
+  public boolean isNested() {
+    return outermost != null;
+  }
+
+  /// Returns whether a routine of this statement ran the one with a number.
+  public boolean ran(int number) {
+    return nestedStatements != null
+        && number > statement
+        && nestedStatements.get(number - statement);
+  }
+
+  /// Continues after a routine that ran statements, whose numbers its own writes must not share.
+  private void resume(boolean writes) {
+    int next = transaction.nextStatement();
+    if (writes) {
+      nestedStatements = nestedStatements != null ? nestedStatements : new BitSet();
+      nestedStatements.set(suspendedAt + 1 - statement, next - statement);
+    }
+  }
+
+  /// Continues on a data shard, where the transaction's statements after this number were run by
+  /// the routines of this one.
+  public void resumeAfter(int number) {
+    suspendedAt = Math.max(number, statement);
+    if (transaction.lastStatement() > suspendedAt) {
+      resume(true);
+    }
+  }
+
+  private void cleanUp() {
+    if (cleanups != null) {
+      List.copyOf(cleanups).forEach(Runnable::run);
+    }
+  }
+
   /// Returns the snapshot, without the transaction's own writes.
   public ReadView view() {
     return view;
+  }
+
+  /// Replaces the snapshot with one that agrees with those of other shards.
+  public void view(ReadView cut) {
+    view = cut;
+  }
+
+  /// Returns the number of the statement in its transaction.
+  public int statement() {
+    return statement;
+  }
+
+  /// Returns whether the snapshot and the number are those of an enclosing statement.
+  public boolean borrows() {
+    return borrows;
   }
 
   Schema see(Schema current) {
@@ -124,7 +384,7 @@ public sealed class StatementContext extends CallingContext implements AutoClose
   }
 
   boolean changes(Table table) {
-    return writers.stream().anyMatch(writer -> writer.table.id() == table.id());
+    return writers.stream().anyMatch(writer -> writer.table().id() == table.id());
   }
 
   @Override
@@ -192,7 +452,7 @@ public sealed class StatementContext extends CallingContext implements AutoClose
         : schema;
   }
 
-  void schema(Schema changed) {
+  public void schema(Schema changed) {
     schema = transaction.interrupts.schema(changed.catalog());
     transaction.changedSchema = schema;
     transaction.interrupts.changing = transaction;
@@ -220,6 +480,11 @@ public sealed class StatementContext extends CallingContext implements AutoClose
     return start;
   }
 
+  /// Takes over the start time of the coordinator's statement.
+  public void statementStart(Instant value) {
+    start = value;
+  }
+
   @Override
   public long lastInsertId() {
     return lastInsertId;
@@ -233,6 +498,11 @@ public sealed class StatementContext extends CallingContext implements AutoClose
   /// Returns the last auto-increment value generated, by this statement or an earlier one.
   public long generatedId() {
     return generatedId;
+  }
+
+  /// Restores an earlier [#generatedId()].
+  public void generatedId(long value) {
+    generatedId = value;
   }
 
   @Override
@@ -269,6 +539,34 @@ public sealed class StatementContext extends CallingContext implements AutoClose
     return stale;
   }
 
+  /// Makes the statement stale if a row has changed after its snapshot.
+  public void noteStale(boolean changed) {
+    stale |= changed;
+  }
+
+  /// Returns the stale buckets of a roll-up that the statement has read before, or null.
+  public @Nullable TimeRanges staleBuckets(int state) {
+    return staleBuckets.get(state);
+  }
+
+  /// Keeps the stale buckets of a roll-up, by the id of its state table.
+  public void staleBuckets(int state, TimeRanges buckets) {
+    staleBuckets = new HashMap<>(staleBuckets);
+    staleBuckets.put(state, buckets);
+  }
+
+  /// Returns whether [#onRow] has a listener.
+  public boolean reportsRows() {
+    return rowListener != null;
+  }
+
+  /// Passes a row to the listener of [#onRow].
+  public void report(Table table, @Nullable Object[] row) {
+    if (rowListener != null) {
+      rowListener.accept(table, row);
+    }
+  }
+
   /// Reports each row that the statement inserts or updates directly.
   public void onRow(BiConsumer<Table, @Nullable Object[]> listener) {
     rowListener = listener;
@@ -282,6 +580,11 @@ public sealed class StatementContext extends CallingContext implements AutoClose
   /// Announces changes in `WITH`, so that foreign keys are checked only at the statement's end.
   public void expectSeveralChanges() {
     hasSeveralChanges = true;
+  }
+
+  /// Returns whether [#expectSeveralChanges] was called.
+  public boolean hasSeveralChanges() {
+    return hasSeveralChanges;
   }
 
   /// Makes changes that are not reported to [#onRow].
@@ -411,9 +714,7 @@ public sealed class StatementContext extends CallingContext implements AutoClose
   /// Returns this statement's reader of a derived index. Any row can affect a ranking, so a
   /// serializable transaction counts the whole table as read.
   public DerivedIndex.Reader derived(Table table, Index index) {
-    if (transaction.reads != null) {
-      transaction.reads.add(table.space(), Keys.all(table.space()));
-    }
+    transaction.noteRead(table.space(), Keys.all(table.space()));
     transaction.observe(table.space());
     if (readers == null) {
       readers = new HashMap<>();
@@ -457,7 +758,7 @@ public sealed class StatementContext extends CallingContext implements AutoClose
     cursors.remove(cursor);
   }
 
-  final byte @Nullable [] read(Space space, byte[] key) {
+  public final byte @Nullable [] read(Space space, byte[] key) {
     return read(space, key, null);
   }
 
@@ -475,9 +776,7 @@ public sealed class StatementContext extends CallingContext implements AutoClose
   }
 
   public Entries entries(Space space, KeyRange range, boolean reverse) {
-    if (transaction.reads != null) {
-      transaction.reads.add(space, range);
-    }
+    transaction.noteRead(space, range);
     return untrackedEntries(space, range, reverse);
   }
 
@@ -489,16 +788,21 @@ public sealed class StatementContext extends CallingContext implements AutoClose
         : MergedEntries.of(stored, own, range, reverse, statement);
   }
 
-  /// Returns the statement's writer for a table.
-  public TableWriter writer(Table table) {
+  /// Returns the statement's writer for a table, or null.
+  public @Nullable StatementWriter findWriter(Table table) {
     for (int i = 0; i < writers.size(); i++) {
-      if (writers.get(i).table == table) {
+      if (writers.get(i).table() == table) {
         return writers.get(i);
       }
     }
+    return null;
+  }
+
+  /// Locks a table for changes, and adds the statement's writer for it.
+  public <W extends StatementWriter> W addWriter(
+      Table table, BiFunction<StatementContext, TableRows, W> factory) {
     transaction.nesting.requireUnscanned(table);
-    TableWriter writer =
-        new TableWriter(this, transaction.rows(table, schema, LockMode.ROW_EXCLUSIVE));
+    W writer = factory.apply(this, transaction.rows(table, schema, LockMode.ROW_EXCLUSIVE));
     writers = Lazy.add(writers, writer);
     return writer;
   }
@@ -517,17 +821,17 @@ public sealed class StatementContext extends CallingContext implements AutoClose
   /// Runs referential actions and deferred checks, then makes the writes so far visible to reads.
   public void advance() {
     settle(false);
-    if (shards != null) {
-      shards.advance();
+    if (shardWork != null) {
+      shardWork.advance();
     }
     statement = transaction.nextStatement();
   }
 
-  boolean isSettled() {
-    return !stale && writers.stream().noneMatch(TableWriter::hasDeferred);
+  public boolean isSettled() {
+    return !stale && writers.stream().noneMatch(StatementWriter::hasDeferred);
   }
 
-  void settle(boolean staysOpen) {
+  public void settle(boolean staysOpen) {
     if (borrows) {
       return;
     }
@@ -543,16 +847,10 @@ public sealed class StatementContext extends CallingContext implements AutoClose
     for (int i = 0; i < writers.size(); i++) {
       writers.get(i).checkDeferred();
     }
-    if (remoteRows != null) {
-      remoteRows.settle(writers.stream().anyMatch(writer -> writer.triggers() != null));
+    if (shardWork != null) {
+      shardWork.settle(writers.stream().anyMatch(StatementWriter::hasTriggers));
     }
-    if (transaction.branches != null) {
-      transaction.branches.settle(this, staysOpen);
-    }
-    transaction.deferred.checkImmediate(this);
-    if (transaction.triggers.fire(this)) {
-      transaction.deferred.checkImmediate(this);
-    }
+    transaction.participants.settle(this, staysOpen);
   }
 
   /// Completes the writes, and keeps the context readable after its statement returns. The caller
@@ -562,7 +860,7 @@ public sealed class StatementContext extends CallingContext implements AutoClose
     keepReadable();
   }
 
-  void keepReadable() {
+  public void keepReadable() {
     keepOpen = true;
     // The rows that a change returns are complete by now.
     reading = writers.isEmpty();

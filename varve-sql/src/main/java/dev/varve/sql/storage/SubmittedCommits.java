@@ -42,12 +42,12 @@ final class SubmittedCommits {
         || transaction.isLarge()
         || !transaction.store.staged.pending.isEmpty()
         || !transaction.interrupts.zoneLags.isEmpty()
-        || !transaction.tables.seriesChanges.isEmpty()) {
+        || !transaction.tables.seriesChanges().isEmpty()) {
       return false;
     }
     for (WriteSet writes : transaction.writeSets()) {
       SpaceState state = SpaceState.of(writes);
-      if (state.space.columnar() || state.synced != null || state.space.id() == 0) {
+      if (state.space.columnar() || state.onLeave != null || state.space.id() == 0) {
         return false;
       }
     }

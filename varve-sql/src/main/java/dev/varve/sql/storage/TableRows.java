@@ -11,6 +11,8 @@ import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.SeriesKey;
+import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.ModeLock;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.txn.WriteSet.Node;
@@ -24,15 +26,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// One transaction's access to a table: locks keys, and writes rows with their index entries.
-final class TableRows {
-  final Table table;
+public final class TableRows {
+  public final Table table;
   private final @Nullable SeriesChanges times;
-  final WriteSet writes;
-  final RowRules rules;
-  final IndexKeys[] secondary;
+  public final WriteSet writes;
+  public final RowRules rules;
+  public final IndexKeys[] secondary;
 
-  /// Null unless the table is synced.
-  final @Nullable ChangeCapture capture;
+  public final @Nullable RowWatcher watcher;
 
   /// The table lock that the transaction last asked for.
   ModeLock.@Nullable Hold hold;
@@ -48,8 +49,7 @@ final class TableRows {
   /// The last key that got a new row id in the column store.
   private byte @Nullable [] newKey;
 
-  /// The key of the row that was stored last.
-  byte @Nullable [] lastKey;
+  private byte @Nullable [] lastKey;
 
   TableRows(SqlTransaction transaction, Table table, WriteSet writes, Schema schema) {
     this.table = table;
@@ -60,16 +60,26 @@ final class TableRows {
     timeColumn = table.timeColumn();
     rules = RowRules.of(table, SpaceState.of(writes), transaction.store, schema);
     secondary = rules.secondary;
-    capture = ChangeCapture.of(transaction, table, writes);
+    watcher = transaction.store.watch(transaction, table, writes);
   }
 
-  WriteSet writes(Index index) {
+  /// Returns whether a batch of this size is worth appending.
+  public static boolean isBulk(Tuning tuning, int rows) {
+    return tuning.reaches(Threshold.APPENDED_ROWS, rows);
+  }
+
+  /// Returns the key of the row that was stored last.
+  public byte @Nullable [] lastKey() {
+    return lastKey;
+  }
+
+  public WriteSet writes(Index index) {
     WriteSet known = transaction.findWrites(index.space());
     return known != null ? known : transaction.writes(transaction.state(index.space()));
   }
 
   /// Returns a row's key. Without a primary key that is its old key, or a new row id.
-  byte[] key(@Nullable Object[] row, byte @Nullable [] oldKey) {
+  public byte[] key(@Nullable Object[] row, byte @Nullable [] oldKey) {
     Index primary = table.primaryKey();
     if (primary != null) {
       return Keys.of(table, primary, row, primary.columns());
@@ -94,15 +104,14 @@ final class TableRows {
   }
 
   /// A synced table numbers its rows without gaps, unless it is a time series.
-  boolean mayAppend() {
-    return transaction.store.gate.isOpen() && (capture == null || timeColumn >= 0);
+  public boolean mayAppend() {
+    return transaction.store.gate.isOpen() && (watcher == null || timeColumn >= 0);
   }
 
   /// Returns null until the transaction has inserted enough rows for a segment, or is about to.
   private @Nullable AppendedRows appending() {
     if (appended == null
-        && (transaction.tables.expectsBulk
-            || VectorInsert.isBulk(transaction.store.tuning, inserts))
+        && (transaction.tables.expectsBulk || isBulk(transaction.store.tuning, inserts))
         && mayAppend()) {
       appended = transaction.tables.appending(writes, timeColumn >= 0);
     }
@@ -121,7 +130,7 @@ final class TableRows {
   }
 
   /// Adds valid rows to a table without indexes, unless they are out of order.
-  boolean append(ColumnVector[] columns, int count, int following) {
+  public boolean append(ColumnVector[] columns, int count, int following) {
     AppendedRows rows = transaction.tables.appending(writes, timeColumn >= 0);
     appended = rows;
     if (times != null) {
@@ -146,11 +155,11 @@ final class TableRows {
   }
 
   /// Locks a key for writing. With a fixed snapshot, the key must not have changed since then.
-  Node lock(StatementContext context, WriteSet set, byte[] key) {
+  public Node lock(StatementContext context, WriteSet set, byte[] key) {
     return lock(context, set, key, WriteSet.WRITE);
   }
 
-  Node lock(StatementContext context, WriteSet set, byte[] key, int locks) {
+  public Node lock(StatementContext context, WriteSet set, byte[] key, int locks) {
     Node node = set.space.lock(set, key, locks);
     if (transaction.hasFixedSnapshot() && changed(context, node)) {
       throw transaction.conflict();
@@ -159,7 +168,7 @@ final class TableRows {
   }
 
   /// Returns whether another transaction changed a locked key after the statement's snapshot.
-  static boolean changed(StatementContext context, Node node) {
+  public static boolean changed(StatementContext context, Node node) {
     SpaceState state = SpaceState.of(node.set);
     return state.lastCommit > context.view.commit
         && node.version() == null
@@ -169,7 +178,7 @@ final class TableRows {
 
   /// Returns whether a committed row that nobody is deleting has the row's key in a unique index.
   /// It takes no lock.
-  boolean isCommitted(StatementContext context, IndexKeys keys, @Nullable Object[] row) {
+  public boolean isCommitted(StatementContext context, IndexKeys keys, @Nullable Object[] row) {
     byte[] key = keys.index.deferral().deferrable() ? null : keys.uniqueKey(context, row);
     if (key == null) {
       return false;
@@ -189,7 +198,7 @@ final class TableRows {
   }
 
   /// Locks the row's key in a unique index, and returns the key of the row that has it, if any.
-  byte @Nullable [] owner(StatementContext context, IndexKeys keys, @Nullable Object[] row) {
+  public byte @Nullable [] owner(StatementContext context, IndexKeys keys, @Nullable Object[] row) {
     byte[] key = keys.uniqueKey(context, row);
     if (key == null || keys.index.deferral().deferrable()) {
       return null;
@@ -200,12 +209,12 @@ final class TableRows {
   }
 
   /// @param existing whether a schema change copies the row, so that no check is deferred
-  void add(StatementContext context, byte[] key, @Nullable Object[] row, boolean existing) {
+  public void add(StatementContext context, byte[] key, @Nullable Object[] row, boolean existing) {
     add(context, key, codec.encode(table, row), row, existing);
   }
 
   /// Adds a row that is already encoded.
-  void add(
+  public void add(
       StatementContext context,
       byte[] key,
       byte[] stored,
@@ -229,8 +238,8 @@ final class TableRows {
       times.inserted(key);
     }
     lastKey = key;
-    if (capture != null) {
-      capture.added(key, row, existing);
+    if (watcher != null) {
+      watcher.added(key, row, existing);
     }
     for (IndexKeys keys : secondary) {
       addEntries(context, keys, key, row, existing);
@@ -249,12 +258,12 @@ final class TableRows {
   }
 
   /// @param moves whether the row will be added again under another key
-  void remove(StatementContext context, Node node, @Nullable Object[] row, boolean moves) {
+  public void remove(StatementContext context, Node node, @Nullable Object[] row, boolean moves) {
     if ((node.locks & WriteSet.REMOVE) == 0) {
       writes.space.lock(writes, node.key, WriteSet.REMOVE);
     }
-    if (capture != null) {
-      capture.removing(context, node, moves);
+    if (watcher != null) {
+      watcher.removing(context, node, moves);
     }
     transaction.write(node, null, -1);
     if (times != null) {
@@ -266,10 +275,10 @@ final class TableRows {
   }
 
   /// Replaces a row whose unique keys stay the same, apart from deferrable ones.
-  void replace(
+  public void replace(
       StatementContext context, Node node, @Nullable Object[] old, @Nullable Object[] row) {
-    if (capture != null) {
-      capture.replacing(node, row);
+    if (watcher != null) {
+      watcher.replacing(node, row);
     }
     transaction.write(node, codec.encode(table, row), 0);
     if (times != null) {
@@ -312,7 +321,7 @@ final class TableRows {
     }
   }
 
-  void addEntries(
+  public void addEntries(
       StatementContext context,
       IndexKeys keys,
       byte[] rowKey,
@@ -408,7 +417,7 @@ final class TableRows {
     }
   }
 
-  static boolean differ(@Nullable Object[] a, @Nullable Object[] b, List<Integer> columns) {
+  public static boolean differ(@Nullable Object[] a, @Nullable Object[] b, List<Integer> columns) {
     for (int column : columns) {
       Object x = a[column];
       Object y = b[column];

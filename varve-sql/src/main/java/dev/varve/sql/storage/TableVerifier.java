@@ -102,7 +102,7 @@ public final class TableVerifier {
           }
         }
         for (ForeignKey key : table.foreignKeys()) {
-          if (key.validity() == Validity.VALID && ForeignKeys.isOrphan(context, table, key, row)) {
+          if (key.validity() == Validity.VALID && ParentKeys.isOrphan(context, table, key, row)) {
             report(table, key.name(), "rows without a parent", 1);
           }
         }

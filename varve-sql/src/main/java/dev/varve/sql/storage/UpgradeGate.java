@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Rejects the writes that a node of release 0.1.1 could not read, while a cluster may have one.
 ///
 /// @threads safe
-final class UpgradeGate {
+public final class UpgradeGate {
   private static final long FIRST_DAY = LocalDate.of(1, 1, 1).toEpochDay();
   private static final long LAST_DAY = LocalDate.of(9999, 12, 31).toEpochDay();
 
@@ -36,7 +36,7 @@ final class UpgradeGate {
     return open;
   }
 
-  void checkSchemaChange() {
+  public void checkSchemaChange() {
     if (!isOpen()) {
       throw refusal("the schema cannot change");
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Creates the errors of one table's constraints, with the messages and fields that PostgreSQL's
 /// clients match on. Values appear only for a user who may read their columns or has supplied them.
-record Violations(StatementContext context, Table table) {
+public record Violations(StatementContext context, Table table) {
   /// The number of characters after which a value in a failing row is cut.
   private static final int VALUE_LENGTH_MAX = 64;
 
@@ -38,7 +38,7 @@ record Violations(StatementContext context, Table table) {
         .withColumn(column.name());
   }
 
-  SqlException existingNull(Column column) {
+  public SqlException existingNull(Column column) {
     return error(
             SqlState.NOT_NULL_VIOLATION,
             "column %s of relation %s contains null values",
@@ -53,7 +53,7 @@ record Violations(StatementContext context, Table table) {
         .withConstraint(check.name());
   }
 
-  SqlException existingRow(Check check) {
+  public SqlException existingRow(Check check) {
     return error(
             SqlState.CHECK_VIOLATION,
             "check constraint %s of relation %s is violated by some row",
@@ -85,7 +85,7 @@ record Violations(StatementContext context, Table table) {
         key(parts, types, values) + (existing ? " is duplicated." : " already exists."));
   }
 
-  SqlException noParent(ForeignKey key, @Nullable Object[] row) {
+  public SqlException noParent(ForeignKey key, @Nullable Object[] row) {
     String parent = Names.quote(context.schema().table(key.parentId()).name());
     return error(
             SqlState.FOREIGN_KEY_VIOLATION,
@@ -99,7 +99,7 @@ record Violations(StatementContext context, Table table) {
                 : key(table, key.columns(), key, row) + " is not present in table " + parent + ".");
   }
 
-  SqlException stillReferenced(ForeignKey key, @Nullable Object[] row) {
+  public SqlException stillReferenced(ForeignKey key, @Nullable Object[] row) {
     Table parent = context.schema().table(key.parentId());
     String message = "update or delete on table %s violates foreign key constraint %s on table %s";
     return error(SqlState.FOREIGN_KEY_VIOLATION, message, parent.name(), key.name(), table.name())

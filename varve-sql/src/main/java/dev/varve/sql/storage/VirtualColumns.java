@@ -20,7 +20,7 @@ public record VirtualColumns(StatementContext context, Table table, Entries rows
   }
 
   /// Returns a stored row with the values of its virtual columns.
-  static byte[] fill(StatementContext context, Table table, byte[] stored) {
+  public static byte[] fill(StatementContext context, Table table, byte[] stored) {
     @Nullable Object[] row = RowCodec.decode(table, stored);
     SqlStore store = context.transaction.store;
     RowRules.of(table, store.find(table.space()), store, context.schema())

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// to it is behind UTC. Rows are kept that much longer.
 ///
 /// @threads one session's
-final class ZoneLags {
+public final class ZoneLags {
   private static final long HALF_YEAR = TimeUnit.DAYS.toSeconds(182);
 
   /// Seconds by table id, since the last commit.
@@ -26,18 +26,18 @@ final class ZoneLags {
   private @Nullable Zone lastZone;
   private int lastTable;
 
-  static boolean apply(Table table) {
+  public static boolean apply(Table table) {
     return table.series() != null
         && table.columns().get(table.timeColumn()).type().kind() == SqlType.Kind.TIMESTAMP;
   }
 
   /// Returns the stored lag in microseconds.
-  static long micros(SqlStore store, Table table) {
+  public static long micros(SqlStore store, Table table) {
     return apply(table) ? 1_000_000L * records(store).readLag(table.id()) : 0;
   }
 
   /// Notes that a session writes a row. A zone counts with its winter time.
-  void note(Table table, Zone zone) {
+  public void note(Table table, Zone zone) {
     if (table.id() != lastTable || !zone.equals(lastZone)) {
       lastTable = table.id();
       lastZone = zone;

@@ -2,10 +2,10 @@ package dev.varve.sql.table;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.LatestRows;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.row.IndexRange;
+import dev.varve.sql.storage.series.LatestRows;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
 import java.util.NavigableSet;

@@ -9,7 +9,7 @@ import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.storage.Cancellation;
-import dev.varve.sql.storage.TestShards;
+import dev.varve.sql.storage.shard.TestShards;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;

@@ -1,6 +1,6 @@
 package dev.varve.sql.query;
 
-import dev.varve.sql.storage.TestShards;
+import dev.varve.sql.storage.shard.TestShards;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;

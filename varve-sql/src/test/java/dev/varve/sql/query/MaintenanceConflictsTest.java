@@ -2,7 +2,7 @@ package dev.varve.sql.query;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.varve.sql.storage.Outbox;
+import dev.varve.sql.storage.outbox.Outbox;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -13,6 +13,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.storage.row.IndexRange;
+import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
@@ -98,8 +99,7 @@ class EncodingTest {
               context -> {
                 for (int i = 0; i < 200; i++) {
                   stored.add(values.get(random.nextInt(values.size())));
-                  context
-                      .writer(table)
+                  TableWriter.of(context, table)
                       .insert(
                           new Object[] {
                             stored.getLast(), "x".repeat(stored.size()), stored.size() - 1L

@@ -21,6 +21,8 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.storage.outbox.Outbox;
+import dev.varve.sql.storage.outbox.SyncedTable;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.testing.Samples;
 import java.io.IOException;

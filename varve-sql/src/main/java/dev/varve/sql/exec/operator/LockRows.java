@@ -3,7 +3,7 @@ package dev.varve.sql.exec.operator;
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.plan.Rel;
-import dev.varve.sql.storage.RowLocks;
+import dev.varve.sql.storage.write.RowLocks;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.plan.Command;
-import dev.varve.sql.storage.TableWriter;
+import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -51,7 +51,7 @@ public final class Scatter extends Operator {
 
   private NavigableMap<Integer, List<@Nullable Object[]>> route() {
     Table table = insert.target().table();
-    TableWriter writer = environment.statement().writer(table);
+    TableWriter writer = TableWriter.of(environment.statement(), table);
     NavigableMap<Integer, List<@Nullable Object[]>> rows = new TreeMap<>();
     for (long bytes = 0; bytes < BATCH_BYTES && !exhausted; ) {
       Batch batch = source.next();

@@ -12,7 +12,7 @@ import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.storage.TableWriter;
+import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -134,7 +134,7 @@ final class EagerDefaults {
         BoundFunction.of(
             column.type(),
             List.of(),
-            a -> ((StatementContext) a.context()).writer(table).defaultOf(ordinal),
+            a -> TableWriter.of((StatementContext) a.context(), table).defaultOf(ordinal),
             Trait.VOLATILE,
             Trait.SESSION);
     return new Scalar.Call("default of " + column.name(), supply, List.of());

@@ -11,7 +11,7 @@ import dev.varve.sql.plan.Route;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.storage.TableWriter;
+import dev.varve.sql.storage.write.TableWriter;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;

@@ -63,4 +63,17 @@ public record SeriesKey(long time, long id) {
     LONG.set(key, prefix.length + Long.BYTES, id ^ Long.MIN_VALUE);
     return key;
   }
+
+  /// The highest id that [#end] gives a key.
+  public static final long ID_MAX = Long.MAX_VALUE - 1;
+
+  /// Returns the lowest key of a time.
+  public static SeriesKey start(long time) {
+    return new SeriesKey(time, 0);
+  }
+
+  /// Returns the highest key of a time.
+  public static SeriesKey end(long time) {
+    return new SeriesKey(time, ID_MAX);
+  }
 }

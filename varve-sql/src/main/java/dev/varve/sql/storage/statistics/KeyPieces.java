@@ -79,10 +79,10 @@ public final class KeyPieces {
   private @Nullable KeyPieces divide(StatementContext statement, KeyRange all) {
     if (table.space().columnar()) {
       long each = Math.min(PIECE_ROWS, statement.rowCount(table) / PIECES_MIN);
-      ranges.addAll(statement.view.series(table.space()).split(all, (int) each));
+      ranges.addAll(statement.view().series(table.space()).split(all, (int) each));
       return ranges.size() > 1 ? this : null;
     }
-    long rows = statement.view.of(table.space()).estimate(all).count();
+    long rows = statement.view().of(table.space()).estimate(all).count();
     if (isLarge(statement, table, rows)) {
       halve(statement, all, rows, Math.clamp(rows / PIECE_ROWS, PIECES_MIN, PIECES_MAX), 0);
     }
@@ -92,7 +92,7 @@ public final class KeyPieces {
   private void halve(
       StatementContext statement, KeyRange range, long rows, double pieces, int depth) {
     statement.checkCancelled();
-    KeyspaceView stored = statement.view.of(table.space());
+    KeyspaceView stored = statement.view().of(table.space());
     byte[] middle = pieces < 1.5 || depth == DEPTH_MAX ? null : middle(stored, range);
     if (middle == null) {
       ranges.add(range);

@@ -1,0 +1,51 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.txn.WriteSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A part of the database that follows the changes of a store's tables, and that the store knows
+/// only through this interface.
+///
+/// @threads safe
+public interface Feature {
+  /// A commit that has been validated, and whose batch is not complete yet.
+  ///
+  /// @param schema the schema after the commit
+  /// @param changes empty unless it changes the catalog
+  /// @param lastId the highest id of an entry or a space so far
+  /// @param staged the transaction's staged writes, if the batch does not hold them
+  record Commit(
+      SqlTransaction transaction,
+      WriteBatch batch,
+      Schema schema,
+      List<Catalog.Change> changes,
+      int lastId,
+      @Nullable StagedCommit staged) {}
+
+  /// Returns what must see a transaction's changes of a table that it has locked, or null. At most
+  /// one feature watches a table.
+  default @Nullable RowWatcher watch(SqlTransaction transaction, Table table, WriteSet rows) {
+    return null;
+  }
+
+  /// Called before a table's rows move to another space, which starts empty.
+  default void replacing(StatementContext context, Table table, SpaceState next) {}
+
+  /// Adds to the batch of a commit, or rejects it. The caller holds the commit lock.
+  default void committing(Commit commit) {}
+
+  /// Called once a schema change is durable.
+  default void schemaChanged() {}
+
+  /// Does the upkeep that is due, and keeps doing it in the background until [#close]. Called when
+  /// the database opens, and after a commit that may have exceeded a limit or changed one.
+  default void maintain() {}
+
+  /// Stops the background work.
+  default void close() {}
+}

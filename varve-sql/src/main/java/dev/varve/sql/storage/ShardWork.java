@@ -1,0 +1,36 @@
+package dev.varve.sql.storage;
+
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.shard.ShardAccess;
+
+/// What one statement of the coordinator does on data shards.
+///
+/// @threads the statement's
+public interface ShardWork {
+  /// A store's connection to the data shards.
+  interface Source {
+    /// Starts a statement's work.
+    ShardWork open(StatementContext context);
+
+    /// Takes the snapshot of a transaction that keeps one.
+    ReadView firstView(SqlTransaction transaction);
+  }
+
+  /// Returns the shards.
+  ShardAccess access();
+
+  /// Estimates the size of a table's space on the data shards.
+  long bytes(Table table, Space space);
+
+  /// Waits until the shards have made the statement's changes so far.
+  void flush();
+
+  /// Like [#flush], at the statement's end.
+  ///
+  /// @param checked whether the shards must also have run their referential actions and checks
+  void settle(boolean checked);
+
+  /// Makes the writes so far visible to reads.
+  void advance();
+}

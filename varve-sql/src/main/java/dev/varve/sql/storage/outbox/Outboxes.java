@@ -1,0 +1,40 @@
+package dev.varve.sql.storage.outbox;
+
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.Feature;
+import dev.varve.sql.storage.RowWatcher;
+import dev.varve.sql.storage.SpaceState;
+import dev.varve.sql.storage.SqlStore;
+import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.txn.WriteSet;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// Has the changes of a store's synced tables noted in their outboxes.
+public final class Outboxes implements Feature {
+  /// The synced tables that have been used since the store was opened, by id.
+  final Map<Integer, SyncedTable> tables = new ConcurrentHashMap<>();
+
+  static Outboxes of(SqlStore store) {
+    return store.feature(Outboxes.class);
+  }
+
+  @Override
+  public @Nullable RowWatcher watch(SqlTransaction transaction, Table table, WriteSet rows) {
+    return ChangeCapture.of(transaction, table, rows);
+  }
+
+  @Override
+  public void replacing(StatementContext context, Table table, SpaceState next) {
+    ChangeCapture.replacing(context, table, next);
+  }
+
+  @Override
+  public void committing(Commit commit) {
+    SqlStore store = commit.transaction().store();
+    SyncName.followChanges(store, commit.batch(), commit.changes(), commit.lastId());
+    SyncedTable.followChanges(store, commit.batch(), commit.changes(), commit.staged());
+  }
+}

@@ -1,0 +1,489 @@
+package dev.varve.sql.storage.remote;
+
+import dev.varve.kv.Isolation;
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.setting.Notice;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardMessage;
+import dev.varve.sql.shard.ShardOrder;
+import dev.varve.sql.storage.Interrupts;
+import dev.varve.sql.storage.Participant;
+import dev.varve.sql.storage.ReadView;
+import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.txn.LockOwner;
+import dev.varve.sql.txn.LockWaits;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// The branches of one transaction on data shards, and their commit.
+///
+/// @threads the transaction's, except where a field is volatile or concurrent
+public final class Branches implements Participant {
+  private static final long POLL_MILLIS = 20;
+
+  final ShardCoordinator coordinator;
+  final SqlTransaction transaction;
+  final byte[] modes;
+  final Queue<Notice> notices = new ConcurrentLinkedQueue<>();
+
+  /// Whether all statements read one cut.
+  final boolean fixed;
+
+  /// The shards whose snapshots were inconsistent in an attempt of a statement that is repeated.
+  final BitSet wantedCut = new BitSet();
+
+  /// The slot map that the commit stores.
+  public @Nullable SlotMap changedSlots;
+
+  /// Whether a transaction with a fixed snapshot has taken its cut.
+  boolean hasCut;
+
+  /// The number of steps that may have changed something. A rollback names one of them.
+  long position;
+
+  /// The positions of the last savepoint and of the running statement. No rollback goes between.
+  long pinned;
+
+  long floor;
+
+  private final long id;
+  private final Map<Integer, RemoteBranch> branches = new TreeMap<>();
+  private long generation;
+  private int statements;
+  private int openStatements;
+  private boolean locksSlots;
+  private boolean ended;
+  private byte[] checkedConstraints = ShardMessage.EMPTY;
+  private List<RemoteBranch> prepared = List.of();
+  private volatile boolean deciding;
+  private volatile boolean abandoned;
+
+  /// Creates the branches of a transaction, or of one statement that runs after its end.
+  Branches(ShardCoordinator coordinator, SqlTransaction transaction) {
+    this.coordinator = coordinator;
+    this.transaction = transaction;
+    id = coordinator.lastId.incrementAndGet();
+    fixed = transaction.hasFixedSnapshot() && !transaction.isEnded();
+    modes =
+        new MessageWriter()
+            .text((fixed ? transaction.isolation() : Isolation.READ_COMMITTED).name())
+            .flag(transaction.isEnded() || transaction.beganReadOnly())
+            .time(transaction.now())
+            .toBytes();
+  }
+
+  /// Returns the branches of a transaction that has not ended.
+  public static Branches of(SqlTransaction transaction) {
+    return transaction.participant(Role.SHARDS) instanceof Branches known
+        ? known
+        : transaction.join(
+            Role.SHARDS,
+            new Branches(transaction.store().feature(ShardCoordinator.class), transaction));
+  }
+
+  @Override
+  public long[] mark(Point point) {
+    pinned = point == Point.SAVEPOINT ? position : pinned;
+    floor = point == Point.STATEMENT ? position : floor;
+    return new long[] {position};
+  }
+
+  RemoteBranch on(int shard) {
+    if (generation == 0) {
+      generation = coordinator.generation();
+      coordinator.active.put(id, this);
+    }
+    return branches.computeIfAbsent(shard, _ -> new RemoteBranch(this, shard));
+  }
+
+  MessageWriter request(int kind) {
+    return new MessageWriter().code(kind).number(generation).number(id);
+  }
+
+  CompletableFuture<byte[]> transmit(int shard, byte[] request) {
+    try {
+      return coordinator.link.send(shard, request);
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  byte[] session() {
+    return ShardSession.of(transaction.session())
+        .encode(transaction.session(), transaction.store());
+  }
+
+  byte[] constraints() {
+    return transaction.deferred().encodeModes();
+  }
+
+  boolean isDeciding() {
+    return deciding;
+  }
+
+  boolean isAbandoned() {
+    return abandoned;
+  }
+
+  private boolean any(int flags) {
+    for (RemoteBranch branch : branches.values()) {
+      if (branch.is(flags)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public boolean hasChanges() {
+    return changedSlots != null || any(ShardMessage.CHANGED);
+  }
+
+  @Override
+  public boolean isLarge() {
+    return any(ShardMessage.LARGE);
+  }
+
+  /// Returns the number of a statement, which must be passed to [#statementClosed].
+  int statementOpened() {
+    openStatements++;
+    return ++statements;
+  }
+
+  boolean hasOtherStatements() {
+    return openStatements > 1;
+  }
+
+  void statementClosed() {
+    if (--openStatements == 0 && ended) {
+      leave();
+    }
+  }
+
+  public void lockSlots(BitSet slots, boolean exclusive) {
+    transaction.requireOpen();
+    locksSlots = true;
+    if (exclusive) {
+      coordinator.slotLocks.exclude(transaction.session(), slots);
+    } else {
+      coordinator.slotLocks.share(transaction.session(), slots);
+    }
+  }
+
+  /// Waits for a reply. Locks that it waits for on a shard count in the search for deadlocks.
+  <T> T await(CompletableFuture<T> reply, boolean cancellable) {
+    Interrupts session = transaction.session();
+    LockWaits waits = transaction.store().lockWaits;
+    boolean working = session.setWorking(false);
+    boolean waited = false;
+    try {
+      while (true) {
+        try {
+          return reply.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException _) {
+          if (cancellable) {
+            session.check();
+            waited = true;
+            waits.waitsElsewhere(session, blockers());
+          }
+        }
+      }
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause
+          ? cause
+          : new SqlException(SqlState.INTERNAL_ERROR, "internal error: " + e.getCause(), e);
+    } catch (InterruptedException e) {
+      throw ShardOrder.interrupted(e);
+    } finally {
+      if (waited) {
+        waits.waitsElsewhere(session, List.of());
+      }
+      session.setWorking(working);
+      for (Notice notice = notices.poll(); notice != null; notice = notices.poll()) {
+        session.notices().add(notice);
+      }
+    }
+  }
+
+  private List<LockOwner> blockers() {
+    return branches.values().stream()
+        .flatMap(branch -> branch.blockers.stream())
+        .map(coordinator.active::get)
+        .filter(other -> other != null && other != this && !other.abandoned)
+        .<LockOwner>map(other -> other.transaction.session())
+        .toList();
+  }
+
+  /// Takes snapshots on data shards while nothing commits on them, and returns a local one of the
+  /// same instant. A fixed snapshot covers all shards, but fails only for those of `slots`.
+  ///
+  /// @param statement the statement whose counterparts get the snapshots, unless they are fixed
+  ReadView cut(BitSet slots, @Nullable StatementShards statement) {
+    for (long start = System.nanoTime(); ; ) {
+      SlotMap map = coordinator.slots;
+      BitSet needed = map.shardsOf(slots);
+      BitSet shards = fixed ? map.dataShards() : map.shardsOf(slots);
+      shards.or(wantedCut);
+      shards.and(map.dataShards());
+      if (statement != null) {
+        statement.removeOpened(shards);
+      }
+      List<RemoteBranch> members = shards.stream().mapToObj(this::on).toList();
+      members.forEach(branch -> await(branch.idle(), true));
+      List<RemoteBranch> failed;
+      ReadView view;
+      try (var _ = coordinator.order.take(ShardOrder.Kind.CUT, shards, transaction.session())) {
+        if (coordinator.slots != map) {
+          continue;
+        }
+        failed = takeSnapshots(members, statement);
+        view = transaction.store().view();
+      }
+      RemoteBranch missing =
+          failed.stream().filter(each -> !fixed || needed.get(each.shard)).findAny().orElse(null);
+      if (missing == null && coordinator.slotsAt(view) == map) {
+        failed.forEach(RemoteBranch::abandon);
+        wantedCut.clear();
+        hasCut = fixed;
+        if (statement != null) {
+          statement.opened(shards);
+        }
+        return view;
+      }
+      view.release();
+      if (missing != null) {
+        if (missing.isLost() || System.nanoTime() - start > RemoteBranch.PATIENCE_NANOS) {
+          throw missing.unavailable();
+        }
+        pause();
+      }
+    }
+  }
+
+  /// Returns the branches that could not take a snapshot.
+  private List<RemoteBranch> takeSnapshots(
+      List<RemoteBranch> members, @Nullable StatementShards statement) {
+    List<CompletableFuture<Boolean>> replies = new ArrayList<>();
+    for (RemoteBranch branch : members) {
+      if (statement == null) {
+        branch.step(ShardMessage.SNAPSHOT);
+      } else {
+        statement.addOpen(branch);
+      }
+      replies.add(branch.send(RemoteBranch.Delivery.ONCE, null).handle((_, e) -> e == null));
+    }
+    return IntStream.range(0, members.size())
+        .filter(i -> !await(replies.get(i), true))
+        .mapToObj(members::get)
+        .toList();
+  }
+
+  private void pause() {
+    transaction.session().check();
+    if (!coordinator.link.isCurrent()) {
+      coordinator.link.confirmReads();
+    }
+    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RemoteBranch.RETRY_MILLIS));
+  }
+
+  @Override
+  public void rollBack(long[] marked, int statement, boolean releasesLocks) {
+    long mark = marked.length == 0 ? 0 : marked[0];
+    if (mark < position) {
+      for (RemoteBranch branch : branches.values()) {
+        branch.step(ShardMessage.UNDO).number(mark).flag(releasesLocks);
+        if (releasesLocks) {
+          branch.flush();
+        }
+      }
+    }
+  }
+
+  /// Completes a statement's work on the shards, including checks that it has made immediate.
+  @Override
+  public void settle(StatementContext context, boolean staysOpen) {
+    byte[] constraints = constraints();
+    if (!Arrays.equals(constraints, checkedConstraints)) {
+      branches.values().stream()
+          .filter(branch -> branch.is(ShardMessage.DEFERRED))
+          .forEach(branch -> RemoteWork.of(context).access().check(branch));
+    }
+    StatementShards shards = RemoteWork.of(context).shards;
+    if (shards != null) {
+      shards.settle(staysOpen);
+    }
+    checkedConstraints = constraints;
+  }
+
+  /// Sends a step to several branches at once, and waits for all.
+  private void onEach(List<RemoteBranch> chosen, int step, RemoteBranch.Delivery delivery) {
+    List<CompletableFuture<byte[]>> replies = new ArrayList<>();
+    for (RemoteBranch branch : chosen) {
+      branch.step(step);
+      replies.add(branch.send(delivery, null));
+    }
+    replies.forEach(reply -> await(reply, delivery == RemoteBranch.Delivery.PATIENT));
+  }
+
+  private List<RemoteBranch> having(int flags) {
+    return branches.values().stream().filter(branch -> branch.is(flags)).toList();
+  }
+
+  /// Commits on all shards.
+  ///
+  /// @param local commits on shard 0, with the records of [#addRecords]
+  @Override
+  public CompletableFuture<Void> commit(Supplier<CompletableFuture<Void>> local) {
+    having(ShardMessage.CHANGED | ShardMessage.DEPENDS).forEach(each -> await(each.idle(), true));
+    onEach(having(ShardMessage.DEFERRED), ShardMessage.CHECK, RemoteBranch.Delivery.PATIENT);
+    List<RemoteBranch> writers = having(ShardMessage.CHANGED);
+    List<RemoteBranch> involved = having(ShardMessage.CHANGED | ShardMessage.DEPENDS);
+    if (involved.isEmpty()) {
+      return applyLocally(local);
+    }
+    boolean changesHere = transaction.hasLocalChanges() || changedSlots != null;
+    // A staged commit takes long to apply, which its second phase does in the background.
+    boolean onePhase = writers.size() == 1 && !changesHere && !isLarge();
+    boolean validates =
+        transaction.validatesReads() && (involved.size() > 1 || transaction.hasRead());
+    BitSet shards = new BitSet();
+    involved.forEach(branch -> shards.set(branch.shard));
+    if (onePhase && transaction.hasRead() && !validates) {
+      coordinator.link.confirmReads();
+    }
+    ShardOrder.Kind kind =
+        validates
+            ? ShardOrder.Kind.EXCLUSIVE
+            : writers.isEmpty() || onePhase ? ShardOrder.Kind.ONE_PHASE : ShardOrder.Kind.TWO_PHASE;
+    try (var _ = coordinator.order.take(kind, shards, transaction.session())) {
+      onEach(
+          involved.stream().filter(branch -> !writers.contains(branch)).toList(),
+          ShardMessage.VALIDATE,
+          RemoteBranch.Delivery.ONCE);
+      if (writers.isEmpty()) {
+        return applyLocally(local);
+      }
+      return onePhase ? commitOn(writers, validates) : commitInTwoPhases(writers, local);
+    }
+  }
+
+  private CompletableFuture<Void> applyLocally(Supplier<CompletableFuture<Void>> local) {
+    if (!transaction.hasLocalChanges() && changedSlots == null && prepared.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<Void> durable = local.get();
+    if (changedSlots != null) {
+      coordinator.slots = changedSlots;
+    }
+    return durable;
+  }
+
+  private CompletableFuture<Void> commitOn(List<RemoteBranch> writer, boolean validates) {
+    if (validates && transaction.hasRead()) {
+      transaction.store().validate(transaction);
+      coordinator.link.confirmReads();
+    }
+    try {
+      onEach(writer, ShardMessage.COMMIT, RemoteBranch.Delivery.COMMIT);
+    } finally {
+      coordinator.lastRemote.accumulateAndGet(transaction.store().commits(), Math::max);
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+
+  private CompletableFuture<Void> commitInTwoPhases(
+      List<RemoteBranch> writers, Supplier<CompletableFuture<Void>> local) {
+    boolean mixed =
+        changedSlots != null || transaction.changesSchema() || transaction.tables().anyLocal();
+    int outcome = ShardMessage.ABORTED;
+    deciding = true;
+    try {
+      onEach(writers, ShardMessage.PREPARE, RemoteBranch.Delivery.ONCE);
+      coordinator.link.reached("sql-prepared");
+      prepared = writers;
+      outcome = ShardMessage.UNDECIDED;
+      CompletableFuture<Void> durable = applyLocally(local);
+      outcome = ShardMessage.COMMITTED;
+      coordinator.link.reached("sql-decided");
+      return durable;
+    } finally {
+      long number = transaction.store().commits();
+      coordinator.lastRemote.accumulateAndGet(number, Math::max);
+      if (mixed) {
+        writers.forEach(branch -> coordinator.lastMixed.merge(branch.shard, number, Math::max));
+      }
+      deciding = false;
+      // No reply is awaited: a shard holds back new snapshots until it has resolved its intent.
+      byte[] decision = request(ShardMessage.DECIDE).code(outcome).toBytes();
+      for (RemoteBranch branch : writers) {
+        var _ = transmit(branch.shard, decision);
+      }
+    }
+  }
+
+  /// Adds the decision and the slot map to the batch of shard 0.
+  @Override
+  public void addRecords(WriteBatch batch) {
+    for (RemoteBranch branch : prepared) {
+      batch.put(
+          coordinator.records(),
+          ShardCoordinator.decisionKey(branch.shard),
+          ShardCoordinator.decision(generation, id));
+    }
+    if (changedSlots != null) {
+      batch.put(coordinator.records(), SlotMap.KEY, changedSlots.encoded);
+    }
+  }
+
+  /// Rolls back the branches that have not committed. Open results stay readable.
+  @Override
+  public void close() {
+    ended = true;
+    abandoned = true;
+    if (locksSlots) {
+      locksSlots = false;
+      coordinator.slotLocks.release(transaction.session());
+    }
+    for (RemoteBranch branch : branches.values()) {
+      if (branch.is(ShardMessage.LIVE) || !branch.idle().isDone()) {
+        branch.step(ShardMessage.END);
+        if (branch.holdsLocks()) {
+          branch.flush();
+        }
+      }
+    }
+    if (openStatements == 0) {
+      leave();
+    }
+  }
+
+  /// A branch without locks is ended by the next message that any transaction sends to its shard. A
+  /// shard that gets none finds out by asking.
+  private void leave() {
+    for (RemoteBranch branch : branches.values()) {
+      if (branch.holdsLocks()) {
+        branch.flush();
+      } else if (branch.is(ShardMessage.LIVE)) {
+        coordinator.finished(branch.shard, id);
+      }
+    }
+    coordinator.active.remove(id);
+  }
+}

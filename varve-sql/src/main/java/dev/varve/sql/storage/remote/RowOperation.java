@@ -1,0 +1,48 @@
+package dev.varve.sql.storage.remote;
+
+import dev.varve.sql.shard.MessageReader;
+import java.util.List;
+
+/// A step of a request to a data shard. It starts with its code and the id of its table.
+public enum RowOperation {
+  INSERT(1),
+  INSERT_OR_CONFLICT(2),
+  INSERT_UNLESS_PRESENT(3),
+  CLAIM(4),
+  UPDATE(5),
+  DELETE(6),
+  LOCK(7),
+  SETTLE(8),
+  SCAN(9),
+  /// Stores a row that a schema change has converted.
+  COPY(10),
+  SET_ENTRIES(11),
+  FILL_INDEX(12),
+  VALIDATE_NOT_NULL(13),
+  VALIDATE_CHECK(14),
+  VALIDATE_FOREIGN_KEY(15),
+  REKEY(16),
+  SIZE(17),
+  FIND(18),
+  GET(19),
+  OPEN_TIMES(20),
+  NEXT_PAGE(21),
+  /// The steps of a `RowTransfer`.
+  TAKE(22),
+  PUT(23);
+
+  private static final List<RowOperation> ALL = List.of(values());
+
+  public final int code;
+
+  RowOperation(int code) {
+    this.code = code;
+  }
+
+  public static RowOperation of(int code) {
+    if (code < 1 || code > ALL.size()) {
+      throw MessageReader.malformed();
+    }
+    return ALL.get(code - 1);
+  }
+}

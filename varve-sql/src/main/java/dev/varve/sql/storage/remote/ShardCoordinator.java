@@ -1,0 +1,240 @@
+package dev.varve.sql.storage.remote;
+
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.Store;
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardLink;
+import dev.varve.sql.shard.ShardMessage;
+import dev.varve.sql.shard.ShardOrder;
+import dev.varve.sql.shard.SlotLocks;
+import dev.varve.sql.storage.Feature;
+import dev.varve.sql.storage.Interrupts;
+import dev.varve.sql.storage.ReadView;
+import dev.varve.sql.storage.ShardWork;
+import dev.varve.sql.storage.SqlStore;
+import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.Storage;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// What the leader of shard 0 knows about the transactions on data shards.
+///
+/// @threads safe
+public final class ShardCoordinator implements Feature, ShardWork.Source {
+  private static final byte[] GENERATION = {'g'};
+
+  /// A cut for a backup or a standby site keeps commits out for at most this long.
+  private static final long HOLD_SECONDS = 5;
+
+  public final SqlStore store;
+  public final ShardLink link;
+  final ShardOrder order = new ShardOrder();
+  final SlotLocks slotLocks;
+
+  /// The transactions that have branches or open results, by id.
+  final Map<Long, Branches> active = new ConcurrentHashMap<>();
+
+  /// For each data shard, a local commit number that covers its last joint commit with the catalog,
+  /// the slot map or a table that is not distributed.
+  final Map<Integer, Long> lastMixed = new ConcurrentHashMap<>();
+
+  /// The local commit number when the last commit on a data shard ended.
+  final AtomicLong lastRemote = new AtomicLong();
+
+  final AtomicLong lastId = new AtomicLong();
+  public volatile SlotMap slots;
+  private final Map<Long, ShardOrder.Turn> holds = new ConcurrentHashMap<>();
+  private final Map<Integer, MessageWriter> finished = new ConcurrentHashMap<>();
+  private volatile long generation;
+
+  /// Creates the coordinator of a store.
+  public ShardCoordinator(SqlStore store, ShardLink link) {
+    this.store = store;
+    this.link = link;
+    slotLocks = new SlotLocks(store.lockWaits);
+    slots = SlotMap.read(store.storage.store());
+  }
+
+  @Override
+  public ShardWork open(StatementContext context) {
+    return new RemoteWork(context, this);
+  }
+
+  Keyspace records() {
+    return store.keyspace(SlotMap.KEYSPACE);
+  }
+
+  /// Returns a number above that of every earlier coordinator. It follows the clock where it can,
+  /// so that it also rises after shard 0 was restored.
+  long generation() {
+    if (generation == 0) {
+      synchronized (store) {
+        if (generation == 0) {
+          long next = Math.max(storedGeneration(store.storage.store()) + 1, now());
+          store.commitAside(putGeneration(new WriteBatch(), records(), next).markFreesSpace());
+          generation = next;
+        }
+      }
+    }
+    return generation;
+  }
+
+  private static long now() {
+    return Instant.now().toEpochMilli();
+  }
+
+  public static long storedGeneration(Store store) {
+    return store
+        .findLayerKeyspace(Storage.LAYER, SlotMap.KEYSPACE)
+        .map(records -> records.get(GENERATION))
+        .map(value -> new MessageReader(value).number())
+        .orElse(0L);
+  }
+
+  public static WriteBatch putGeneration(WriteBatch batch, Keyspace records, long value) {
+    return batch.put(records, GENERATION, new MessageWriter().number(value).toBytes());
+  }
+
+  /// Notes a transaction whose branch a shard can drop.
+  void finished(int shard, long id) {
+    finished.compute(shard, (_, ids) -> (ids == null ? new MessageWriter() : ids).number(id));
+  }
+
+  byte[] takeFinished(int shard) {
+    MessageWriter ids = finished.remove(shard);
+    return ids == null ? ShardMessage.EMPTY : ids.toBytes();
+  }
+
+  /// Returns the slot map of a snapshot.
+  SlotMap slotsAt(ReadView view) {
+    SlotMap latest = slots;
+    byte[] stored = view.atSnapshot(records()).get(SlotMap.KEY);
+    return Arrays.equals(stored, latest.encoded) ? latest : SlotMap.decode(stored);
+  }
+
+  /// Returns the key of a shard's last committed intent. One record is enough, because a shard
+  /// resolves each intent before it stores the next.
+  public static byte[] decisionKey(int shard) {
+    return new MessageWriter().code('d').number(shard).toBytes();
+  }
+
+  public static byte[] decision(long generation, long id) {
+    return new MessageWriter().number(generation).number(id).toBytes();
+  }
+
+  /// Takes the snapshot of a transaction that keeps one. Most take their cut when they first need
+  /// it, which can fail; one that only reads, or whose session has failed so before, takes it now.
+  @Override
+  public ReadView firstView(SqlTransaction transaction) {
+    Interrupts session = transaction.session();
+    if (slots.shards().size() > 1
+        && session.identity(store).isLoggedIn()
+        && (transaction.isReadOnly() || ShardSession.of(session).cutsEarly)) {
+      return Branches.of(transaction).cut(new BitSet(), null);
+    }
+    return store.view();
+  }
+
+  /// Answers a request from a data shard, or for a cut. It may block.
+  public byte[] answer(byte[] request) {
+    MessageReader in = new MessageReader(request);
+    MessageWriter out = new MessageWriter();
+    switch (in.code()) {
+      case ShardMessage.RESOLVE -> out.code(resolve(in.integer(), in.number(), in.number()));
+      case ShardMessage.ALIVE -> {
+        while (in.hasMore()) {
+          long asked = in.number();
+          out.flag(active.containsKey(in.number()) && asked == generation);
+        }
+        // A deposed coordinator knows nothing of its successor's transactions.
+        link.confirmReads();
+      }
+      case ShardMessage.HOLD -> out.number(hold());
+      case ShardMessage.RELEASE -> {
+        out.flag(release(in.number()));
+        link.confirmReads();
+      }
+      default -> throw new IllegalArgumentException("unknown request");
+    }
+    return out.toBytes();
+  }
+
+  /// Answers for a cut without a database, if no transaction has ever used a data shard. A cut is
+  /// then valid if that is still so at its end. Otherwise returns null.
+  public static byte @Nullable [] answerIfUnused(Store store, byte[] request) {
+    if (storedGeneration(store) != 0) {
+      return null;
+    }
+    MessageReader in = new MessageReader(request);
+    return switch (in.code()) {
+      case ShardMessage.HOLD -> new MessageWriter().number(0).toBytes();
+      case ShardMessage.RELEASE -> new MessageWriter().flag(in.number() == 0).toBytes();
+      default -> null;
+    };
+  }
+
+  private int resolve(int shard, long asked, long id) {
+    Branches running = asked == generation ? active.get(id) : null;
+    if (running != null && running.isDeciding()) {
+      return ShardMessage.UNDECIDED;
+    }
+    // This fails after a commit with an unknown outcome, so no record can appear later.
+    link.confirmReads();
+    return Arrays.equals(records().get(decisionKey(shard)), decision(asked, id))
+        ? ShardMessage.COMMITTED
+        : ShardMessage.ABORTED;
+  }
+
+  private long hold() {
+    // This includes a shard that is getting its first slots, and is not in the map yet.
+    BitSet all = new BitSet();
+    all.set(1, 1 << 16);
+    long token = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    holds.put(token, order.take(ShardOrder.Kind.CUT, all, new Interrupts()));
+    CompletableFuture.delayedExecutor(HOLD_SECONDS, TimeUnit.SECONDS, Runnable::run)
+        .execute(() -> release(token));
+    return token;
+  }
+
+  private boolean release(long token) {
+    ShardOrder.Turn turn = holds.remove(token);
+    if (turn != null) {
+      turn.close();
+    }
+    return turn != null;
+  }
+
+  /// Runs an action on any node while no transaction commits on a data shard. States of the shards
+  /// that it takes then agree: each intent among them is decided by the records of shard 0.
+  ///
+  /// @param coordinator passes a request to [#answer]
+  /// @return null if commits could not be kept out for the whole action
+  public static <T> @Nullable T betweenCommits(
+      UnaryOperator<byte[]> coordinator, Supplier<T> action) {
+    byte[] token = coordinator.apply(new byte[] {ShardMessage.HOLD});
+    if (token.length == 0) {
+      return null;
+    }
+    T result;
+    byte[] held;
+    try {
+      result = action.get();
+    } finally {
+      held = coordinator.apply(new MessageWriter().code(ShardMessage.RELEASE).raw(token).toBytes());
+    }
+    return held.length > 0 && held[0] != 0 ? result : null;
+  }
+}

@@ -1,0 +1,373 @@
+package dev.varve.sql.storage.schema;
+
+import dev.varve.kv.EngineKind;
+import dev.varve.sql.catalog.Check;
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.DatabaseSettings;
+import dev.varve.sql.catalog.Distribution;
+import dev.varve.sql.catalog.ForeignKey;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.RollUp;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Sequence;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableCodec;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardAccess;
+import dev.varve.sql.shard.ShardRole;
+import dev.varve.sql.storage.IndexKeys;
+import dev.varve.sql.storage.OpenTables;
+import dev.varve.sql.storage.ParentKeys;
+import dev.varve.sql.storage.RowCursor;
+import dev.varve.sql.storage.RowRules;
+import dev.varve.sql.storage.Sequences;
+import dev.varve.sql.storage.SessionSchema;
+import dev.varve.sql.storage.SpaceState;
+import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.TableRows;
+import dev.varve.sql.storage.Violations;
+import dev.varve.sql.storage.remote.RemoteRows;
+import dev.varve.sql.storage.remote.RowOperation;
+import dev.varve.sql.storage.row.SeriesKey;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// The storage operations of a schema change. It locks the entries and names that it changes.
+public final class SchemaEditor {
+  private final StatementContext context;
+  private final SqlTransaction transaction;
+  private final CatalogLocks locks;
+
+  /// Fails in a read-only transaction.
+  public SchemaEditor(StatementContext context) {
+    this(context, false);
+  }
+
+  /// Returns an editor for the end of temporary objects, which a read-only transaction allows.
+  public static SchemaEditor forTemporaryObjects(StatementContext context) {
+    return new SchemaEditor(context, true);
+  }
+
+  private SchemaEditor(StatementContext context, boolean temporary) {
+    this.context = context;
+    transaction = context.transaction();
+    if (!temporary) {
+      transaction.requireWritable();
+      transaction.store().observeAll(transaction.session());
+    }
+    locks = new CatalogLocks(context);
+  }
+
+  /// Returns the schema with the changes so far.
+  public Schema schema() {
+    return context.schema();
+  }
+
+  /// Replaces the schema with one derived from it. The commit deletes the spaces that it no longer
+  /// uses.
+  public void set(Schema schema) {
+    transaction.store().gate.checkSchemaChange();
+    context.advance();
+    locks.cover(schema().catalog(), schema.catalog());
+    if (context.role() == ShardRole.COORDINATOR) {
+      ShardSchema.follow(context, locks, schema().catalog(), schema.catalog());
+    }
+    context.schema(schema);
+  }
+
+  /// Runs an action with a schema at the front of the search path.
+  public void searchingFirst(Namespace namespace, Runnable action) {
+    SessionSchema names = transaction.session().names;
+    try {
+      names.first(namespace.name());
+      context.schema(schema());
+      action.run();
+    } finally {
+      names.first(null);
+    }
+    context.schema(schema());
+  }
+
+  /// Runs an action with a user's privileges and name, or with the caller's if `user` is null.
+  public void runAs(@Nullable String user, Runnable action) {
+    var _ =
+        context
+            .identity()
+            .asOwner(
+                user,
+                () -> {
+                  action.run();
+                  return true;
+                });
+  }
+
+  /// Returns the exception to throw if an entry has changed since the snapshot.
+  public RuntimeException conflict() {
+    return transaction.conflict();
+  }
+
+  /// Keeps others from changing the database's settings, whose entry may not exist yet.
+  public void lockDatabaseSettings() {
+    locks.slot(DatabaseSettings.ID);
+  }
+
+  /// Allocates the id of an entry that has no space.
+  public int newId() {
+    return transaction.store().nextId();
+  }
+
+  /// Returns the id of the session's temporary schema, whose entry may not exist yet.
+  public int temporaryId() {
+    return transaction.session().names.temporary(transaction.store());
+  }
+
+  /// Allocates an empty space. Its id is also unique among table and index ids.
+  public Space newSpace(EngineKind engine) {
+    return newSpace(engine, false);
+  }
+
+  /// Allocates an empty space, optionally for rows that are stored by column.
+  public Space newSpace(EngineKind engine, boolean columnar) {
+    return open(new Space(newId(), engine, columnar));
+  }
+
+  /// Starts to use an empty space.
+  Space open(Space created) {
+    Space space = transaction.create(created);
+    return space;
+  }
+
+  /// Excludes other writers from a table, and ensures that the snapshot has all its rows.
+  public Table lock(Table table) {
+    return lock(table, false);
+  }
+
+  /// Like [#lock], for a change that reads no rows. The snapshot may then lack the latest refresh
+  /// of a roll-up's state.
+  public Table lockDefinition(Table table) {
+    return lock(table, RollUp.of(table) != null);
+  }
+
+  private Table lock(Table table, boolean ignoresRefresh) {
+    OpenTables.requireStored(table);
+    transaction.nesting().requireUnused(table);
+    transaction.deferred().settleBeforeAltering(context, table);
+    locks.exclusive(table.id(), false);
+    SpaceState state = SpaceState.of(transaction.state(table.space()).lockExclusive(transaction));
+    if ((ignoresRefresh ? state.lastRollUpChange : state.lastCommit) > context.view().commit) {
+      throw transaction.conflict();
+    }
+    return table;
+  }
+
+  /// Announces that a table's rows will be in another space, which starts empty.
+  public void replacing(Table table, Space next) {
+    transaction.store().replacing(context, table, transaction.state(next));
+  }
+
+  /// Returns the highest auto-increment value used.
+  public long lastAutoIncrement(Space rows) {
+    return transaction.state(rows).lastAutoIncrement.get();
+  }
+
+  /// Ensures that future auto-increment values are greater than `last`.
+  public void raiseAutoIncrement(Space rows, long last) {
+    SpaceState state = transaction.state(rows);
+    state.lastAutoIncrement.accumulateAndGet(last, Math::max);
+    transaction.saveCounters(transaction.writes(state));
+  }
+
+  /// Gives a sequence with a new space its first position.
+  public void start(Sequence sequence, long last, boolean called) {
+    new Sequences(context).start(sequence, last, called);
+  }
+
+  /// Ensures that the future values of an ascending sequence are greater than `last`.
+  public void raiseSequence(int id, long last) {
+    new Sequences(context).raise(id, last);
+  }
+
+  /// Returns whether an index kind is registered.
+  public boolean hasIndexKind(String name) {
+    return transaction.store().findIndexKind(name) != null;
+  }
+
+  /// Converts all rows and copies them into a table with new spaces. Conversions and new defaults
+  /// run as the caller; checks, generated columns and indexes run as the table's owner.
+  public void copy(Table from, Table to, UnaryOperator<@Nullable Object[]> convert) {
+    TableRows rows = transaction.rows(to, schema());
+    String owner = schema().entry(from.id()).grants().owner();
+    boolean foreign = owner != null && !owner.equals(context.caller().user());
+    RemoteRows remote = RemoteRows.of(context, to);
+    // A time series keeps its row ids, which are its order of arrival.
+    // Those of different shards could collide.
+    boolean stays = Objects.equals(distributedBy(from), distributedBy(to));
+    boolean series =
+        from.series() != null && to.series() != null && (stays || from.distribution() == null);
+    forEachOfAllShards(
+        from,
+        (key, old) -> {
+          @Nullable Object[] row = convert.apply(old);
+          if (foreign || remote != null) {
+            var _ = rows.rules.supply(context, rows.writes, row, RowRules.Purpose.REWRITE);
+          }
+          if (stays) {
+            RowRules.requireSameSlot(from, old, to, row);
+          }
+          int shard = remote == null ? ShardAccess.LOCAL : remote.place(to, row);
+          if (shard == ShardAccess.LOCAL) {
+            store(to, series ? key : null, row);
+          }
+          if (remote != null && shard != ShardAccess.LOCAL) {
+            MessageWriter out = remote.add(shard, RowOperation.COPY, to.id()).flag(series);
+            (series ? out.bytes(key) : out).values(row);
+          } else if (remote != null && Distribution.isReference(to)) {
+            remote.broadcast(RowOperation.COPY, to.id(), out -> out.flag(false).values(row));
+          }
+        });
+  }
+
+  private static @Nullable Integer distributedBy(Table table) {
+    return Distribution.of(table) instanceof Distribution(int column)
+        ? table.columns().get(column).slot()
+        : null;
+  }
+
+  /// Checks and stores a converted row, as its table's owner.
+  ///
+  /// @param oldKey its former key in a time series
+  public void store(Table table, byte @Nullable [] oldKey, @Nullable Object[] row) {
+    TableRows rows = transaction.rows(table, schema());
+    if (oldKey != null) {
+      rows.writes.space.lastRowId.accumulateAndGet(SeriesKey.of(oldKey).id(), Math::max);
+    }
+    runAs(
+        schema().entry(table.id()).grants().owner(),
+        () -> {
+          rows.rules.complete(context, rows.writes, row, RowRules.Purpose.REWRITE);
+          rows.add(context, rows.key(row, oldKey), row, true);
+        });
+  }
+
+  /// Has the other shards of a table do the same work on their rows.
+  private void repeat(RowOperation operation, Table table, Consumer<MessageWriter> operands) {
+    RemoteRows remote = RemoteRows.of(context, table);
+    if (remote != null) {
+      remote.broadcast(operation, table.id(), operands);
+      remote.start();
+    }
+  }
+
+  /// Copies all rows into a table that differs only in its spaces and a new primary key. Where
+  /// possible they are copied as they are stored, and only the columns of indexes are decoded.
+  public void rekey(Table from, Table to) {
+    TableRows rows = transaction.rows(to, schema());
+    if (rows.watcher != null
+        || to.space().columnar()
+        || to.indexes().stream().anyMatch(index -> index.isComputed() || !index.isOrdered())
+        || to.columns().stream().anyMatch(Column::isVirtual)) {
+      copy(from, to, row -> row);
+      return;
+    }
+    repeat(RowOperation.REKEY, to, out -> out.number(from.space().id()));
+    int[] indexed =
+        to.indexes().stream()
+            .flatMap(index -> index.columns().stream())
+            .mapToInt(i -> i)
+            .distinct()
+            .sorted()
+            .toArray();
+    @Nullable Object[] values = new Object[indexed.length];
+    @Nullable Object[] row = new Object[to.columns().size()];
+    context.advance();
+    try (RowCursor cursor = context.scan(from, indexed)) {
+      while (cursor.next()) {
+        cursor.read(values, 0);
+        for (int i = 0; i < indexed.length; i++) {
+          row[indexed[i]] = values[i];
+          if (values[i] == null && to.columns().get(indexed[i]).notNull()) {
+            throw new Violations(context, to).existingNull(to.columns().get(indexed[i]));
+          }
+        }
+        rows.add(context, rows.key(row, null), cursor.stored(), row, true);
+      }
+    }
+  }
+
+  /// Fills a new index within this transaction. Its expressions run as the table's owner.
+  public void fill(Table table, Index index) {
+    repeat(RowOperation.FILL_INDEX, table, out -> out.number(index.id()));
+    TableRows rows = transaction.rows(table, schema());
+    IndexKeys keys = rows.rules.keys(index);
+    runAs(
+        schema().entry(table.id()).grants().owner(),
+        () -> forEach(table, (key, row) -> rows.addEntries(context, keys, key, row, true)));
+  }
+
+  /// Checks that no row has a null in a column.
+  public void validateNotNull(Table table, int position) {
+    repeat(RowOperation.VALIDATE_NOT_NULL, table, out -> out.number(position));
+    context.advance();
+    try (RowCursor cursor = context.scan(table, new int[] {position})) {
+      while (cursor.next()) {
+        if (cursor.row()[0] == null) {
+          throw new Violations(context, table).existingNull(table.columns().get(position));
+        }
+      }
+    }
+  }
+
+  /// Checks all rows against a `CHECK` constraint.
+  public void validate(Table table, Check check) {
+    repeat(RowOperation.VALIDATE_CHECK, table, out -> out.text(check.name()).text(check.sql()));
+    RowRules.Expression condition =
+        transaction.store().compiler(schema()).compile(check.sql(), table.columns());
+    forEach(
+        table,
+        (_, row) -> {
+          if (condition.evaluate(context, row) instanceof Boolean holds && !holds) {
+            throw new Violations(context, table).existingRow(check);
+          }
+        });
+  }
+
+  /// Checks that all rows have a parent.
+  public void validate(Table table, ForeignKey key) {
+    lock(schema().table(key.parentId()));
+    repeat(RowOperation.VALIDATE_FOREIGN_KEY, table, out -> out.bytes(TableCodec.encode(key)));
+    forEach(
+        table,
+        (_, row) -> {
+          if (ParentKeys.isOrphan(context, table, key, row)) {
+            throw new Violations(context, table).noParent(key, row);
+          }
+        });
+  }
+
+  /// Passes the key and the values of each row of a table, on whichever shard it is.
+  public void forEachOfAllShards(Table table, BiConsumer<byte[], Object[]> action) {
+    forEach(table, action);
+    RemoteRows remote = RemoteRows.of(context, table);
+    if (remote != null && !Distribution.isReference(table)) {
+      remote.forEach(table, action);
+    }
+  }
+
+  private void forEach(Table table, BiConsumer<byte[], Object[]> action) {
+    context.advance();
+    transaction.nesting().beginScan(table);
+    try (RowCursor cursor = context.scan(table, table.allColumns())) {
+      while (cursor.next()) {
+        action.accept(cursor.key(), cursor.row());
+      }
+    } finally {
+      transaction.nesting().endScan();
+    }
+  }
+}

@@ -1,0 +1,437 @@
+package dev.varve.sql.storage.shard;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.kv.Isolation;
+import dev.varve.sql.setting.Notice;
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardAccess;
+import dev.varve.sql.shard.ShardMessage;
+import dev.varve.sql.storage.Cancellation;
+import dev.varve.sql.storage.Interrupts;
+import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.remote.StatementShards;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction's part on one data shard: a local transaction, and the counterparts of the
+/// coordinator's statements.
+///
+/// @threads [#run], [#poll] and [#abort] under the host's lock; the steps on one worker at a time
+final class Branch {
+  private static final System.Logger LOG = System.getLogger(Branch.class.getName());
+
+  /// The state before the step with a position.
+  private record Point(long position, SqlTransaction.Mark mark) {}
+
+  /// One statement's part.
+  private static final class Counterpart {
+    final StatementContext context;
+    final long firstWrite;
+    ShardAccess.@Nullable Handler handler;
+
+    @Nullable RuntimeException failure;
+    boolean confirmed;
+
+    /// The transaction's last statement number when another counterpart took over.
+    int pausedAt;
+
+    Counterpart(StatementContext context, long firstWrite) {
+      this.context = context;
+      this.firstWrite = firstWrite;
+    }
+
+    void close() {
+      try (context) {
+        if (handler != null) {
+          handler.close();
+        }
+      }
+    }
+  }
+
+  final long generation;
+  final long id;
+  final Interrupts session = new Interrupts();
+  volatile long lastHeard = System.nanoTime();
+
+  private final ShardHost host;
+  private final SqlTransaction transaction;
+  private final NavigableMap<Integer, Counterpart> counterparts = new TreeMap<>();
+  private final List<Point> points = new ArrayList<>();
+
+  private int sequence;
+  private CompletableFuture<byte[]> reply = new CompletableFuture<>();
+  private CompletableFuture<?> work = CompletableFuture.completedFuture(true);
+  private Cancellation cancellation = new Cancellation(Long.MAX_VALUE);
+
+  /// The counterpart that the running message has called.
+  private @Nullable Counterpart called;
+
+  /// The counterpart that was opened or called last.
+  private @Nullable Counterpart current;
+
+  private byte[] constraints = ShardMessage.EMPTY;
+  private boolean confirmed;
+
+  Branch(ShardHost host, long generation, long id, byte[] modes) {
+    this.host = host;
+    this.generation = generation;
+    this.id = id;
+    MessageReader in = new MessageReader(modes);
+    transaction = host.store.begin(in.choice(Isolation.class), in.flag(), session);
+    transaction.now(in.time());
+  }
+
+  /// Starts a message unless it is a repetition, and returns its reply.
+  @Nullable CompletableFuture<byte[]> run(int number, MessageReader in) {
+    if (number > sequence) {
+      sequence = number;
+      CompletableFuture<byte[]> next = new CompletableFuture<>();
+      Cancellation own = new Cancellation(Long.MAX_VALUE);
+      reply = next;
+      cancellation = own;
+      work = host.runAfter(work, () -> serve(in, own, next));
+    }
+    return poll(number, false);
+  }
+
+  /// Returns the reply to the last message, or null if that has another number.
+  @Nullable CompletableFuture<byte[]> poll(int number, boolean cancel) {
+    lastHeard = System.nanoTime();
+    if (cancel && number == sequence) {
+      cancellation.cancel();
+    }
+    return number == sequence ? reply : null;
+  }
+
+  /// Cancels the running message and rolls back.
+  void abort() {
+    cancellation.cancel();
+    work = host.runAfter(work, this::dispose);
+  }
+
+  private void dispose() {
+    try (transaction) {
+      while (!counterparts.isEmpty()) {
+        counterparts.pollLastEntry().getValue().close();
+      }
+    }
+  }
+
+  private void serve(MessageReader in, Cancellation own, CompletableFuture<byte[]> out) {
+    called = null;
+    session.enter(own);
+    try {
+      byte[] result = ShardMessage.EMPTY;
+      Throwable failure = null;
+      try {
+        adopt(in.optionalBytes(), in.bytes());
+        while (in.hasMore()) {
+          result = step(in, out);
+        }
+      } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+        failure = e;
+      }
+      if (!out.isDone()) {
+        out.complete(respond(result, failure, in.hasMore()));
+      }
+    } finally {
+      session.exit();
+      if (!out.isDone()) {
+        dispose();
+        out.complete(new byte[] {ShardMessage.LOST});
+      }
+    }
+  }
+
+  private void adopt(byte @Nullable [] changedSession, byte[] modes) {
+    if (changedSession != null) {
+      host.session(changedSession).applyTo(session);
+    }
+    if (!Arrays.equals(modes, constraints)) {
+      constraints = modes;
+      transaction.deferred().adoptModes(modes);
+    }
+  }
+
+  /// @param incomplete whether steps were left out, so that the coordinator's picture is wrong
+  private byte[] respond(byte[] result, @Nullable Throwable thrown, boolean incomplete) {
+    RuntimeException failure =
+        thrown == null || thrown instanceof SqlTransaction.Restart
+            ? (RuntimeException) thrown
+            : host.errors.apply(thrown);
+    if (called != null) {
+      called.failure = failure;
+    }
+    boolean unknown =
+        failure instanceof SqlException e && e.state() == SqlState.STATEMENT_COMPLETION_UNKNOWN;
+    if ((failure != null && !unknown && !host.link.isCurrent())
+        || (called != null && !confirm(called))
+        || incomplete) {
+      LOG.log(
+          incomplete && host.link.isCurrent()
+              ? System.Logger.Level.WARNING
+              : System.Logger.Level.DEBUG,
+          "Rolling back a transaction's branch",
+          thrown);
+      dispose();
+      return new byte[] {ShardMessage.LOST};
+    }
+    int status =
+        failure == null
+            ? ShardMessage.DONE
+            : failure instanceof SqlException ? ShardMessage.FAILED : ShardMessage.RESTART;
+    MessageWriter out = new MessageWriter().code(status).code(state(failure != null));
+    // The coordinator reports the notices of a schema change itself.
+    List<Notice> notices = session.notices().take();
+    notices = !transaction.changesSchema() ? notices : List.of();
+    out.number(notices.size());
+    notices.forEach(out::notice);
+    return (failure instanceof SqlException e ? out.error(e) : out.bytes(result)).toBytes();
+  }
+
+  /// Confirms the leadership before a snapshot is revealed. Changes leave that to their commit.
+  private boolean confirm(Counterpart counterpart) {
+    if (counterpart.confirmed
+        || confirmed
+        || (counterpart.failure == null
+            && !transaction.isEnded()
+            && transaction.mark().writes() > counterpart.firstWrite)) {
+      return true;
+    }
+    try {
+      host.link.confirmReads();
+    } catch (SqlException _) {
+      return false;
+    }
+    counterpart.confirmed = true;
+    confirmed = transaction.hasFixedSnapshot();
+    return true;
+  }
+
+  /// Returns the flags of a reply. A branch that holds nothing ends, which saves a message.
+  private int state(boolean failed) {
+    int stale = called != null && called.context.isStale() ? ShardMessage.STALE : 0;
+    if (transaction.isEnded()) {
+      return counterparts.isEmpty() ? stale : ShardMessage.LIVE | stale;
+    }
+    int flags =
+        (transaction.hasChanges() ? ShardMessage.CHANGED : 0)
+            | (transaction.lockCount() > 0
+                    || (transaction.validatesReads() && transaction.hasRead())
+                ? ShardMessage.DEPENDS
+                : 0)
+            | (transaction.deferred().hasUnchecked() ? ShardMessage.DEFERRED : 0)
+            | (transaction.writeSets().isEmpty() ? 0 : ShardMessage.LOCKS)
+            | (called == null || called.context.isSettled() ? 0 : ShardMessage.UNSETTLED)
+            | (transaction.isLarge() ? ShardMessage.LARGE : 0);
+    if (flags == 0 && !failed && counterparts.isEmpty() && !transaction.hasFixedSnapshot()) {
+      transaction.close();
+      return stale;
+    }
+    return flags | stale | ShardMessage.LIVE;
+  }
+
+  private byte[] step(MessageReader in, CompletableFuture<byte[]> out) {
+    int step = in.code();
+    switch (step) {
+      case ShardMessage.SNAPSHOT -> {
+        awaitIntent();
+        transaction.replaceView(host.store.view());
+      }
+      case ShardMessage.OPEN -> open(in);
+      case ShardMessage.CALL -> {
+        return call(in);
+      }
+      case ShardMessage.SETTLE -> enter(in.integer(), in.number()).context.settle(false);
+      case ShardMessage.ADVANCE -> advance(counterparts.get(in.integer()));
+      case ShardMessage.CLOSE -> close(in.integer());
+      case ShardMessage.UNDO -> undo(in.number(), in.flag());
+      case ShardMessage.CHECK -> transaction.runDeferred();
+      case ShardMessage.VALIDATE -> {
+        host.store.validate(transaction);
+        host.link.confirmReads();
+      }
+      case ShardMessage.PREPARE -> prepare(out);
+      case ShardMessage.COMMIT -> {
+        keepResults();
+        transaction.commit();
+      }
+      case ShardMessage.END -> {
+        keepResults();
+        transaction.close();
+      }
+      default -> throw new IllegalArgumentException("unknown step " + step);
+    }
+    return ShardMessage.EMPTY;
+  }
+
+  /// A transaction that has an intent here may already have committed elsewhere.
+  private void awaitIntent() {
+    if (host.intents.unapplied.get() > 0) {
+      host.store.awaitCommitLock();
+    }
+  }
+
+  private void open(MessageReader in) {
+    int number = in.integer();
+    long position = in.number();
+    forgetPoints(in.number(), in.number());
+    boolean nested = in.flag();
+    close(number);
+    pause();
+    if (!transaction.hasFixedSnapshot()) {
+      awaitIntent();
+    }
+    SqlTransaction.Mark mark = transaction.mark();
+    points.add(new Point(position, mark));
+    Map.Entry<Integer, Counterpart> outer = nested ? counterparts.lowerEntry(number) : null;
+    StatementContext routine =
+        outer == null ? null : transaction.nesting().enter(outer.getValue().context);
+    StatementContext context = transaction.context(0);
+    context.statementStart(in.time());
+    if (routine != null) {
+      transaction.nesting().leave(routine);
+    }
+    current = new Counterpart(context, mark.writes());
+    counterparts.put(number, current);
+  }
+
+  private void pause() {
+    if (current != null) {
+      current.pausedAt = transaction.lastStatement();
+    }
+  }
+
+  /// The statements since a counterpart's last call were those of its routines, whose changes it
+  /// must tell from its own.
+  private void switchTo(Counterpart counterpart) {
+    pause();
+    current = counterpart;
+    counterpart.context.resumeAfter(counterpart.pausedAt);
+  }
+
+  /// Between the last savepoint and the running statement, only the first point is still needed.
+  private void forgetPoints(long savepoint, long statement) {
+    for (int i = points.size() - 1; i > 0 && points.get(i - 1).position > savepoint; i--) {
+      if (points.get(i).position <= statement) {
+        points.remove(i);
+      }
+    }
+  }
+
+  private Counterpart enter(int number, long position) {
+    Counterpart counterpart = requireNonNull(counterparts.get(number));
+    called = counterpart;
+    if (counterpart.failure != null) {
+      throw counterpart.failure;
+    }
+    session.check();
+    if (!transaction.isEnded()) {
+      switchTo(counterpart);
+      SqlTransaction.Mark mark = transaction.mark();
+      if (!points.isEmpty() && points.getLast().mark.equals(mark)) {
+        points.removeLast();
+      }
+      points.add(new Point(position, mark));
+    }
+    return counterpart;
+  }
+
+  private byte[] call(MessageReader in) {
+    int number = in.integer();
+    long position = in.number();
+    boolean severalChanges = in.flag();
+    boolean last = in.flag();
+    byte[] request = in.bytes();
+    try {
+      Counterpart counterpart = enter(number, position);
+      StatementContext context = counterpart.context;
+      if (severalChanges) {
+        context.expectSeveralChanges();
+      }
+      if (counterpart.handler == null) {
+        counterpart.handler = host.store.newHandler(context);
+      }
+      byte[] result = StatementShards.requireSendable(counterpart.handler.handle(request));
+      if (last && !transaction.isEnded()) {
+        context.settle(false);
+      }
+      return result;
+    } finally {
+      if (last) {
+        close(number);
+      }
+    }
+  }
+
+  private static void advance(@Nullable Counterpart counterpart) {
+    if (counterpart != null && counterpart.failure == null) {
+      counterpart.context.advance();
+    }
+  }
+
+  private void close(int number) {
+    Counterpart counterpart = counterparts.remove(number);
+    if (counterpart != null) {
+      counterpart.close();
+    }
+  }
+
+  private void undo(long position, boolean releasesLocks) {
+    int kept = points.size();
+    while (kept > 0 && points.get(kept - 1).position > position) {
+      kept--;
+    }
+    if (kept == points.size() || transaction.isEnded()) {
+      return;
+    }
+    Point target = points.get(kept);
+    if (releasesLocks) {
+      transaction.rollbackTo(target.mark);
+      transaction.deferred().adoptModes(constraints);
+    } else {
+      transaction.undo(target.mark, false);
+    }
+    // The point stays, since a later rollback must release the locks that a restart keeps.
+    points.subList(kept + 1, points.size()).clear();
+  }
+
+  private void keepResults() {
+    if (!transaction.isEnded()) {
+      counterparts.values().forEach(counterpart -> counterpart.context.keepReadable());
+    }
+  }
+
+  /// Commits, and replies as soon as the intent is stored.
+  private void prepare(CompletableFuture<byte[]> out) {
+    int flags = counterparts.isEmpty() ? 0 : ShardMessage.LIVE;
+    byte[] vote =
+        new MessageWriter()
+            .code(ShardMessage.DONE)
+            .code(flags)
+            .number(0)
+            .bytes(ShardMessage.EMPTY)
+            .toBytes();
+    transaction.voteWith(
+        batch -> host.intents.commit(generation, id, batch, () -> out.complete(vote)));
+    keepResults();
+    host.intents.unapplied.incrementAndGet();
+    try {
+      transaction.commit();
+    } finally {
+      host.intents.unapplied.decrementAndGet();
+    }
+  }
+}

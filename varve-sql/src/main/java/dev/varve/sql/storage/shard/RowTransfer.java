@@ -1,0 +1,137 @@
+package dev.varve.sql.storage.shard;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Distribution;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.storage.RowCursor;
+import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.TableRows;
+import dev.varve.sql.storage.remote.RemoteRows;
+import dev.varve.sql.storage.row.IndexRange;
+import dev.varve.sql.storage.row.RowCodec;
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.txn.LockMode;
+import dev.varve.sql.txn.WriteSet;
+import dev.varve.sql.type.HashSlots;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
+/// Takes the rows of some slots out of a shard's table, and puts them into another's. The rows do
+/// not change, so no constraint, trigger or sync sees this.
+final class RowTransfer {
+  private final StatementContext context;
+
+  /// The scan of the table that is being taken.
+  private @Nullable RowCursor cursor;
+
+  private boolean indexed;
+  private int nextSlot;
+
+  RowTransfer(StatementContext context) {
+    this.context = context;
+    context.transaction().purpose(SqlTransaction.Purpose.MOVE);
+  }
+
+  /// Some rows, and how many were read to find them.
+  record Page(byte[] rows, int count, long examined, boolean more) {
+    static Page read(MessageReader in) {
+      return new Page(in.bytes(), in.integer(), in.number(), in.flag());
+    }
+
+    void write(MessageWriter out) {
+      out.bytes(rows).number(count).number(examined).flag(more);
+    }
+  }
+
+  private TableRows rows(Table table) {
+    return context.transaction().rows(table, context.schema(), LockMode.ROW_EXCLUSIVE);
+  }
+
+  /// Deletes and returns the next rows of some slots.
+  Page take(Table table, BitSet slots) {
+    return takePage(table, rows(table), slots);
+  }
+
+  /// Adds the rows of a [Page].
+  void put(Table table, byte[] page) {
+    TableRows rows = rows(table);
+    for (MessageReader in = new MessageReader(page); in.hasMore(); ) {
+      context.checkCancelled();
+      Object[] row = decode(rows, in.bytes());
+      rows.add(context, rows.key(row, null), row, true);
+    }
+  }
+
+  private Object[] decode(TableRows rows, byte[] stored) {
+    Object[] row = RowCodec.decode(rows.table, stored);
+    rows.rules.computeVirtual(context, row);
+    return row;
+  }
+
+  private Page takePage(Table table, TableRows rows, BitSet slots) {
+    int column = requireNonNull(Distribution.of(table)).column();
+    MessageWriter page = new MessageWriter();
+    int count = 0;
+    long examined = 0;
+    Object[] value = new Object[1];
+    while (page.size() < RemoteRows.MESSAGE_BYTES && advance(table, column, slots)) {
+      examined++;
+      requireNonNull(cursor).read(value, 0);
+      if (slots.get(HashSlots.of(value[0]))) {
+        WriteSet.Node node =
+            rows.lock(context, rows.writes, cursor.key(), WriteSet.WRITE | WriteSet.REMOVE);
+        // Retention may have deleted the row since the snapshot.
+        byte[] stored = rows.writes.latest(node);
+        if (stored != null) {
+          rows.remove(context, node, decode(rows, stored), false);
+          page.bytes(stored);
+          count++;
+        }
+      }
+    }
+    return new Page(page.toBytes(), count, examined, cursor != null);
+  }
+
+  /// Moves to the next row that may be in the slots. At the table's end there is no cursor.
+  private boolean advance(Table table, int column, BitSet slots) {
+    while (cursor == null || !cursor.next()) {
+      int first = slots.nextSetBit(cursor == null ? 0 : nextSlot);
+      if (cursor != null) {
+        cursor.close();
+        cursor = null;
+        first = indexed ? first : -1;
+      }
+      if (first < 0) {
+        return false;
+      }
+      Index index = slotIndex(table, column);
+      indexed = index != null;
+      nextSlot = slots.nextClearBit(first);
+      IndexRange range = new IndexRange(new Object[0], (long) first, true, (long) nextSlot, false);
+      int[] columns = {column};
+      cursor =
+          index == null
+              ? context.scan(table, columns)
+              : context.scan(table, index, range, false, columns);
+    }
+    return true;
+  }
+
+  /// Returns an ordered index of all rows that starts with their slot, or null.
+  private static @Nullable Index slotIndex(Table table, int column) {
+    String sql =
+        Distribution.FUNCTION + "(" + Parser.quote(table.columns().get(column).name()) + ")";
+    return table.indexes().stream()
+        .filter(index -> index.ready() && index.isOrdered())
+        .filter(index -> index.shape().predicate() == null)
+        .filter(index -> index.shape().expressions().containsKey(0))
+        .filter(index -> requireNonNull(index.shape().expressions().get(0)).sql().equals(sql))
+        .findFirst()
+        .orElse(null);
+  }
+}

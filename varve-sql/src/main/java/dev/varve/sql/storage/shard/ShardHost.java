@@ -1,0 +1,198 @@
+package dev.varve.sql.storage.shard;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardAccess;
+import dev.varve.sql.shard.ShardLink;
+import dev.varve.sql.shard.ShardMessage;
+import dev.varve.sql.storage.SqlStore;
+import dev.varve.sql.storage.Storage;
+import dev.varve.sql.storage.remote.ShardCoordinator;
+import dev.varve.sql.storage.remote.ShardSession;
+import dev.varve.sql.txn.LockOwner;
+import dev.varve.sql.type.SqlException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the coordinator's requests on the leader of a data shard.
+///
+/// @threads safe
+public final class ShardHost {
+  /// A request that takes longer is answered with what it waits for, and is then polled.
+  private static final long REPLY_MILLIS = 100;
+
+  private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final int SESSIONS_MAX = 256;
+  private static final CompletableFuture<byte[]> LOST =
+      CompletableFuture.completedFuture(new byte[] {ShardMessage.LOST});
+
+  final SqlStore store;
+  final ShardLink link;
+  final Intents intents;
+  final Function<Throwable, SqlException> errors;
+  private final Map<Long, Branch> branches = new ConcurrentHashMap<>();
+  private final Map<String, ShardSession.Copy> sessions = new ConcurrentHashMap<>();
+
+  /// Counts the tasks of branches, which can outlast their last reply.
+  private final AtomicInteger tasks = new AtomicInteger();
+
+  // Guarded by this.
+  private long generation;
+  private boolean closed;
+
+  /// Serves a database whose storage has been [recovered][#recover].
+  ///
+  /// @param errors gives any failure a SQLSTATE
+  public ShardHost(SqlStore store, Function<Throwable, SqlException> errors) {
+    this.store = store;
+    this.errors = errors;
+    link = requireNonNull(store.storage.link());
+    intents = new Intents(store.storage, link);
+    generation = ShardCoordinator.storedGeneration(store.storage.store());
+  }
+
+  /// Resolves the intent that an earlier leader has left. It must precede opening the database, and
+  /// waits for the coordinator.
+  public static void recover(Storage storage) {
+    new Intents(storage, requireNonNull(storage.link())).recover();
+  }
+
+  /// Answers a request of the coordinator without blocking.
+  public CompletableFuture<byte[]> answer(byte[] request) {
+    MessageReader in = new MessageReader(request);
+    int kind = in.code();
+    long sender = in.number();
+    long id = in.number();
+    if (kind == ShardMessage.DECIDE) {
+      intents.decided(sender, id, in.code());
+      return CompletableFuture.completedFuture(new byte[] {ShardMessage.DONE});
+    }
+    int sequence = in.integer();
+    Branch branch;
+    CompletableFuture<byte[]> reply;
+    synchronized (this) {
+      if (!admits(sender)) {
+        return LOST;
+      }
+      branch = kind == ShardMessage.RUN ? begin(id, in) : branches.get(id);
+      if (branch == null) {
+        return LOST;
+      }
+      reply =
+          kind == ShardMessage.RUN ? branch.run(sequence, in) : branch.poll(sequence, in.flag());
+    }
+    if (reply == null) {
+      return LOST;
+    }
+    return reply
+        .copy()
+        .completeOnTimeout(ShardMessage.EMPTY, REPLY_MILLIS, TimeUnit.MILLISECONDS)
+        .thenApply(result -> result.length == 0 ? working(branch) : delivered(branch, result));
+  }
+
+  /// Rejects former coordinators. A new one ends the branches of its predecessors.
+  private synchronized boolean admits(long sender) {
+    if (sender > generation) {
+      generation = sender;
+      List.copyOf(branches.values()).forEach(this::abort);
+    }
+    return !closed && sender == generation;
+  }
+
+  /// Drops the branches that a message lists as finished. Then returns its own, which is created if
+  /// the message has its modes.
+  private synchronized @Nullable Branch begin(long id, MessageReader in) {
+    for (var finished = new MessageReader(in.bytes()); finished.hasMore(); ) {
+      Branch other = branches.get(finished.number());
+      if (other != null) {
+        abort(other);
+      }
+    }
+    byte[] modes = in.optionalBytes();
+    return modes == null
+        ? branches.get(id)
+        : branches.computeIfAbsent(id, _ -> new Branch(this, generation, id, modes));
+  }
+
+  private byte[] working(Branch waiter) {
+    MessageWriter out = new MessageWriter().code(ShardMessage.WORKING);
+    Set<LockOwner> blockers = store.lockWaits.allBlockers(waiter.session);
+    if (!blockers.isEmpty()) {
+      branches.values().stream()
+          .filter(branch -> blockers.contains(branch.session))
+          .forEach(branch -> out.number(branch.id));
+    }
+    return out.toBytes();
+  }
+
+  private byte[] delivered(Branch branch, byte[] reply) {
+    if (reply[0] == ShardMessage.LOST || (reply[1] & ShardMessage.LIVE) == 0) {
+      branches.remove(branch.id, branch);
+    }
+    return reply;
+  }
+
+  ShardSession.Copy session(byte[] encoded) {
+    if (sessions.size() > SESSIONS_MAX) {
+      sessions.clear();
+    }
+    return sessions.computeIfAbsent(
+        new String(encoded, StandardCharsets.ISO_8859_1), _ -> ShardSession.Copy.decode(encoded));
+  }
+
+  private synchronized void abort(Branch branch) {
+    branches.remove(branch.id, branch);
+    branch.abort();
+  }
+
+  /// Runs a task on a worker after an earlier one.
+  CompletableFuture<?> runAfter(CompletableFuture<?> earlier, Runnable task) {
+    tasks.incrementAndGet();
+    return earlier.thenRunAsync(task, link.workers()).handle((_, _) -> tasks.decrementAndGet());
+  }
+
+  /// Asks the coordinator about the branches that have been silent, and ends those that it does not
+  /// know. Call it every few seconds.
+  public void sweep() {
+    long now = System.nanoTime();
+    List<Branch> silent =
+        branches.values().stream().filter(branch -> now - branch.lastHeard > IDLE_NANOS).toList();
+    if (silent.isEmpty()) {
+      return;
+    }
+    MessageWriter question = new MessageWriter().code(ShardMessage.ALIVE);
+    silent.forEach(branch -> question.number(branch.generation).number(branch.id));
+    var _ =
+        link.send(ShardAccess.LOCAL, question.toBytes())
+            .thenAccept(
+                alive ->
+                    IntStream.range(0, alive.length)
+                        .filter(i -> alive[i] == 0)
+                        .forEach(i -> abort(silent.get(i))));
+  }
+
+  /// Rolls back all branches, and waits until none uses the store. An intent stays for the next
+  /// leader.
+  public void close() {
+    link.resign();
+    synchronized (this) {
+      closed = true;
+      List.copyOf(branches.values()).forEach(this::abort);
+    }
+    while (tasks.get() > 0) {
+      LockSupport.parkNanos(1_000_000);
+    }
+  }
+}

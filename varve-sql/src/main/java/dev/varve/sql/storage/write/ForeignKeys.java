@@ -1,0 +1,430 @@
+package dev.varve.sql.storage.write;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.kv.KeyRange;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.ForeignKey;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Schema.Reference;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.ParentKeys;
+import dev.varve.sql.storage.RowCursor;
+import dev.varve.sql.storage.SpaceState;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.TableRows;
+import dev.varve.sql.storage.Violations;
+import dev.varve.sql.storage.column.MergedEntries;
+import dev.varve.sql.storage.row.Entries;
+import dev.varve.sql.storage.row.IndexRange;
+import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.storage.row.RowCodec;
+import dev.varve.sql.syntax.RoutineCommand;
+import dev.varve.sql.txn.WriteSet;
+import dev.varve.sql.txn.WriteSet.Node;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.Values;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Enforces the foreign keys from and to one table during one statement.
+///
+/// A child takes a `REFERENCE` lock on its parent key, and a parent a `REMOVE` lock on a key that
+/// it gives up. The two exclude each other, and both sides then read the latest state, so no orphan
+/// can be committed at any isolation level. Other updates of a parent do not block its children.
+final class ForeignKeys {
+  /// A parent key that was deleted or replaced.
+  private record Removal(byte[] key, Object[] values, Object @Nullable [] replacement)
+      implements Backlog.Item {
+    static Removal of(@Nullable Object[] @Nullable [] parts) {
+      return new Removal(firstKey(parts[0]), requireNonNull(parts[1]), parts[2]);
+    }
+
+    @Override
+    public @Nullable Object[] @Nullable [] parts() {
+      return new Object[][] {{key}, values, replacement};
+    }
+  }
+
+  /// The key of a locked row that refers to a removed key.
+  private record Child(byte[] key, Removal parent) implements Backlog.Item {
+    static Child of(@Nullable Object[] @Nullable [] parts) {
+      return new Child(firstKey(parts[3]), Removal.of(parts));
+    }
+
+    @Override
+    public @Nullable Object[] @Nullable [] parts() {
+      return new Object[][] {{parent.key()}, parent.values(), parent.replacement(), {key}};
+    }
+  }
+
+  private static byte[] firstKey(@Nullable Object @Nullable [] part) {
+    return (byte[]) requireNonNull(requireNonNull(part)[0]);
+  }
+
+  /// Parent keys that must exist when the statement ends, if a child still refers to them.
+  private record Required(
+      Reference reference, WriteSet parents, Backlog<Removal> keys, boolean removed) {}
+
+  private interface ChildVisitor {
+    void visit(TableWriter writer, Node node, Object[] row, Removal parent);
+  }
+
+  private final StatementContext context;
+  private final TableRows rows;
+  private final Map<Reference, Required> removed = new LinkedHashMap<>();
+  private final Map<Reference, Required> missing = new LinkedHashMap<>();
+  private final List<Required> unchecked = new ArrayList<>();
+
+  ForeignKeys(StatementContext context, TableRows rows) {
+    this.context = context;
+    this.rows = rows;
+  }
+
+  boolean hasWork() {
+    return !removed.isEmpty() || !missing.isEmpty() || !unchecked.isEmpty();
+  }
+
+  /// Locks the parent keys to which a new or changed row refers. A row that has moved escapes a
+  /// concurrent search for children, so it locks even those that stay the same.
+  void requireParents(Object @Nullable [] old, @Nullable Object[] row, boolean moved) {
+    for (ForeignKey key : rows.table.foreignKeys()) {
+      boolean same = old != null && !TableRows.differ(old, row, key.columns());
+      if (!key.validity().enforced() || (same && !moved)) {
+        continue;
+      }
+      if (Keys.hasNull(row, key.columns())) {
+        if (ParentKeys.mixesNulls(key, row)) {
+          checkMixedNulls(key, row);
+        }
+        continue;
+      }
+      Table parent = context.schema().table(key.parentId());
+      WriteSet set =
+          context
+              .transaction()
+              .rows(parent, context.schema())
+              .writes(parent.index(key.parentIndexId()));
+      Node node =
+          set.space.lock(
+              set,
+              ParentKeys.parentKey(context.schema(), rows.table, key, row),
+              WriteSet.REFERENCE);
+      if (!same && set.latest(node) == null) {
+        // Only the statement itself can still supply the parent.
+        if (old == null
+            && parent != rows.table
+            && node.version() == null
+            && !context.hasSeveralChanges()
+            && !key.deferral().deferrable()) {
+          throw new Violations(context, rows.table).noParent(key, row);
+        }
+        note(
+            missing,
+            new Reference(rows.table, key),
+            set,
+            new Removal(node.key, Keys.pick(row, key.columns()), null));
+      }
+    }
+  }
+
+  /// The row may be gone or repaired by the time that the constraint is checked.
+  private void checkMixedNulls(ForeignKey key, @Nullable Object[] row) {
+    Object[] values = Keys.pick(row, key.columns());
+    Table child = rows.table;
+    context.transaction().charge(128 + Values.sizeOfAll(values));
+    if (!key.deferral().deferrable()) {
+      throw new Violations(context, child).noParent(key, row);
+    }
+    context
+        .transaction()
+        .deferred()
+        .add(
+            context,
+            child,
+            child,
+            key.name(),
+            key.deferral(),
+            later -> {
+              try (RowCursor cursor = later.scan(child, child.allColumns())) {
+                while (cursor.next()) {
+                  if (Arrays.deepEquals(values, Keys.pick(cursor.row(), key.columns()))) {
+                    throw new Violations(later, child).noParent(key, cursor.row());
+                  }
+                }
+              }
+            });
+  }
+
+  /// Locks the referenced keys that a deletion (`row` is null) or an update gives up.
+  void removeKeys(Object[] old, @Nullable Object @Nullable [] row) {
+    for (Reference reference : context.schema().referencesTo(rows.table)) {
+      Index index = rows.table.index(reference.key().parentIndexId());
+      if (!reference.key().validity().enforced()
+          || Keys.hasNull(old, index.columns())
+          || (row != null && !TableRows.differ(old, row, index.columns()))) {
+        continue;
+      }
+      WriteSet set = rows.writes(index);
+      Node node =
+          set.space.lock(
+              set,
+              Keys.of(rows.table, index, old, index.columns()),
+              WriteSet.WRITE | WriteSet.REMOVE);
+      note(
+          removed,
+          reference,
+          set,
+          new Removal(
+              node.key,
+              Keys.pick(old, index.columns()),
+              row == null ? null : Keys.pick(row, index.columns())));
+    }
+  }
+
+  private void note(
+      Map<Reference, Required> pending, Reference reference, WriteSet parents, Removal removal) {
+    pending
+        .computeIfAbsent(
+            reference, _ -> new Required(reference, parents, backlog(), pending == removed))
+        .keys()
+        .add(removal);
+  }
+
+  private Backlog<Removal> backlog() {
+    return new Backlog<>(context.transaction(), Removal::of);
+  }
+
+  /// Runs one level of referential actions; returns whether there was any removed key.
+  boolean runActions() {
+    List<Required> level = List.copyOf(removed.values());
+    removed.clear();
+    for (Required required : level) {
+      ForeignKey key = required.reference().key();
+      Backlog<Removal> recheck = backlog();
+      forEachChild(
+          required,
+          required.keys(),
+          (writer, node, row, parent) -> {
+            ForeignKey.Action action =
+                parent.replacement() == null ? key.onDelete() : key.onUpdate();
+            if (action == ForeignKey.Action.RESTRICT) {
+              throw violation(required, row);
+            }
+            if (action == ForeignKey.Action.NO_ACTION || action == ForeignKey.Action.SET_DEFAULT) {
+              recheck.add(parent);
+            }
+            if (action == ForeignKey.Action.CASCADE && parent.replacement() == null) {
+              act(writer, List.of(), () -> writer.remove(node, row));
+            } else if (action != ForeignKey.Action.NO_ACTION) {
+              act(
+                  writer,
+                  key.columns(),
+                  () -> writer.change(node, row, repoint(row, key, action, parent)));
+            }
+          });
+      required.keys().close();
+      unchecked.add(new Required(required.reference(), required.parents(), recheck, true));
+    }
+    return !level.isEmpty();
+  }
+
+  /// Updates columns of a child, or deletes it. Its triggers and functions run as its table's
+  /// owner.
+  private void act(TableWriter child, List<Integer> columns, BooleanSupplier action) {
+    Triggers triggers = child.triggers();
+    Entry entry = context.schema().entry(child.table.id());
+    if (triggers == null && !mayCallRoutines(entry)) {
+      var _ = action.getAsBoolean();
+      return;
+    }
+    context.runAs(
+        context.identity().as(entry.grants().owner()),
+        () -> {
+          if (triggers != null) {
+            triggers.begin(
+                columns.isEmpty() ? RoutineCommand.Event.DELETE : RoutineCommand.Event.UPDATE,
+                columns);
+          }
+          return action.getAsBoolean();
+        });
+  }
+
+  static boolean mayCallRoutines(Entry table) {
+    return !table.references().isEmpty()
+        || table.definition().columns().stream().anyMatch(each -> each.type().domain() != null);
+  }
+
+  private static Object[] repoint(
+      Object[] old, ForeignKey key, ForeignKey.Action action, Removal parent) {
+    Object[] row = old.clone();
+    boolean all = parent.replacement() != null || key.resetOnDelete().isEmpty();
+    for (int i = 0; i < key.columns().size(); i++) {
+      if (!all && !key.resetOnDelete().contains(key.columns().get(i))) {
+        continue;
+      }
+      row[key.columns().get(i)] =
+          switch (action) {
+            case CASCADE -> requireNonNull(parent.replacement())[i];
+            case SET_DEFAULT -> TableWriter.DEFAULT;
+            default -> null;
+          };
+    }
+    return row;
+  }
+
+  /// Fails if a child refers to a key that does not exist at the end of the statement, or leaves
+  /// that to `DeferredChecks`.
+  void check() {
+    unchecked.addAll(missing.values());
+    missing.clear();
+    for (Required required : unchecked) {
+      ForeignKey key = required.reference().key();
+      if (!key.deferral().deferrable() && !context.transaction().deferred().isSuspended()) {
+        check(required);
+        required.keys().close();
+      } else if (!required.keys().isEmpty()) {
+        TableRows own = rows;
+        context
+            .transaction()
+            .deferred()
+            .add(
+                context,
+                required.reference().child(),
+                context.schema().table(key.parentId()),
+                key.name(),
+                key.deferral(),
+                later -> new ForeignKeys(later, own).check(required));
+      }
+    }
+    unchecked.clear();
+  }
+
+  private void check(Required required) {
+    try (Backlog<Removal> absent = backlog()) {
+      required
+          .keys()
+          .forEach(
+              parent -> {
+                if (required.parents().latest(parent.key()) == null) {
+                  absent.add(parent);
+                }
+              });
+      if (!absent.isEmpty()) {
+        forEachChild(
+            required,
+            absent,
+            (_, _, row, _) -> {
+              throw violation(required, row);
+            });
+      }
+    }
+  }
+
+  /// Finds all children before it visits one, since a visit may give a child another removed key.
+  private void forEachChild(Required required, Backlog<Removal> parents, ChildVisitor visitor) {
+    Reference reference = required.reference();
+    TableWriter writer = TableWriter.of(context, reference.child());
+    try (Backlog<Child> children = new Backlog<>(context.transaction(), Child::of)) {
+      NavigableMap<byte[], Removal> piece = new TreeMap<>(Arrays::compareUnsigned);
+      long[] bytes = {0};
+      long bytesMax = 2 * Backlog.bytesMax(context.transaction());
+      parents.forEach(
+          parent -> {
+            if (bytes[0] > bytesMax) {
+              lockChildren(reference, piece, writer.rows, children);
+              piece.clear();
+              bytes[0] = 0;
+            }
+            bytes[0] += piece.put(parent.key(), parent) == null ? Backlog.size(parent) : 0;
+          });
+      lockChildren(reference, piece, writer.rows, children);
+      children.forEach(
+          child -> {
+            Node node = writer.rows.lock(context, writer.rows.writes, child.key());
+            Object[] row = writer.read(node);
+            if (row != null && Arrays.equals(parentOf(reference, row), child.parent().key())) {
+              visitor.visit(writer, node, row, child.parent());
+            }
+          });
+    }
+    writer.placeDisplaced();
+  }
+
+  /// Uses an index that starts with the foreign key's columns, or else scans the child table once.
+  private void lockChildren(
+      Reference reference,
+      NavigableMap<byte[], Removal> parents,
+      TableRows child,
+      Backlog<Child> found) {
+    ForeignKey key = reference.key();
+    List<Integer> columns = key.columns();
+    Table parentTable = context.schema().table(key.parentId());
+    BiConsumer<byte[], Removal> lock =
+        (row, parent) -> found.add(new Child(child.lock(context, child.writes, row).key, parent));
+    boolean exact =
+        IntStream.range(0, columns.size())
+            .noneMatch(i -> ParentKeys.isLossy(child.table, key, parentTable, i));
+    for (Index index : child.table.readableIndexes()) {
+      if (exact && index.isOrdered() && Collections.indexOfSubList(index.columns(), columns) == 0) {
+        for (Removal parent : parents.values()) {
+          KeyRange range = Keys.range(child.table, index, IndexRange.equalTo(parent.values()));
+          if (range != null) {
+            scanLatest(
+                child.writes(index),
+                range,
+                e -> lock.accept(index.primary() ? e.key() : e.value().toArray(), parent));
+          }
+        }
+        return;
+      }
+    }
+    scanLatest(
+        child.writes,
+        Keys.all(child.table.space()),
+        e -> {
+          byte[] parentKey = parentOf(reference, RowCodec.decode(child.table, e.value().toArray()));
+          Removal parent = parentKey == null ? null : parents.get(parentKey);
+          if (parent != null) {
+            lock.accept(e.key(), parent);
+          }
+        });
+  }
+
+  private void scanLatest(WriteSet set, KeyRange range, Consumer<Entries> action) {
+    try (Entries entries =
+        MergedEntries.of(
+            SpaceState.of(set).committed(range), set, range, false, Integer.MAX_VALUE)) {
+      while (entries.next()) {
+        context.checkCancelled();
+        action.accept(entries);
+      }
+    }
+    context.transaction().observe(set.space.space);
+  }
+
+  private byte @Nullable [] parentOf(Reference reference, Object[] row) {
+    return Keys.hasNull(row, reference.key().columns())
+        ? null
+        : ParentKeys.parentKey(context.schema(), reference.child(), reference.key(), row);
+  }
+
+  private SqlException violation(Required required, Object[] row) {
+    Violations violations = new Violations(context, required.reference().child());
+    ForeignKey key = required.reference().key();
+    return required.removed()
+        ? violations.stillReferenced(key, row)
+        : violations.noParent(key, row);
+  }
+}

@@ -1,0 +1,122 @@
+package dev.varve.sql.storage.write;
+
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.TableRows;
+import dev.varve.sql.storage.remote.RemoteRows;
+import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.storage.row.RowCodec;
+import dev.varve.sql.syntax.Locking.Policy;
+import dev.varve.sql.syntax.Locking.Strength;
+import dev.varve.sql.txn.LockMode;
+import dev.varve.sql.txn.LockWaits;
+import dev.varve.sql.txn.WriteSet;
+import dev.varve.sql.txn.WriteSet.Node;
+import dev.varve.sql.type.Names;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Takes the locks of `FOR UPDATE` and its weaker forms on rows of one table, for one statement.
+public final class RowLocks {
+  private final StatementContext context;
+  private final SqlTransaction transaction;
+  private final TableRows rows;
+  private final Strength strength;
+  private final Policy policy;
+
+  /// The secondary keys to which foreign keys refer. A child locks those and not the row.
+  private final List<Index> referenced = new ArrayList<>(0);
+
+  /// Locks the table in `ROW SHARE` mode.
+  public RowLocks(StatementContext context, Table table, Strength strength, Policy policy) {
+    this.context = context;
+    this.strength = strength;
+    this.policy = policy;
+    transaction = context.transaction();
+    rows = transaction.rows(table, context.schema(), LockMode.ROW_SHARE);
+    if (strength == Strength.UPDATE) {
+      for (var reference : context.schema().referencesTo(table)) {
+        Index index = table.index(reference.key().parentIndexId());
+        if (!index.primary() && !referenced.contains(index)) {
+          referenced.add(index);
+        }
+      }
+    }
+  }
+
+  /// Locks a row that the statement has read. Returns false if `SKIP LOCKED` leaves it out.
+  public boolean lock(byte[] key) {
+    if (RemoteRows.isRemote(key)) {
+      return RemoteRows.of(context).lock(rows.table, key, strength, policy);
+    }
+    long before = transaction.lockCount();
+    Node node = lock(rows.writes, key, flags());
+    boolean changed = node != null && isChanged(node);
+    if (changed && transaction.hasFixedSnapshot()) {
+      throw transaction.conflict();
+    }
+    // A row that has changed was locked during this statement, so it can be skipped as well.
+    if (node == null || (changed && policy == Policy.SKIP_LOCKED) || !lockReferencedKeys(node)) {
+      transaction.unlockAfter(before);
+      return false;
+    }
+    context.noteStale(changed);
+    return true;
+  }
+
+  private int flags() {
+    return switch (strength) {
+      case KEY_SHARE -> WriteSet.REFERENCE;
+      case SHARE -> WriteSet.SHARE;
+      case NO_KEY_UPDATE -> WriteSet.WRITE;
+      case UPDATE -> WriteSet.WRITE | WriteSet.REMOVE;
+    };
+  }
+
+  private @Nullable Node lock(WriteSet set, byte[] key, int flags) {
+    if (policy == Policy.WAIT) {
+      return set.space.lock(set, key, flags);
+    }
+    Node node = set.space.tryLock(set, key, flags);
+    if (node == null && policy == Policy.NOWAIT) {
+      throw LockWaits.notAvailable("row in relation " + Names.quote(rows.table.name()));
+    }
+    return node;
+  }
+
+  /// `KEY SHARE` allows other changes than those of unique keys, so it must not count them.
+  private boolean isChanged(Node node) {
+    if (!TableRows.changed(context, node)) {
+      return false;
+    }
+    byte[] now = rows.writes.latest(node);
+    byte[] then = context.view().get(rows.table.space(), node.key);
+    if (strength != Strength.KEY_SHARE || now == null || then == null) {
+      return true;
+    }
+    Object[] newRow = RowCodec.decode(rows.table, now);
+    Object[] oldRow = RowCodec.decode(rows.table, then);
+    return rows.table.indexes().stream()
+        .anyMatch(index -> index.isKey() && TableRows.differ(oldRow, newRow, index.columns()));
+  }
+
+  private boolean lockReferencedKeys(Node node) {
+    byte[] stored = referenced.isEmpty() ? null : rows.writes.latest(node);
+    if (stored == null) {
+      return true;
+    }
+    Object[] row = RowCodec.decode(rows.table, stored);
+    for (Index index : referenced) {
+      if (!Keys.hasNull(row, index.columns())) {
+        byte[] key = Keys.of(rows.table, index, row, index.columns());
+        if (lock(rows.writes(index), key, WriteSet.REMOVE) == null) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,491 @@
+package dev.varve.sql.storage.write;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Distribution;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.shard.ShardAccess;
+import dev.varve.sql.storage.IndexKeys;
+import dev.varve.sql.storage.RowRules;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.StatementWriter;
+import dev.varve.sql.storage.TableRows;
+import dev.varve.sql.storage.remote.RemoteRows;
+import dev.varve.sql.storage.remote.RowConflict;
+import dev.varve.sql.storage.remote.RowOperation;
+import dev.varve.sql.storage.row.RowCodec;
+import dev.varve.sql.syntax.RoutineCommand.Event;
+import dev.varve.sql.syntax.RoutineCommand.Timing;
+import dev.varve.sql.txn.WriteSet;
+import dev.varve.sql.txn.WriteSet.Node;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Changes the rows of a table for one statement, and enforces every constraint.
+///
+/// Rows have a value for each column. They are completed in place, so after a call the array holds
+/// what was stored. After an exception the statement must fail.
+public final class TableWriter implements StatementWriter {
+  /// Stands for a column's default in a row.
+  public static final Object DEFAULT = Column.DEFAULT;
+
+  /// An updated row whose unique key is taken, possibly by a row that the statement has yet to
+  /// move.
+  private record Displaced(byte[] key, byte[] row) implements Backlog.Item {
+    static Displaced of(@Nullable Object[] @Nullable [] parts) {
+      @Nullable Object[] both = requireNonNull(parts[0]);
+      return new Displaced((byte[]) requireNonNull(both[0]), (byte[]) requireNonNull(both[1]));
+    }
+
+    @Override
+    public @Nullable Object[] @Nullable [] parts() {
+      return new Object[][] {{key, row}};
+    }
+  }
+
+  public final Table table;
+  public final TableRows rows;
+  private final StatementContext context;
+  private boolean skipped;
+  private @Nullable Backlog<Displaced> displaced;
+  private final @Nullable ForeignKeys foreignKeys;
+  private final @Nullable Triggers triggers;
+
+  /// Null unless other shards have rows of the table.
+  private final @Nullable RemoteRows remote;
+
+  /// Returns a statement's writer for a table.
+  public static TableWriter of(StatementContext context, Table table) {
+    return context.findWriter(table) instanceof TableWriter known
+        ? known
+        : context.addWriter(table, TableWriter::new);
+  }
+
+  private TableWriter(StatementContext context, TableRows rows) {
+    this.context = context;
+    this.rows = rows;
+    table = rows.table;
+    boolean related =
+        !table.foreignKeys().isEmpty() || !context.schema().referencesTo(table).isEmpty();
+    foreignKeys = related && enforcesKeys() ? new ForeignKeys(context, rows) : null;
+    triggers = Triggers.of(context, table.id());
+    remote = RemoteRows.of(context, table);
+  }
+
+  /// In PostgreSQL triggers enforce foreign keys, so what turns all triggers off does that too.
+  private boolean enforcesKeys() {
+    return !Triggers.isReplica(context)
+        && !context.schema().entry(table.id()).flags().contains(Entry.Flag.FOREIGN_KEYS_DISABLED);
+  }
+
+  @Override
+  public Table table() {
+    return table;
+  }
+
+  @Override
+  public boolean hasTriggers() {
+    return triggers != null;
+  }
+
+  boolean isLocal() {
+    return remote == null;
+  }
+
+  /// Returns the triggers that can fire, or null if there are none.
+  public @Nullable Triggers triggers() {
+    return triggers;
+  }
+
+  /// Returns whether each insert is complete on return, and runs nothing that could read the table.
+  /// It then makes no difference where one statement ends and the next begins.
+  public boolean insertsIndependently() {
+    return triggers == null
+        && !ForeignKeys.mayCallRoutines(context.schema().entry(table.id()))
+        && (context.transaction().deferred().isSuspended() || !checksAtStatementEnd());
+  }
+
+  private boolean checksAtStatementEnd() {
+    return table.indexes().stream().anyMatch(index -> index.deferral().deferrable())
+        || table.foreignKeys().stream()
+            .anyMatch(key -> key.deferral().deferrable() || key.parentId() == table.id());
+  }
+
+  /// Evaluates a column's default, which may take a value from its sequence.
+  public @Nullable Object defaultOf(int column) {
+    return rows.rules.defaultOf(context, rows.writes, column);
+  }
+
+  /// Fires the triggers before an insert, which may change the row. Returns false to skip it.
+  public boolean admits(@Nullable Object[] row) {
+    if (triggers == null || !triggers.hasBefore(Event.INSERT)) {
+      return true;
+    }
+    rows.rules.supply(context, rows.writes, row, RowRules.Purpose.INSERT);
+    return triggers.fire(Timing.BEFORE, Event.INSERT, null, row);
+  }
+
+  /// `node` is null for a row on another shard.
+  private boolean admits(@Nullable Node node, Object[] old, @Nullable Object @Nullable [] row) {
+    Event event = row == null ? Event.DELETE : Event.UPDATE;
+    if (triggers == null || !triggers.hasBefore(event)) {
+      return true;
+    }
+    if (row != null) {
+      rows.rules.supply(context, rows.writes, row, RowRules.Purpose.UPDATE);
+    }
+    long before = node == null ? 0 : node.lastWrite();
+    boolean admitted = triggers.fire(Timing.BEFORE, event, old, row);
+    if (admitted && node != null && node.lastWrite() != before) {
+      throw changedByRoutine();
+    }
+    return admitted;
+  }
+
+  private static SqlException changedByRoutine() {
+    return new SqlException(
+            SqlState.TRIGGERED_DATA_CHANGE_VIOLATION,
+            "a row to be changed was already modified by an operation triggered by the current"
+                + " command")
+        .withHint("Change other rows in an AFTER trigger instead of a BEFORE trigger.");
+  }
+
+  /// Returns whether a trigger skipped the last update or deletion that returned false.
+  public boolean wasSkipped() {
+    return skipped;
+  }
+
+  /// Inserts a row.
+  public void insert(@Nullable Object[] row) {
+    boolean givesNumber = complete(row);
+    int shard = place(row);
+    if (shard == ShardAccess.LOCAL) {
+      add(row, givesNumber);
+    } else {
+      requireNonNull(remote).add(shard, RowOperation.INSERT, table.id()).values(row);
+      added(row, givesNumber);
+    }
+  }
+
+  /// Fills in the defaults of a new row that a shard will insert by itself, and returns that shard.
+  public int route(@Nullable Object[] row) {
+    boolean givesNumber = rows.rules.givesNumber(row);
+    var _ = rows.rules.supply(context, rows.writes, row, RowRules.Purpose.INSERT);
+    if (givesNumber) {
+      rows.rules.follow(context, null, row);
+    }
+    return place(row);
+  }
+
+  private int place(@Nullable Object[] row) {
+    return remote == null ? ShardAccess.LOCAL : remote.place(table, row);
+  }
+
+  /// Repeats a change of a reference table on the other shards.
+  private void replicate(
+      RowOperation operation, byte @Nullable [] key, @Nullable Object @Nullable [] row) {
+    if (remote != null && Distribution.isReference(table)) {
+      remote.broadcast(
+          operation,
+          table.id(),
+          out -> {
+            if (key != null) {
+              out.bytes(key);
+            }
+            if (row != null) {
+              out.values(row);
+            }
+          });
+    }
+  }
+
+  /// Inserts a row unless it collides in one of the unique indexes `arbiters`.
+  public @Nullable RowConflict insertOrConflict(@Nullable Object[] row, List<Index> arbiters) {
+    long lastId = context.generatedId();
+    boolean givesNumber = complete(row);
+    int shard = place(row);
+    if (shard != ShardAccess.LOCAL) {
+      RowConflict conflict = requireNonNull(remote).insertOrConflict(shard, table, row, arbiters);
+      var _ = addedIf(conflict == null, row, givesNumber, lastId);
+      return conflict;
+    }
+    for (Index index : arbiters) {
+      byte[] owner = rows.owner(context, rows.rules.keys(index), row);
+      if (owner != null) {
+        context.generatedId(lastId);
+        Node node = rows.lock(context, rows.writes, owner);
+        return new RowConflict(owner, requireNonNull(read(node)), isWritten(node));
+      }
+    }
+    add(row, givesNumber);
+    return null;
+  }
+
+  /// Inserts a row and returns true, unless it collides in one of the indexes. A collision leaves
+  /// no lock behind, and waits only for a transaction that inserts or deletes the key.
+  public boolean insertUnlessPresent(@Nullable Object[] row, List<Index> arbiters) {
+    long lastId = context.generatedId();
+    boolean givesNumber = complete(row);
+    int shard = place(row);
+    if (shard != ShardAccess.LOCAL) {
+      return addedIf(
+          requireNonNull(remote).insertUnlessPresent(shard, table, row, arbiters),
+          row,
+          givesNumber,
+          lastId);
+    }
+    long locks = context.transaction().lockCount();
+    for (Index index : arbiters) {
+      IndexKeys keys = rows.rules.keys(index);
+      if (rows.isCommitted(context, keys, row) || rows.owner(context, keys, row) != null) {
+        context.generatedId(lastId);
+        context.transaction().unlockAfter(locks);
+        return false;
+      }
+    }
+    add(row, givesNumber);
+    return true;
+  }
+
+  /// Completes a new row, and returns whether it came with a value for a serial column.
+  private boolean complete(@Nullable Object[] row) {
+    boolean givesNumber = rows.rules.givesNumber(row);
+    rows.rules.complete(context, rows.writes, row, RowRules.Purpose.INSERT);
+    return givesNumber;
+  }
+
+  private void add(@Nullable Object[] row, boolean givesNumber) {
+    rows.add(context, rows.key(row, null), row, false);
+    if (foreignKeys != null) {
+      foreignKeys.requireParents(null, row, false);
+    }
+    replicate(RowOperation.INSERT, null, row);
+    added(row, givesNumber);
+  }
+
+  private boolean addedIf(
+      boolean inserted, @Nullable Object[] row, boolean givesNumber, long lastId) {
+    if (inserted) {
+      added(row, givesNumber);
+    } else {
+      context.generatedId(lastId);
+    }
+    return inserted;
+  }
+
+  private void added(@Nullable Object[] row, boolean givesNumber) {
+    if (givesNumber) {
+      rows.rules.follow(context, null, row);
+    }
+    if (triggers != null) {
+      triggers.changed(Event.INSERT, null, row);
+    }
+    report(row);
+  }
+
+  /// Replaces a row that the statement has read. Returns false if it already changed that row.
+  public boolean update(byte[] key, @Nullable Object[] row) {
+    if (RemoteRows.isRemote(key)) {
+      return changeRemote(key, row);
+    }
+    Node node = claim(key, WriteSet.WRITE);
+    if (node == null) {
+      return false;
+    }
+    skipped = !change(node, requireNonNull(read(node)), row);
+    if (!skipped) {
+      report(row);
+    }
+    return !skipped;
+  }
+
+  /// Updates a row on another shard, or deletes it if `row` is null.
+  private boolean changeRemote(byte[] key, @Nullable Object @Nullable [] row) {
+    RemoteRows shards = requireNonNull(remote);
+    Object[] old = shards.claim(table, key, WriteSet.WRITE | (row == null ? WriteSet.REMOVE : 0));
+    skipped = false;
+    if (old == null || context.isStale()) {
+      return false;
+    }
+    skipped = !admits(null, old, row);
+    if (skipped) {
+      return false;
+    }
+    if (row != null) {
+      rows.rules.complete(context, rows.writes, row, RowRules.Purpose.UPDATE);
+      RowRules.requireSameSlot(table, old, table, row);
+      rows.rules.follow(context, old, row);
+      report(row);
+    }
+    shards.change(table, key, row);
+    if (triggers != null) {
+      triggers.changed(row == null ? Event.DELETE : Event.UPDATE, old, row);
+    }
+    return true;
+  }
+
+  /// Returns the key of the row that was inserted or updated last.
+  public byte @Nullable [] lastKey() {
+    return rows.lastKey();
+  }
+
+  /// Deletes a row that the statement has read. Returns false if it already changed that row.
+  public boolean delete(byte[] key) {
+    if (RemoteRows.isRemote(key)) {
+      return changeRemote(key, null);
+    }
+    Node node = claim(key, WriteSet.WRITE | WriteSet.REMOVE);
+    if (node == null) {
+      return false;
+    }
+    skipped =
+        !remove(
+            node,
+            foreignKeys == null && triggers == null && rows.secondary.length == 0
+                ? new Object[0]
+                : requireNonNull(read(node)));
+    return !skipped;
+  }
+
+  /// Locks a row that the statement is going to delete.
+  public void lock(byte[] key) {
+    claim(key, WriteSet.WRITE | WriteSet.REMOVE);
+  }
+
+  public @Nullable Node claim(byte[] key, int locks) {
+    Node node = rows.lock(context, rows.writes, key, locks);
+    context.noteStale(
+        context.isStale()
+            || (!context.transaction().hasFixedSnapshot() && TableRows.changed(context, node)));
+    skipped = false;
+    if (!context.isStale()) {
+      requireUnchangedByRoutines(node);
+    }
+    return context.isStale() || isWritten(node) ? null : node;
+  }
+
+  public void requireUnchangedByRoutines(Node node) {
+    WriteSet.Version version = node.version();
+    if (version != null && context.ran(version.statement())) {
+      throw changedByRoutine();
+    }
+  }
+
+  private boolean isWritten(Node node) {
+    WriteSet.Version version = node.version();
+    if (version == null && node.set.appended != null) {
+      version = node.set.appended.version(node.key, Integer.MAX_VALUE);
+    }
+    return version != null && version.statement() >= context.statement();
+  }
+
+  private void report(@Nullable Object[] row) {
+    context.report(table, row);
+  }
+
+  public Object @Nullable [] read(Node node) {
+    byte[] stored = rows.writes.latest(node);
+    if (stored == null) {
+      return null;
+    }
+    Object[] row = RowCodec.decode(table, stored);
+    rows.rules.computeVirtual(context, row);
+    return row;
+  }
+
+  public boolean remove(Node node, Object[] old) {
+    if (!admits(node, old, null)) {
+      return false;
+    }
+    if (foreignKeys != null) {
+      foreignKeys.removeKeys(old, null);
+    }
+    rows.remove(context, node, old, false);
+    replicate(RowOperation.DELETE, node.key, null);
+    if (triggers != null) {
+      triggers.changed(Event.DELETE, old, null);
+    }
+    return true;
+  }
+
+  public boolean change(Node node, Object[] old, @Nullable Object[] row) {
+    if (!admits(node, old, row)) {
+      return false;
+    }
+    rows.rules.complete(context, rows.writes, row, RowRules.Purpose.UPDATE);
+
+    RowRules.requireSameSlot(table, old, table, row);
+    replicate(RowOperation.UPDATE, node.key, row);
+    boolean moves =
+        table.series() != null && TableRows.differ(old, row, List.of(table.timeColumn()));
+    for (IndexKeys keys : rows.rules.immediateKeys) {
+      moves |= keys.differ(context, old, row);
+    }
+    if (moves) {
+      move(node, old, row);
+    } else {
+      rows.replace(context, node, old, row);
+    }
+
+    if (foreignKeys != null) {
+      foreignKeys.requireParents(old, row, moves);
+    }
+    rows.rules.follow(context, old, row);
+    if (triggers != null) {
+      triggers.changed(Event.UPDATE, old, row);
+    }
+    return true;
+  }
+
+  private void move(Node node, Object[] old, @Nullable Object[] row) {
+    if (foreignKeys != null) {
+      foreignKeys.removeKeys(old, row);
+    }
+    rows.remove(context, node, old, true);
+    byte[] key = rows.key(row, node.key);
+    if (Stream.of(rows.rules.immediateKeys)
+        .anyMatch(keys -> rows.owner(context, keys, row) != null)) {
+      if (displaced == null) {
+        displaced = new Backlog<>(context.transaction(), Displaced::of);
+      }
+      displaced.add(new Displaced(key, new RowCodec().encode(table, row)));
+    } else {
+      rows.add(context, key, row, false);
+    }
+  }
+
+  void placeDisplaced() {
+    if (displaced != null) {
+      try (Backlog<Displaced> waiting = displaced) {
+        displaced = null;
+        waiting.forEach(
+            next -> rows.add(context, next.key(), RowCodec.decode(table, next.row()), false));
+      }
+    }
+  }
+
+  @Override
+  public boolean hasDeferred() {
+    return displaced != null || (foreignKeys != null && foreignKeys.hasWork());
+  }
+
+  /// Returns whether the deferred work may have produced more.
+  @Override
+  public boolean runDeferred() {
+    placeDisplaced();
+    return foreignKeys != null && foreignKeys.runActions();
+  }
+
+  @Override
+  public void checkDeferred() {
+    if (foreignKeys != null) {
+      foreignKeys.check();
+    }
+  }
+}

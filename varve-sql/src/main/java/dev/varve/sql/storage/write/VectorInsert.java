@@ -1,0 +1,191 @@
+package dev.varve.sql.storage.write;
+
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.TableRows;
+import dev.varve.sql.storage.ZoneLags;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.Decimals;
+import dev.varve.sql.type.Dictionary;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlType;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Appends whole vectors to a column table or time series, without forming rows. It applies only if
+/// types and `NOT NULL` are all that must be checked.
+///
+/// @threads one at a time
+public final class VectorInsert {
+  private final StatementContext context;
+  private final TableRows rows;
+  private final Table table;
+
+  /// For each column the position of its vector, or -1 if it is null.
+  private final int[] sources;
+
+  private final @Nullable ColumnVector[] converted;
+
+  private VectorInsert(StatementContext context, TableRows rows, int[] sources) {
+    this.context = context;
+    this.rows = rows;
+    this.sources = sources;
+    table = rows.table;
+    converted = new ColumnVector[sources.length];
+  }
+
+  /// Returns null if the table needs its rows one by one.
+  ///
+  /// @param ordinals the column that each of the given vectors fills
+  public static @Nullable VectorInsert of(
+      StatementContext context, Table table, List<Integer> ordinals) {
+    if (!table.space().columnar()
+        || !table.indexes().isEmpty()
+        || !table.checks().isEmpty()
+        || !table.foreignKeys().isEmpty()
+        || context.reportsRows()) {
+      return null;
+    }
+    int[] sources = new int[table.columns().size()];
+    for (int i = 0; i < sources.length; i++) {
+      Column column = table.columns().get(i);
+      sources[i] = ordinals.indexOf(i);
+      if (column.generatedSql() != null
+          || column.autoIncrement()
+          || column.sequenceId() != 0
+          || column.type().domain() != null
+          || (sources[i] < 0 && (column.defaultSql() != null || column.rejectsNull()))) {
+        return null;
+      }
+    }
+    TableWriter writer = TableWriter.of(context, table);
+    return writer.isLocal()
+            && writer.triggers() == null
+            && writer.rows.watcher == null
+            && writer.rows.mayAppend()
+        ? new VectorInsert(context, writer.rows, sources)
+        : null;
+  }
+
+  /// Inserts the first rows of the vectors. Returns false, and changes nothing, if they must be
+  /// inserted one by one: one of them is invalid, or they are not in order of time.
+  ///
+  /// @param following how many more rows are likely to come
+  public boolean insert(ColumnVector[] given, int count, int following) {
+    ColumnVector[] columns = new ColumnVector[sources.length];
+    try {
+      for (int i = 0; i < columns.length; i++) {
+        columns[i] = sources[i] < 0 ? nulls(i, count) : conform(i, given[sources[i]], count);
+        if (table.columns().get(i).rejectsNull() && hasNull(columns[i], count)) {
+          return false;
+        }
+      }
+    } catch (SqlException _) {
+      return false;
+    }
+    if (ZoneLags.apply(table)) {
+      context.transaction().session().zoneLags.note(table, context.zone());
+    }
+    return rows.append(columns, count, following);
+  }
+
+  private static boolean hasNull(ColumnVector vector, int count) {
+    for (int row = 0; vector.hasNulls && row < count; row++) {
+      if (vector.nulls[row]) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private ColumnVector scratch(int column, int count) {
+    ColumnVector vector = converted[column];
+    if (vector == null || vector.capacity() < count) {
+      vector = new ColumnVector(table.columns().get(column).type(), count);
+      converted[column] = vector;
+    }
+    vector.clear();
+    return vector;
+  }
+
+  private ColumnVector nulls(int column, int count) {
+    ColumnVector vector = scratch(column, count);
+    Arrays.fill(vector.nulls, true);
+    vector.hasNulls = true;
+    return vector;
+  }
+
+  private ColumnVector conform(int column, ColumnVector given, int count) {
+    SqlType type = table.columns().get(column).type();
+    if (fits(given, count, type)) {
+      return given;
+    }
+    ColumnVector vector = scratch(column, count);
+    for (int row = 0; row < count; row++) {
+      vector.set(row, Casts.assign(given.get(row), type, context));
+    }
+    return vector;
+  }
+
+  /// Returns whether the values need no conversion. Throws if a number is out of range.
+  private boolean fits(ColumnVector given, int count, SqlType type) {
+    SqlType from = given.type;
+    if (given.layout != type.layout()) {
+      return false;
+    }
+    boolean same = from.definition() == type.definition();
+    if ((from.isInteger() && type.isInteger() && (same || isSigned(from, type)))
+        || (same && type.kind() == SqlType.Kind.DECIMAL && from.scale() == type.scale())) {
+      return given.layout == SqlType.Layout.LONG && extremesFit(given, count, type);
+    }
+    if (same && type.definition() == SqlType.TEXT.definition()) {
+      return type.precision() == 0 || isShort(given, count, type.precision());
+    }
+    return from.equals(type)
+        && type.equals(type.unconstrained())
+        && type.kind() != SqlType.Kind.REAL;
+  }
+
+  private static boolean isSigned(SqlType a, SqlType b) {
+    List<SqlType> signed = List.of(SqlType.SMALLINT, SqlType.INTEGER, SqlType.BIGINT);
+    return signed.contains(a) && signed.contains(b);
+  }
+
+  private boolean extremesFit(ColumnVector given, int count, SqlType type) {
+    long min = extreme(given, count, 0);
+    long max = extreme(given, count, -1);
+    var _ = Casts.assign(type.fromLong(min), type, context);
+    var _ = Casts.assign(type.fromLong(max), type, context);
+    // A NaN would hide the greatest number.
+    return max != Decimals.UNBOXED_NAN;
+  }
+
+  /// Returns the least of the numbers and zero, or the greatest if `flip` is -1.
+  private static long extreme(ColumnVector given, int count, long flip) {
+    long least = flip;
+    for (int row = 0; row < count; row++) {
+      least = Math.min(least, (given.hasNulls && given.nulls[row] ? 0 : given.longs[row]) ^ flip);
+    }
+    return least ^ flip;
+  }
+
+  private static boolean isShort(ColumnVector given, int count, int length) {
+    Dictionary entries = given.dictionary;
+    for (int row = 0; row < count; row++) {
+      if (given.nulls[row]) {
+        continue;
+      }
+      int code = entries == null ? 0 : given.codes[row];
+      if ((entries == null
+              || entries.utf8() == null
+              || entries.offset(code + 1) - entries.offset(code) > length)
+          && ((String) given.object(row)).length() > length) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,46 @@
+package dev.varve.sql.storage.shard;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.varve.Varve;
+import dev.varve.format.FormatPage;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.Store;
+import dev.varve.kv.UsageException;
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.storage.Storage;
+import dev.varve.sql.storage.remote.SlotMap;
+import java.util.BitSet;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// The stored records of distributed tables match their format page.
+class ShardFormatTest {
+  private final FormatPage page = FormatPage.read("sql-shards");
+
+  @Test
+  void a_slot_map() {
+    BitSet slots = new BitSet();
+    slots.set(0, 256);
+    byte[] encoded = SlotMap.INITIAL.moving(slots, 3).encoded;
+    page.require("map", encoded);
+    SlotMap read = SlotMap.decode(encoded);
+    assertEquals(List.of(3, 0), List.of(read.shardOf(255), read.shardOf(256)));
+    encoded[0] = 2;
+    assertThrows(UsageException.class, () -> SlotMap.decode(encoded));
+  }
+
+  @Test
+  void an_intent() {
+    try (Store store = Varve.inMemory()) {
+      Storage storage = () -> store;
+      Keyspace rows = storage.keyspace("lsm");
+      WriteBatch batch =
+          new WriteBatch()
+              .put(rows, new byte[] {'a'}, new byte[] {'b'})
+              .delete(rows, new byte[] {'c'});
+      page.require("intent", Intents.encode(7, 9, batch));
+    }
+  }
+}

@@ -1,0 +1,336 @@
+package dev.varve.sql.storage.shard;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.varve.Varve;
+import dev.varve.kv.DiskFullException;
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.Store;
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.session.Database;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.session.ShardRecovery;
+import dev.varve.sql.shard.ShardLink;
+import dev.varve.sql.storage.Storage;
+import dev.varve.sql.storage.TableVerifier;
+import dev.varve.sql.type.HashSlots;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/// A coordinator and data shards in one process, on in-memory stores and without a network.
+///
+/// The slots start evenly spread over all shards, including shard 0.
+public final class TestShards implements AutoCloseable {
+  /// Counts the requests to data shards.
+  public final AtomicLong messages = new AtomicLong();
+
+  /// Counts the requests that found no leader.
+  public final AtomicLong refusals = new AtomicLong();
+
+  /// Receives the shard and the name of each step of the protocol.
+  public volatile BiConsumer<Integer, String> onStep = (_, _) -> {};
+
+  /// Decides, by shard, whether a reply is lost.
+  public volatile IntPredicate losesReply = _ -> false;
+
+  /// Decides, by shard, whether a request finds no leader although there is one.
+  public volatile IntPredicate losesRoute = _ -> false;
+
+  /// A shard has no disk space for a larger batch in two phases.
+  public volatile long batchBytesMax = Long.MAX_VALUE;
+
+  private final ExecutorService workers = Executors.newCachedThreadPool();
+  private final List<Store> stores = new ArrayList<>();
+  private final Map<Integer, Leader> leaders = new ConcurrentHashMap<>();
+  private final AtomicIntegerArray layout = new AtomicIntegerArray(HashSlots.COUNT);
+  private final Set<Integer> leaving = ConcurrentHashMap.newKeySet();
+
+  /// Starts shard 0 and `count - 1` data shards.
+  public TestShards(int count) {
+    this(count, Varve::inMemory);
+  }
+
+  /// Like [#TestShards(int)], on other stores.
+  public TestShards(int count, Supplier<Store> newStore) {
+    for (int shard = 0; shard < count; shard++) {
+      stores.add(newStore.get());
+      elect(shard);
+    }
+    for (int slot = 0; slot < HashSlots.COUNT; slot++) {
+      layout.set(slot, slot * count / HashSlots.COUNT);
+    }
+    follow();
+  }
+
+  /// Returns the coordinator's database.
+  public Database coordinator() {
+    return database(0);
+  }
+
+  /// Opens a session on the coordinator.
+  public Session session() {
+    return coordinator().session();
+  }
+
+  /// Verifies the tables of a shard, and returns the number of their rows there.
+  public long rows(int shard) {
+    if (shard != 0) {
+      leaders.get(shard).host.store.awaitCommitLock();
+    }
+    TableVerifier.Report report = database(shard).verify();
+    assertEquals(List.of(), report.problems());
+    return report.rows();
+  }
+
+  /// Returns a shard's database.
+  public Database database(int shard) {
+    return leaders.get(shard).database;
+  }
+
+  /// Returns the shard that the layout gives a slot.
+  public int shardOf(int slot) {
+    return layout.get(slot);
+  }
+
+  /// Moves the slots from `first` to `last`, with their rows.
+  public void move(int first, int last, int shard) {
+    IntStream.rangeClosed(first, last).forEach(slot -> layout.set(slot, shard));
+    follow();
+  }
+
+  /// Takes the tables from a shard that has no slots.
+  public void dismiss(int shard) {
+    leaving.add(shard);
+    follow();
+    leaving.remove(shard);
+  }
+
+  private void follow() {
+    for (int failures = 0; ; ) {
+      try {
+        if (coordinator().mover().step() < 0) {
+          return;
+        }
+        failures = 0;
+      } catch (SqlException e) {
+        if (++failures == 20 || !e.code().matches("40...|53100|55P03|57P01")) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /// Ends a leader's term at once, as a crash would. It may be called from [#onStep].
+  public void depose(int shard) {
+    leaders.get(shard).resign();
+  }
+
+  /// Replaces a shard's leader by one that knows only what is stored.
+  public void elect(int shard) {
+    Leader old = leaders.get(shard);
+    if (old != null) {
+      old.close();
+    }
+    leaders.put(shard, new Leader(shard).open());
+  }
+
+  /// Returns copies of all shards, which the caller closes. No commit may be under way.
+  public List<Store> backUp() {
+    leaders.values().stream()
+        .filter(each -> each.host != null)
+        .forEach(each -> each.host.store.awaitCommitLock());
+    return stores.stream().map(TestShards::copy).toList();
+  }
+
+  private static Store copy(Store source) {
+    Store copy = Varve.inMemory();
+    Storage target = () -> copy;
+    source
+        .layerKeyspaces(Storage.LAYER)
+        .forEach(
+            (name, keyspace) ->
+                keyspace
+                    .entries(KeyRange.all(), Integer.MAX_VALUE)
+                    .forEach(entry -> target.keyspace(name).put(entry.key(), entry.value())));
+    return copy;
+  }
+
+  private static void lend(Store source, Consumer<Store> action) {
+    try (Store copy = copy(source)) {
+      action.accept(copy);
+    }
+  }
+
+  /// Restores one data shard from the result of [#backUp], and returns the losses.
+  public List<String> restore(int shard, List<Store> backup) {
+    return recover(shard, backup.get(shard), (other, action) -> lend(backup.get(other), action));
+  }
+
+  /// Replaces a data shard by an outdated replica, and returns the losses.
+  public List<String> force(int shard, Store survivor) {
+    return recover(shard, survivor, null);
+  }
+
+  private List<String> recover(int shard, Store old, ShardRecovery.Backup backup) {
+    leaders.remove(shard).close();
+    stores.set(shard, copy(old)).close();
+    List<String> losses =
+        new ShardRecovery(stores.get(shard), shard, TestShards::lend).run(stores.get(0), backup);
+    elect(shard);
+    return losses;
+  }
+
+  /// Returns the number of branches that hold locks on a data shard.
+  public int writers(int shard) {
+    return leaders.get(shard).host.store.writers.get();
+  }
+
+  /// Makes the data shards ask about their silent branches.
+  public void sweep() {
+    leaders.values().stream().filter(each -> each.host != null).forEach(each -> each.host.sweep());
+  }
+
+  @Override
+  public void close() {
+    leaders.values().forEach(Leader::close);
+    workers.close();
+    stores.forEach(Store::close);
+  }
+
+  private final class Leader implements Storage, ShardLink {
+    private final int shard;
+    private Database database;
+    private ShardHost host;
+    private volatile boolean ended;
+
+    Leader(int shard) {
+      this.shard = shard;
+    }
+
+    Leader open() {
+      if (shard != 0) {
+        ShardHost.recover(this);
+      }
+      database = Database.through(this);
+      host = shard == 0 ? null : database.hostShard();
+      return this;
+    }
+
+    void close() {
+      resign();
+      if (host != null) {
+        host.close();
+      }
+      database.close();
+    }
+
+    @Override
+    public Store store() {
+      return stores.get(shard);
+    }
+
+    @Override
+    public ShardLink link() {
+      return this;
+    }
+
+    @Override
+    public boolean isLocal() {
+      return false;
+    }
+
+    @Override
+    public synchronized CompletableFuture<Void> commit(WriteBatch batch, boolean alone) {
+      confirmReads();
+      return Storage.super.commit(batch, true);
+    }
+
+    @Override
+    public int shard() {
+      return shard;
+    }
+
+    @Override
+    public CompletableFuture<byte[]> send(int to, byte[] request) {
+      Leader other = leaders.get(to);
+      if (ended || other == null || other.ended || losesRoute.test(to)) {
+        refusals.incrementAndGet();
+        return CompletableFuture.completedFuture(new byte[0]);
+      }
+      if (to == 0) {
+        return CompletableFuture.supplyAsync(
+            () -> other.database.coordinator().answer(request), workers);
+      }
+      messages.incrementAndGet();
+      return other
+          .host
+          .answer(request)
+          .thenCompose(
+              reply ->
+                  other.ended || losesReply.test(to)
+                      ? CompletableFuture.failedFuture(new IOException("no reply"))
+                      : CompletableFuture.completedFuture(reply));
+    }
+
+    @Override
+    public boolean isCurrent() {
+      return !ended;
+    }
+
+    @Override
+    public void confirmReads() {
+      if (ended) {
+        throw new SqlException(SqlState.ADMIN_SHUTDOWN, "this node is no longer the leader");
+      }
+    }
+
+    @Override
+    public void check(WriteBatch batch) {
+      if (batch.byteSize() > batchBytesMax) {
+        throw new DiskFullException("the shard is full", new IOException("low disk space"));
+      }
+    }
+
+    @Override
+    public synchronized void resign() {
+      ended = true;
+    }
+
+    @Override
+    public Executor workers() {
+      return workers;
+    }
+
+    @Override
+    public int plannedShard(int slot) {
+      return layout.get(slot);
+    }
+
+    @Override
+    public boolean isLeaving(int other) {
+      return leaving.contains(other);
+    }
+
+    @Override
+    public void reached(String step) {
+      onStep.accept(shard, step);
+    }
+  }
+}
