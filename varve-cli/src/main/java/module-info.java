@@ -13,6 +13,30 @@ module dev.varve.cli {
 
   opens dev.varve.cli to
       info.picocli;
+  opens dev.varve.cli.backup to
+      info.picocli;
+  opens dev.varve.cli.bench to
+      info.picocli;
+  opens dev.varve.cli.cluster to
+      info.picocli;
+  opens dev.varve.cli.command to
+      info.picocli;
+  opens dev.varve.cli.query to
+      info.picocli;
+  opens dev.varve.cli.diagnosis to
+      info.picocli;
+  opens dev.varve.cli.encryption to
+      info.picocli;
+  opens dev.varve.cli.maintenance to
+      info.picocli;
+  opens dev.varve.cli.plugin to
+      info.picocli;
+  opens dev.varve.cli.quickstart to
+      info.picocli;
+  opens dev.varve.cli.server to
+      info.picocli;
+  opens dev.varve.cli.transfer to
+      info.picocli;
 
   uses dev.varve.kv.ImportFormat;
 }

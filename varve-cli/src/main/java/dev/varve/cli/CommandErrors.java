@@ -1,5 +1,8 @@
 package dev.varve.cli;
 
+import dev.varve.cli.command.AbsentException;
+import dev.varve.cli.command.ExitCode;
+import dev.varve.cli.command.VarveCommand;
 import dev.varve.cli.text.Nearest;
 import dev.varve.kv.StoreLockedException;
 import dev.varve.kv.VarveException;
@@ -76,7 +79,7 @@ final class CommandErrors {
           case VarveException e -> said(e, ExitCode.of(e));
           case SqlException e -> {
             root.console().error(e.reasonAndDetail());
-            yield SqlCommand.exitCode(e.state());
+            yield ExitCode.of(e.state());
           }
           case AbsentException e -> said(e, ExitCode.DIFFERS);
           case CancellationException e -> {

@@ -1,5 +1,7 @@
 package dev.varve.cli;
 
+import dev.varve.cli.command.ExitCode;
+import dev.varve.cli.command.VarveCommand;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

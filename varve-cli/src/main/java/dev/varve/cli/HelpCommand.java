@@ -1,5 +1,7 @@
 package dev.varve.cli;
 
+import dev.varve.cli.command.ExitCode;
+import dev.varve.cli.command.VarveCommand;
 import dev.varve.cli.text.Nearest;
 import dev.varve.kv.UsageException;
 import java.util.List;

@@ -1,8 +1,12 @@
 package dev.varve.cli;
 
+import dev.varve.cli.command.ExitCode;
+import dev.varve.cli.command.SharedAccess;
+import dev.varve.cli.command.VarveCommand;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Interruption;
 import dev.varve.cli.console.Streams;
+import dev.varve.cli.plugin.PluginJars;
 import dev.varve.kv.UsageException;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;

@@ -1,6 +1,12 @@
 package dev.varve.cli;
 
+import dev.varve.cli.command.AbsentException;
+import dev.varve.cli.command.ExitCode;
+import dev.varve.cli.command.KeyspaceChoice;
+import dev.varve.cli.command.SharedAccess;
+import dev.varve.cli.command.VarveCommand;
 import dev.varve.cli.console.Console;
+import dev.varve.cli.quickstart.WriterCommand;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.UsageException;
 import java.io.BufferedReader;
@@ -113,7 +119,7 @@ final class Shell {
     if (current == null
         || given
         || command == null
-        || command.getCommand() instanceof DropCommand
+        || command.getCommandName().equals("drop")
         || !command.getCommandSpec().optionsMap().containsKey("-k")) {
       return words;
     }

@@ -1,5 +1,8 @@
 package dev.varve.cli;
 
+import dev.varve.cli.command.SharedAccess;
+import dev.varve.cli.command.StoreAccess;
+import dev.varve.cli.command.VarveCommand;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

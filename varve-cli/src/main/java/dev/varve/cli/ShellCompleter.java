@@ -1,5 +1,6 @@
 package dev.varve.cli;
 
+import dev.varve.cli.command.VarveCommand;
 import dev.varve.cli.console.Console;
 import dev.varve.kv.Durability;
 import dev.varve.kv.EngineKind;

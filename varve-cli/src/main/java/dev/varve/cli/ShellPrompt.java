@@ -1,5 +1,6 @@
 package dev.varve.cli;
 
+import dev.varve.cli.command.ExitCode;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.text.Amounts;
 import dev.varve.cli.text.Escapes;

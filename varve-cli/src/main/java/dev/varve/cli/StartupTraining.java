@@ -1,5 +1,6 @@
 package dev.varve.cli;
 
+import dev.varve.cli.command.ExitCode;
 import dev.varve.cli.console.Interruption;
 import dev.varve.cli.console.Streams;
 import dev.varve.cli.console.TemporaryDirectory;

@@ -1,60 +1,47 @@
 package dev.varve.cli;
 
+import dev.varve.cli.backup.BackupCommands;
+import dev.varve.cli.bench.BenchCommand;
+import dev.varve.cli.cluster.ClusterCommands;
+import dev.varve.cli.command.Subcommand;
+import dev.varve.cli.command.VarveCommand;
+import dev.varve.cli.diagnosis.DiagnosisCommands;
+import dev.varve.cli.encryption.EncryptionCommands;
+import dev.varve.cli.maintenance.MaintenanceCommands;
+import dev.varve.cli.plugin.PluginsCommand;
+import dev.varve.cli.query.QueryCommands;
+import dev.varve.cli.quickstart.QuickstartCommand;
+import dev.varve.cli.quickstart.WriterCommand;
+import dev.varve.cli.server.ServerCommands;
+import dev.varve.cli.transfer.TransferCommands;
 import java.util.List;
-import java.util.function.Function;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// The table of subcommands, in the order that help lists them.
 final class Subcommands {
   private static final List<Subcommand> ALL =
-      List.of(
-          new Subcommand("quickstart", QuickstartCommand::new),
-          new Subcommand("put", PutCommand::new),
-          new Subcommand("get", GetCommand::new),
-          new Subcommand("delete", DeleteCommand::new),
-          new Subcommand("scan", ScanCommand::new),
-          new Subcommand("count", CountCommand::new),
-          new Subcommand("sql", SqlCommand::new),
-          new Subcommand("load", LoadCommand::new),
-          new Subcommand("dump", DumpCommand::new),
-          new Subcommand("changes", ChangesCommand::new),
-          new Subcommand("consumers", ConsumersCommand::new),
-          new Subcommand("export", ExportCommand::new),
-          new Subcommand("import", ImportCommand::new),
-          new Subcommand("checkpoint", CheckpointCommand::new),
-          new Subcommand("backup", BackupCommand::new),
-          new Subcommand("backups", BackupsCommand::new),
-          new Subcommand("restore", RestoreCommand::new),
-          new Subcommand("prune", PruneCommand::new),
-          new Subcommand("keyspaces", KeyspacesCommand::new),
-          new Subcommand("drop", DropCommand::new),
-          new Subcommand("compact", CompactCommand::new),
-          new Subcommand("options", OptionsCommand::new),
-          new Subcommand("switch", SwitchCommand::new),
-          new Subcommand("prepared", PreparedCommand::new),
-          new Subcommand("snapshots", SnapshotsCommand::new),
-          new Subcommand("stats", StatsCommand::new),
-          new Subcommand("doctor", DoctorCommand::new),
-          new Subcommand("verify", VerifyCommand::new),
-          new Subcommand("inspect", InspectCommand::new),
-          new Subcommand("salvage", SalvageCommand::new),
-          new Subcommand("keygen", KeygenCommand::new),
-          new Subcommand("encrypt", EncryptCommand::new),
-          new Subcommand("rotate-key", RotateKeyCommand::new),
-          new Subcommand("shell", ShellCommand::new),
-          new Subcommand("serve", ServeCommand::new),
-          new Subcommand("sync", SyncCommand::new),
-          new Subcommand("cluster", ClusterCommand::new),
-          new Subcommand("plugins", PluginsCommand::new),
-          new Subcommand("site", SiteCommand::new),
-          new Subcommand("bench", BenchCommand::new),
-          new Subcommand(WriterCommand.NAME, WriterCommand::new),
-          new Subcommand("completion", CompletionCommand::new),
-          new Subcommand("version", VersionCommand::new),
-          new Subcommand("help", HelpCommand::new));
-
-  private record Subcommand(String name, Function<VarveCommand, Object> factory) {}
+      Stream.of(
+              List.of(new Subcommand("quickstart", QuickstartCommand::new)),
+              QueryCommands.ALL,
+              TransferCommands.ALL,
+              BackupCommands.ALL,
+              MaintenanceCommands.ALL,
+              DiagnosisCommands.ALL,
+              EncryptionCommands.ALL,
+              List.of(new Subcommand("shell", ShellCommand::new)),
+              ServerCommands.ALL,
+              ClusterCommands.ALL,
+              List.of(
+                  new Subcommand("plugins", PluginsCommand::new),
+                  new Subcommand("bench", BenchCommand::new),
+                  new Subcommand(WriterCommand.NAME, WriterCommand::new),
+                  new Subcommand("completion", CompletionCommand::new),
+                  new Subcommand("version", VersionCommand::new),
+                  new Subcommand("help", HelpCommand::new)))
+          .flatMap(List::stream)
+          .toList();
 
   private Subcommands() {}
 

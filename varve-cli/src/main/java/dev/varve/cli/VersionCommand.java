@@ -1,5 +1,8 @@
 package dev.varve.cli;
 
+import dev.varve.cli.command.ExitCode;
+import dev.varve.cli.command.VarveCommand;
+import dev.varve.cli.command.VersionText;
 import dev.varve.cli.console.JsonLine;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -1,4 +1,4 @@
-/// The `varve` command: its entry point, its options, and one class for each subcommand.
+/// The `varve` command: its entry point, the table of subcommands, help and the shell.
 @NullMarked
 package dev.varve.cli;
 

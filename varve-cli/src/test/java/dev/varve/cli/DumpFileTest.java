@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
+import dev.varve.cli.command.ExitCode;
 import dev.varve.kv.Store;
 import dev.varve.server.VarveServer;
 import dev.varve.server.config.ServerConfig;

@@ -7,13 +7,13 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Ports for servers that cannot take port 0.
-final class FreePorts {
+public final class FreePorts {
   private static final AtomicInteger LAST = new AtomicInteger(new Random().nextInt(16_100, 19_000));
 
   private FreePorts() {}
 
   /// Returns a port below the ephemeral range, so that no client takes it first.
-  static int next() {
+  public static int next() {
     try (ServerSocket socket =
         new ServerSocket(LAST.incrementAndGet(), 1, InetAddress.getLoopbackAddress())) {
       return socket.getLocalPort();

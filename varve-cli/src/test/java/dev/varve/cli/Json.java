@@ -9,11 +9,11 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 /// Checks JSON.
-final class Json {
+public final class Json {
   private Json() {}
 
   /** The line is one JSON object and nothing else. */
-  static void check(String line) {
+  public static void check(String line) {
     try (JsonParser parser = new JsonFactory().createParser(ObjectReadContext.empty(), line)) {
       assertEquals(JsonToken.START_OBJECT, parser.nextToken(), line);
       parser.skipChildren();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
+import dev.varve.cli.command.SharedAccess;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Interruption;
 import dev.varve.cli.console.Streams;
@@ -16,10 +17,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /// Runs commands on one store in memory, as the shell does.
-final class Loads implements AutoCloseable {
-  final Store store = Varve.inMemory();
+public final class Loads implements AutoCloseable {
+  public final Store store = Varve.inMemory();
 
-  Ran run(byte[] input, String... arguments) {
+  public Ran run(byte[] input, String... arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     Streams streams =
@@ -29,39 +30,39 @@ final class Loads implements AutoCloseable {
     return new Ran(code, out.toByteArray(), err.toString(UTF_8));
   }
 
-  Ran run(String... arguments) {
+  public Ran run(String... arguments) {
     return run(new byte[0], arguments);
   }
 
   /// Loads standard input into the table `t`.
-  Ran load(String format, byte[] input, String... options) {
+  public Ran load(String format, byte[] input, String... options) {
     return run(
         input,
         Stream.concat(Stream.of("load", "-", "--table=t", "--format", format), Stream.of(options))
             .toArray(String[]::new));
   }
 
-  Ran csv(String input, String... options) {
+  public Ran csv(String input, String... options) {
     return load("csv", input.getBytes(UTF_8), options);
   }
 
   /// Returns the result as JSON, with apostrophes for quotes and spaces between the rows.
-  String sql(String sql) {
+  public String sql(String sql) {
     Ran ran = run("sql", "--json", sql);
     assertEquals(0, ran.code(), ran::toString);
     return String.join(" ", ran.lines()).replace('"', '\'');
   }
 
-  String rows() {
+  public String rows() {
     return sql("SELECT * FROM t");
   }
 
   /// Returns the rows of `t` and drops it.
-  String take() {
+  public String take() {
     return sql("SELECT * FROM t; DROP TABLE t");
   }
 
-  static void expect(int code, String part, Ran ran) {
+  public static void expect(int code, String part, Ran ran) {
     assertEquals(code, ran.code(), ran::toString);
     assertTrue(ran.toString().contains(part), ran::toString);
   }

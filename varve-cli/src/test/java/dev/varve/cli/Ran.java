@@ -14,16 +14,16 @@ import java.util.Map;
 /// @param code its exit code
 /// @param out what it wrote to standard output
 /// @param err what it wrote to standard error
-record Ran(int code, byte[] out, String err) {
-  static Ran varve(String... arguments) {
+public record Ran(int code, byte[] out, String err) {
+  public static Ran varve(String... arguments) {
     return with(new byte[0], Map.of(), false, arguments);
   }
 
-  static Ran withInput(String input, String... arguments) {
+  public static Ran withInput(String input, String... arguments) {
     return with(input.getBytes(StandardCharsets.UTF_8), Map.of(), false, arguments);
   }
 
-  static Ran with(
+  public static Ran with(
       byte[] input, Map<String, String> environment, boolean terminal, String... arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -34,11 +34,11 @@ record Ran(int code, byte[] out, String err) {
     return new Ran(code, out.toByteArray(), err.toString(StandardCharsets.UTF_8));
   }
 
-  String text() {
+  public String text() {
     return new String(out, StandardCharsets.UTF_8);
   }
 
-  List<String> lines() {
+  public List<String> lines() {
     return text().lines().toList();
   }
 

@@ -21,7 +21,7 @@ import org.HdrHistogram.Histogram;
 
 /// Runs workloads on a temporary store and shows their figures. Each operation is timed by itself,
 /// which costs some 20 to 50 ns of it.
-public final class Bench {
+final class Bench {
   private static final int SEEK_STEPS = 10;
   private static final int BATCH_PUTS = 1000;
 

@@ -7,7 +7,7 @@ import java.util.Locale;
 
 /// What is measured, in the order in which it runs: the same as in the rows of `varve-bench` that
 /// set Varve beside other products.
-public enum Workload {
+enum Workload {
   /// Puts of new keys in their order.
   SEQUENTIAL(true),
   /// Commits of 1,000 puts of new keys in random order.

@@ -13,7 +13,7 @@ import java.util.Locale;
 
 /// Writes numbered entries from several threads, durably, and tells each number on standard output
 /// once its write is acknowledged, until the process is killed.
-public final class DurableWriter {
+final class DurableWriter {
   /// The keyspace that it writes to.
   static final String KEYSPACE = "acknowledged";
 

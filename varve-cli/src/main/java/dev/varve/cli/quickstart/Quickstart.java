@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The quick start: every claim that it prints was checked a moment before.
-public final class Quickstart {
+final class Quickstart {
   private static final String MARK = "quickstart";
   private static final byte[] MARK_KEY = "made by".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] MARK_VALUE = "varve quickstart".getBytes(StandardCharsets.US_ASCII);

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Random;
 
 /// A simulated robot that drives in circles and records what it sees, until it is killed.
-public final class SimulatedRobot {
+final class SimulatedRobot {
   static final List<String> THINGS = List.of("red mug", "blue chair", "door", "toolbox", "plant");
   private static final List<String> PLACES = List.of("by the wall", "near a desk", "in a corner");
   private static final int DIMENSIONS = 16;

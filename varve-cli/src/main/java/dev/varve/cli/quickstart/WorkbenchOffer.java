@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
 /// The end of the quick start: serves its store, so that the user can explore it in a browser.
-public final class WorkbenchOffer {
+final class WorkbenchOffer {
   private static final long POLL_NANOS = 50_000_000;
 
   private final Console console;

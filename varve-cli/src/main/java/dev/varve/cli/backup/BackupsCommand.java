@@ -1,0 +1,93 @@
+package dev.varve.cli.backup;
+
+import dev.varve.cli.command.ExitCode;
+import dev.varve.cli.command.VarveCommand;
+import dev.varve.cli.console.Console;
+import dev.varve.cli.console.JsonLine;
+import dev.varve.cli.console.Meter;
+import dev.varve.cli.console.Table;
+import dev.varve.cli.diagnosis.VerifyCommand;
+import dev.varve.cli.text.Amounts;
+import dev.varve.cluster.backup.Series;
+import dev.varve.kv.BackupInfo;
+import dev.varve.kv.Backups;
+import dev.varve.kv.VerifyReport;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Lists the backups in a directory, or checks them.
+@Command(
+    name = "backups",
+    header = "List or verify the backups in a directory.",
+    description = "With --check, exits with 3 if a backup is corrupt.")
+public final class BackupsCommand implements Callable<Integer> {
+  private final VarveCommand root;
+
+  @Option(names = "--check", description = "Read all backups and verify their checksums.")
+  private boolean check;
+
+  @Parameters(paramLabel = "BACKUPS", description = "The backup directory.")
+  private Path from = Path.of("");
+
+  BackupsCommand(VarveCommand root) {
+    this.root = root;
+  }
+
+  @Override
+  public Integer call() {
+    Backups backups = Series.orStoreBackups(from);
+    Console console = root.console();
+    if (!check) {
+      return print(console, backups.list());
+    }
+    VerifyReport report;
+    try (Meter meter = console.meter()) {
+      report = backups.check(meter);
+    }
+    return print(console, report);
+  }
+
+  public static int print(Console console, List<BackupInfo> backups) {
+    Table table =
+        new Table("", "rlrrrr").row("backup", "created", "commit", "files", "size", "new");
+    for (BackupInfo backup : backups) {
+      if (console.isJson()) {
+        console.json(BackupCommand.json(backup));
+      } else {
+        table.row(
+            "" + backup.number(),
+            backup.made().toString(),
+            Amounts.count(backup.sequenceNumber()),
+            Amounts.count(backup.files()),
+            Amounts.bytes(backup.bytes()),
+            Amounts.bytes(backup.addedBytes()));
+      }
+    }
+    if (!console.isJson()) {
+      console.table(table);
+    }
+    return ExitCode.DONE;
+  }
+
+  public static int print(Console console, VerifyReport report) {
+    if (console.isJson()) {
+      console.json(
+          new JsonLine()
+              .put("sound", report.isSound())
+              .put("files", report.files())
+              .put("bytes", report.bytes())
+              .put("problems", report.problems())
+              .put("notices", report.notices())
+              .put("nanos", report.elapsed().toNanos()));
+    } else {
+      report.problems().forEach(problem -> console.line("problem: " + problem));
+      report.notices().forEach(notice -> console.line("notice: " + notice));
+      console.line(VerifyCommand.text(report, false));
+    }
+    return report.isSound() ? ExitCode.DONE : ExitCode.FAILED;
+  }
+}

@@ -1,0 +1,120 @@
+package dev.varve.cli.backup;
+
+import dev.varve.Varve;
+import dev.varve.cli.command.ExitCode;
+import dev.varve.cli.command.VarveCommand;
+import dev.varve.cli.console.Console;
+import dev.varve.cli.console.Meter;
+import dev.varve.cli.text.Amounts;
+import dev.varve.cluster.backup.Directory;
+import dev.varve.fs.OsFileSystem;
+import dev.varve.kv.BackupReport;
+import dev.varve.kv.RestorePoint;
+import dev.varve.kv.UsageException;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Makes a store of a backup.
+@Command(
+    name = "restore",
+    header = "Restore a store from a backup.",
+    description =
+        "Restore a backup (by default the newest) into the empty or missing directory given by -d."
+            + " All checksums are verified.")
+final class RestoreCommand implements Callable<Integer> {
+  private final VarveCommand root;
+
+  @ArgGroup private Point point = new Point();
+
+  @Parameters(paramLabel = "BACKUPS", description = "The backup directory.")
+  private Path from = Path.of("");
+
+  /** What the store is restored to: one of these, or the newest. */
+  private static final class Point {
+    @Option(names = "--backup", paramLabel = "N", description = "Restore backup number N.")
+    private @Nullable Long backup;
+
+    @Option(
+        names = "--to-commit",
+        paramLabel = "N",
+        description = "Restore the state as of commit N.")
+    private @Nullable Long commit;
+
+    @Option(
+        names = "--to-time",
+        paramLabel = "TIME",
+        description =
+            "Restore the newest backup taken by TIME: 2026-05-01T12:00 (local) or"
+                + " 2026-05-01T12:00:00Z (UTC).")
+    private @Nullable String time;
+
+    RestorePoint chosen() {
+      if (backup != null) {
+        return new RestorePoint.Backup(backup);
+      }
+      if (commit != null) {
+        return new RestorePoint.Commit(commit);
+      }
+      return time == null ? new RestorePoint.Newest() : new RestorePoint.Time(instant(time));
+    }
+
+    private static Instant instant(String text) {
+      try {
+        return text.endsWith("Z")
+            ? Instant.parse(text)
+            : LocalDateTime.parse(text).atZone(ZoneId.systemDefault()).toInstant();
+      } catch (DateTimeException e) {
+        throw new UsageException(
+            "expected a time such as 2026-05-01T12:00 or 2026-05-01T12:00:00Z, not '" + text + "'",
+            e);
+      }
+    }
+  }
+
+  RestoreCommand(VarveCommand root) {
+    this.root = root;
+  }
+
+  @Override
+  public Integer call() {
+    Console console = root.console();
+    @Nullable Path to = root.directory();
+    if (to == null) {
+      throw new UsageException("no target specified. Give the new store's directory with -d DIR");
+    }
+    if (new Directory(from).isUsed()) {
+      throw new UsageException(
+          from + " has backups of a cluster's shards; use 'varve cluster restore'");
+    }
+    BackupReport report;
+    try (Meter meter = console.meter()) {
+      report =
+          Varve.backups(OsFileSystem.INSTANCE, from, root.keys().provider())
+              .restore(point.chosen(), to, meter);
+    }
+    if (console.isJson()) {
+      console.json(
+          BackupCommand.json(report.backup())
+              .put("restored", report.sequenceNumber())
+              .put("nanos", report.elapsed().toNanos()));
+    } else {
+      console.line(
+          "restored backup "
+              + report.backup().number()
+              + " "
+              + BackupCommand.summary(report)
+              + ", in "
+              + Amounts.time(report.elapsed()));
+    }
+    return ExitCode.DONE;
+  }
+}

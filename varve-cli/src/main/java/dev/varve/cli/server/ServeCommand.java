@@ -1,0 +1,113 @@
+package dev.varve.cli.server;
+
+import dev.varve.cli.command.DirectoryAccess;
+import dev.varve.cli.command.ExitCode;
+import dev.varve.cli.command.VarveCommand;
+import dev.varve.cli.console.Console;
+import dev.varve.cli.console.JsonLine;
+import dev.varve.kv.Store;
+import dev.varve.kv.StoreOptions;
+import dev.varve.kv.UsageException;
+import dev.varve.server.VarveServer;
+import dev.varve.server.cluster.Addresses;
+import dev.varve.server.config.ServerConfig;
+import dev.varve.server.config.Setting;
+import dev.varve.sql.session.Database;
+import dev.varve.sync.Sync;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/// Runs the server until it is stopped.
+@Command(
+    name = "serve",
+    header = "Serve the store to Redis and PostgreSQL clients.",
+    description =
+        "Creates the store if it is missing. Flags override VARVE_* variables, which override the"
+            + " configuration file. Stop it with Ctrl-C or SIGTERM.")
+final class ServeCommand implements Callable<Integer> {
+  private static final long POLL_NANOS = 100_000_000;
+
+  private final VarveCommand root;
+
+  @Mixin private ServerOptions options = new ServerOptions();
+  @Mixin private SyncChoice.Prefixed sync = new SyncChoice.Prefixed();
+
+  ServeCommand(VarveCommand root) {
+    this.root = root;
+  }
+
+  @Override
+  public Integer call() {
+    Path directory = root.directory();
+    if (directory == null) {
+      throw new UsageException("no store specified. Run: varve -d DIR serve");
+    }
+    ServerOptions.useOneLineLogs();
+    ServerConfig config = options.config(ServerConfig.defaults(), directory, root.console());
+    Sync.Builder toBase = sync.builder(root.console());
+    try (Store store = open(directory, config);
+        VarveServer server = VarveServer.start(store, config);
+        Database tables = toBase == null ? null : Database.on(store);
+        Sync sending = toBase == null || tables == null ? null : toBase.open(tables)) {
+      if (sending != null) {
+        sending.start();
+      }
+      announce(directory, config, server);
+      while (server.isRunning() && !root.console().interruption().isAsked()) {
+        if (server.hasFailed()) {
+          root.console().interruption().exitSoon(ExitCode.FAILED);
+          root.console().error(server.failure().orElseThrow() + " and restart the server");
+          return ExitCode.FAILED;
+        }
+        LockSupport.parkNanos(POLL_NANOS);
+      }
+    }
+    root.console().note("stopped");
+    root.console().interruption().succeed();
+    return ExitCode.DONE;
+  }
+
+  /// Opens the store with its saved options, and again if the configuration changes them.
+  private Store open(Path directory, ServerConfig config) {
+    Store store = root.access().existingOrNew().store();
+    StoreOptions wanted = config.storeOptions(store.options());
+    if (wanted.equals(store.options())) {
+      return store;
+    }
+    store.close();
+    return DirectoryAccess.builder(directory, root.keys().provider()).options(wanted).open();
+  }
+
+  private void announce(Path directory, ServerConfig config, VarveServer server) {
+    Console console = root.console();
+    String bind = config.text(Setting.BIND);
+    boolean tls = config.path(Setting.TLS_CERT) != null;
+    if (console.isJson()) {
+      JsonLine line = new JsonLine().put("bind", bind).put("port", server.port()).put("tls", tls);
+      server.httpPort().ifPresent(port -> line.put("httpPort", port));
+      server.pgPort().ifPresent(port -> line.put("pgPort", port));
+      server.socket().ifPresent(file -> line.put("socket", file.toString()));
+      server.pgSocket().ifPresent(file -> line.put("pgSocket", file.toString()));
+      console.json(line);
+    } else {
+      String serving = "serving " + directory + " on ";
+      if (server.port() != 0) {
+        console.line(serving + Addresses.join(bind, server.port()) + (tls ? " with TLS" : ""));
+      }
+      server.socket().ifPresent(file -> console.line(serving + file));
+      String site = "admin page: " + (tls ? "https://" : "http://");
+      server.httpPort().ifPresent(port -> console.line(site + Addresses.join(bind, port) + "/"));
+      server
+          .pgPort()
+          .ifPresent(port -> console.line("PostgreSQL protocol: " + Addresses.join(bind, port)));
+      server.pgSocket().ifPresent(file -> console.line("PostgreSQL protocol: " + file));
+    }
+    if (!tls && !config.bindAddress().isLoopbackAddress()) {
+      console.note("passwords and data cross the network unencrypted; set tls-cert and tls-key");
+    }
+    console.flush();
+  }
+}

@@ -1,0 +1,114 @@
+package dev.varve.cli.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.cli.Ran;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `checkpoint`, `backup`, `backups`, `restore` and `prune`, and what can go wrong.
+final class BackupCommandsTest {
+  @TempDir private Path temporary;
+
+  private String text(String name) {
+    return temporary.resolve(name).toString();
+  }
+
+  private static Ran ok(String... arguments) {
+    Ran ran = Ran.varve(arguments);
+    assertEquals(0, ran.code(), ran.toString());
+    return ran;
+  }
+
+  private static void says(int code, String what, Ran ran) {
+    assertEquals(code, ran.code(), ran.toString());
+    assertTrue(ran.err().contains(what), ran.toString());
+    assertFalse(ran.err().contains("\tat "), ran.toString());
+  }
+
+  private void put(String value) {
+    ok("-d", text("store"), "put", "-k", "k", "--engine", "lsm", "a", value);
+  }
+
+  private String valueIn(String store) {
+    return ok("-d", text(store), "get", "-k", "k", "a").text().strip();
+  }
+
+  @Test
+  void a_store_comes_back_as_it_was() {
+    put("one");
+    String first = ok("-d", text("store"), "backup", text("backups")).text();
+    assertTrue(first.startsWith("backup 1 as of commit 2: "), first);
+    put("two");
+    ok("-d", text("store"), "backup", "--full", text("backups"));
+    put("three");
+    ok("-d", text("store"), "backup", text("backups"));
+    List<String> listed = ok("backups", text("backups")).lines();
+    assertEquals(4, listed.size(), listed.toString());
+    ok("-d", text("a"), "restore", text("backups"));
+    assertEquals("three", valueIn("a"));
+    ok("-d", text("b"), "restore", text("backups"), "--backup", "1");
+    assertEquals("one", valueIn("b"));
+    ok("-d", text("c"), "restore", text("backups"), "--to-commit", "3");
+    assertEquals("two", valueIn("c"));
+    ok("-d", text("d"), "restore", text("backups"), "--to-time", "2999-01-01T00:00");
+    assertEquals("three", valueIn("d"));
+    assertEquals(
+        "kept 2", ok("prune", "--last", "2", text("backups")).text().strip().split("; ", -1)[1]);
+    ok("backups", "--check", text("backups"));
+    ok("-d", text("store"), "checkpoint", text("e"));
+    assertEquals("three", valueIn("e"));
+  }
+
+  @Test
+  void each_commit_in_between_comes_back() {
+    for (String value : new String[] {"one", "two", "three", "four"}) {
+      put(value);
+      if (value.equals("one") || value.equals("four")) {
+        ok("-d", text("store"), "backup", "--every-commit", text("backups"));
+      }
+    }
+    Ran restored = ok("-d", text("a"), "restore", text("backups"), "--to-commit", "4");
+    assertTrue(restored.text().startsWith("restored backup 1 as of commit 4: "), restored.text());
+    assertEquals("three", valueIn("a"));
+  }
+
+  @Test
+  void what_cannot_be_done_is_said() throws IOException {
+    put("one");
+    says(3, "there are no backups in", Ran.varve("backups", text("missing")));
+    says(3, "is not a backup directory", Ran.varve("backups", text("store")));
+    says(3, "is not a backup directory", Ran.varve("-d", text("store"), "backup", text("store")));
+    says(2, "is not empty", Ran.varve("-d", text("store"), "checkpoint", text("store")));
+    ok("-d", text("store"), "backup", text("backups"));
+    says(2, "is not empty", Ran.varve("-d", text("store"), "restore", text("backups")));
+    says(2, "no target specified", Ran.varve("restore", text("backups")));
+    says(3, "no backup 7", restore("--backup", "7"));
+    says(3, "no backup of commit 1,", restore("--to-commit", "1"));
+    says(3, "no backup as old as", restore("--to-time", "1999-01-01T00:00:00Z"));
+    says(2, "expected a time", restore("--to-time", "yesterday"));
+    says(2, "the backups to keep", Ran.varve("prune", text("backups")));
+    says(2, "at least 1", Ran.varve("prune", "--last", "0", text("backups")));
+    try (Stream<Path> files = Files.list(temporary.resolve("backups"))) {
+      for (Path file : files.filter(path -> path.toString().endsWith(".data")).toList()) {
+        Files.write(file, new byte[1000]);
+      }
+    }
+    Ran check = Ran.varve("backups", "--check", text("backups"));
+    assertEquals(3, check.code(), check.toString());
+    assertTrue(check.text().contains("CORRUPT"), check.toString());
+    says(3, "is corrupt", restore("--backup", "1"));
+    assertFalse(Files.exists(temporary.resolve("to").resolve("CATALOG")));
+  }
+
+  private Ran restore(String option, String value) {
+    return Ran.varve("-d", text("to"), "restore", text("backups"), option, value);
+  }
+}
