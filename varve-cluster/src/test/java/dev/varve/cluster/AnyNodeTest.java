@@ -205,8 +205,19 @@ final class AnyNodeTest {
       assertEquals("12", run(reader, "SELECT count(*) FROM fresh"));
       run(writer, "DROP TABLE fresh, beats");
       assertEquals("3", run(reader, "SELECT id FROM fresh WHERE MATCH (body) AGAINST ('word3')"));
+      reader.setAutoCommit(false);
+      try (PreparedStatement portal = reader.prepareStatement("SELECT id FROM fresh ORDER BY id")) {
+        portal.setFetchSize(1);
+        try (ResultSet rows = portal.executeQuery()) {
+          assertTrue(rows.next());
+          assertTrue(rows.next());
+          assertEquals(2, rows.getInt(1));
+          assertEquals("1", run(reader, "SELECT count(*) FROM pg_cursors WHERE name <> ''"));
+        }
+      }
       assertEquals("25006", state(reader, "DELETE FROM log"));
       run(reader, "ROLLBACK");
+      reader.setAutoCommit(true);
       assertEquals("42P01", state(reader, "TABLE fresh"));
       assertFalse(isOnLeader(reader));
     }

@@ -1,7 +1,5 @@
 package dev.varve.server.pg;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.varve.server.config.Setting;
 import dev.varve.server.session.ExternalSession;
 import dev.varve.server.session.Service;
@@ -12,7 +10,7 @@ import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Failures;
 import dev.varve.sql.session.SqlResult;
-import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Splitter;
 import dev.varve.sql.syntax.Statement;
@@ -21,6 +19,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Values;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Answers a client's messages after the login, with PostgreSQL's rules for transactions.
@@ -80,7 +79,6 @@ final class Backend {
 
   /// Creates the statements and portals of a session that has moved here, from its next messages.
   void restore(int messages) throws IOException {
-    in.encoding = out.encoding = client.settings().get(SettingTable.CLIENT_ENCODING).charset();
     for (int i = 0; i < messages; i++) {
       try {
         handle(in.next());
@@ -125,7 +123,13 @@ final class Backend {
     return null;
   }
 
+  /// A change of `client_encoding` applies at once, also within a message or a pipeline.
+  private void followEncoding() {
+    in.encoding = out.encoding = client.settings().encoding();
+  }
+
   private void handle(char type) throws IOException {
+    followEncoding();
     switch (type) {
       case 'Q' -> simpleQuery();
       case 'P' -> parse();
@@ -185,7 +189,8 @@ final class Backend {
     if (!open) {
       names.closePortals();
     }
-    reports.send(client, in, out);
+    followEncoding();
+    reports.send(client, out);
     boolean listens = !open && client.hasListened();
     if (listens) {
       notifier.send();
@@ -231,6 +236,7 @@ final class Backend {
     names.forget("");
     names.closePortal("");
     offset = 0;
+    names.openCursors(null);
     if (Splitter.isSingle(text)) {
       recordedStatement(text, true);
       return;
@@ -332,22 +338,14 @@ final class Backend {
   /// @param last whether the implicit transaction would end after this statement
   private SqlResult start(Command command, Arguments arguments, boolean last) {
     Statement statement = command.target().statement();
-    if (statement instanceof Statement.Declare declare) {
-      names.clearPortal(declare.name().text());
-    } else if (statement instanceof Statement.Fetch fetch
-        && names.findPortal(fetch.cursor().text()) != null) {
-      Portal portal = names.portal(fetch.cursor().text());
-      PortalFetch.check(portal, fetch);
-      client.resume(portal.cancellation).countFrom(System.nanoTime());
-      open(portal, requireNonNull(portal.query.command()), false);
-      return new PortalFetch(portal, fetch);
-    }
     // A change commits only after the rows that it returns have been sent.
     boolean returning = statement.changesRows() && command.returnsRows();
     if (returning || (!last && !client.standsAlone(statement))) {
       client.beginImplicit();
     }
-    return arguments.execute(client, command);
+    SqlResult result = arguments.execute(client, command);
+    followEncoding();
+    return result;
   }
 
   /// Returns the statement's tag.
@@ -368,18 +366,18 @@ final class Backend {
       }
       case Statement.Commit commit when failed -> {
         Command rollback = client.prepare(commit.chain() ? "ROLLBACK AND CHAIN" : "ROLLBACK");
-        Arguments.NONE.execute(client, rollback).close();
+        start(rollback, Arguments.NONE, true).close();
         statement = rollback.statement();
       }
       default -> {
-        if (!names.closes(statement)) {
-          try (SqlResult result = start(command, arguments, last)) {
-            count = result.updateCount();
-          }
+        try (SqlResult result = start(command, arguments, last)) {
+          count = result.updateCount();
         }
       }
     }
-    names.follow(statement);
+    if (statement instanceof Statement.CloseCursor || statement instanceof Statement.Rollback) {
+      names.dropClosed();
+    }
     if (statement instanceof Statement.Commit || statement instanceof Statement.Rollback) {
       failed = false;
       if (!(statement instanceof Statement.Rollback rollback && rollback.savepoint() != null)) {
@@ -411,10 +409,18 @@ final class Backend {
             ? client.prepare(PreparedQuery.withoutOutputs(text, given))
             : null;
     requireUsable(command);
-    PreparedQuery query = PreparedQuery.describe(names::describe, text, command, given);
+    findNamed(command);
+    PreparedQuery query = PreparedQuery.describe(client::describe, text, command, given);
     releaseText();
     names.add(name, query);
     out.begin('1').end();
+  }
+
+  /// `FETCH` has the columns of the cursor that it names, which may be a portal.
+  private void findNamed(@Nullable Command command) {
+    if (command != null && command.refersByName()) {
+      names.openCursors(null);
+    }
   }
 
   private void bind() {
@@ -423,9 +429,10 @@ final class Backend {
     PreparedQuery query = names.statement(statement);
     requireUsable(query.command());
     names.clearPortal(name);
-    Portal portal = new Portal(query.refreshed(names), in, client.settings());
+    findNamed(query.command());
+    Portal portal = new Portal(query.refreshed(client), in, client.settings());
     if (query.command() != null && query.command().returnsRows()) {
-      portal.checkColumns(names.describe(query.command(), query.declared()));
+      portal.checkColumns(client.describe(query.command(), query.declared()));
     }
     portal.messages = handover.bound(statement);
     names.add(name, portal);
@@ -435,12 +442,19 @@ final class Backend {
   private void describe() {
     if (namesPortal()) {
       String name = in.string();
+      requireRunnable(name);
       RowFormat cursor = names.findCursor(name);
-      (cursor != null ? cursor : names.portal(name).format)
-          .describe(out, cursor != null || names.portal(name).query.isQuery());
+      boolean rows = cursor != null || names.portal(name).query.isQuery();
+      if (rows) {
+        requireNotFailed();
+      }
+      (cursor != null ? cursor : names.portal(name).format).describe(out, rows);
       return;
     }
     PreparedQuery query = names.statement(in.string());
+    if (query.isQuery()) {
+      requireNotFailed();
+    }
     out.begin('t').int16(query.parameters().size());
     query.parameters().forEach(type -> out.int32(type.oid()));
     out.end();
@@ -459,12 +473,27 @@ final class Backend {
     String name = in.string();
     int limit = in.integer();
     in.finish();
-    RowFormat format = names.findCursor(name);
-    if (format != null) {
-      executeCursor(name, format, limit);
-      return;
+    requireRunnable(name);
+    RowFormat declared = names.findCursor(name);
+    if (declared != null) {
+      requireNotFailed();
+      client.activity().startRequest("FETCH FROM " + Parser.quote(name));
+      Cancellation cancellation = client.start();
+      cancellation.countFrom(System.nanoTime());
+      send(objects.readCursor(name, cancellation), declared, limit, count -> "SELECT " + count);
+    } else {
+      execute(name, names.portal(name), limit);
     }
-    Portal portal = names.portal(name);
+  }
+
+  /// An error closes the cursors of its transaction, but the client should hear of the error.
+  private void requireRunnable(String portal) {
+    if (failed && names.hasLostCursor(portal)) {
+      requireNotFailed();
+    }
+  }
+
+  private void execute(String name, Portal portal, int limit) throws IOException {
     Command command = portal.query.command();
     requireUsable(command);
     if (command == null) {
@@ -475,68 +504,60 @@ final class Backend {
     client.activity().startRequest(text);
     offset = 0;
     // A statement that is alone commits by itself, which lets CREATE INDEX build online.
-    boolean last = !client.inTransaction() && in.peek() == 'S';
+    boolean alone = !client.inTransaction() && in.peek() == 'S';
+    boolean outside =
+        alone
+            || portal.cursor != null
+            || name.isEmpty()
+            || client.standsAlone(command.target().statement());
+    names.openCursors(outside ? portal : null);
     long began = System.nanoTime();
     boolean succeeded = false;
     try {
       client.resume(portal.cancellation).countFrom(began);
-      run(portal, command, limit, last);
+      run(name, portal, command, limit, alone && !client.inTransaction());
       succeeded = true;
     } finally {
       session.record(command.sql(), began, !succeeded);
     }
   }
 
-  private void executeCursor(String name, RowFormat format, int limit) throws IOException {
-    text = "FETCH " + (limit > 0 ? limit : "ALL") + " FROM " + Parser.quote(name);
-    offset = 0;
-    client.activity().startRequest(text);
-    client.start().countFrom(System.nanoTime());
-    Command fetch = client.prepare(text);
-    requireUsable(fetch);
-    try (SqlResult result = start(fetch, Arguments.NONE, false)) {
-      long count = format.send(out, result, 0, client.settings());
-      if (!suspends(count, limit)) {
-        complete("SELECT " + count);
-      }
-    }
-  }
-
-  private void run(Portal portal, Command command, int limit, boolean last) throws IOException {
+  private void run(String name, Portal portal, Command command, int limit, boolean last)
+      throws IOException {
+    boolean first = !portal.started;
+    portal.started = true;
+    names.startsAlone(portal);
     if (!command.returnsRows()) {
-      if (portal.started) {
+      if (!first) {
         throw new SqlException(
             SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "the portal has already run");
       }
-      portal.started = true;
       complete(runWithoutRows(command, portal.arguments, last));
       return;
     }
-    open(portal, command, last);
-    long count =
-        portal.result == null
-            ? 0
-            : portal.format.send(out, portal.result, limit, client.settings());
-    if (!suspends(count, limit)) {
-      portal.close();
-      complete(portal.tag.apply(count));
-    }
-  }
-
-  private void open(Portal portal, Command command, boolean last) {
-    if (!portal.started) {
-      portal.started = true;
+    if (first) {
       portal.tag = Tags.counting(command.target().statement());
-      portal.result = start(command, portal.arguments, last);
+      portal.result = portal.cursor == null ? start(command, portal.arguments, last) : null;
+    }
+    SqlResult rows =
+        portal.cursor == null ? portal.result : objects.readCursor(name, portal.cancellation);
+    if (send(rows, portal.format, limit, portal.tag)) {
+      portal.close();
     }
   }
 
-  /// Sends PortalSuspended if an Execute message has reached its limit.
-  private boolean suspends(long count, int limit) {
-    if (limit <= 0 || count < limit) {
+  /// Answers an Execute message, and returns whether the rows have ended.
+  private boolean send(
+      @Nullable SqlResult rows, RowFormat format, int limit, LongFunction<String> tag)
+      throws IOException {
+    followEncoding();
+    long count = rows == null ? 0 : format.send(out, rows, limit, client.settings());
+    if (limit > 0 && count == limit) {
+      sendNotices();
+      out.begin('s').end();
       return false;
     }
-    out.begin('s').end();
+    complete(tag.apply(count));
     return true;
   }
 

@@ -1,12 +1,12 @@
 package dev.varve.server.pg;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.server.session.ExternalSession;
 import dev.varve.server.sql.SessionObjects;
 import dev.varve.server.sql.SqlClient;
+import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.session.Command;
-import dev.varve.sql.session.Description;
-import dev.varve.sql.syntax.Name;
-import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -15,13 +15,14 @@ import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A connection's statements and portals. They share their names with the statements of `PREPARE`
-/// and with cursors, and each side can use and close the other's. They are kept apart from the SQL
-/// session because a follower's connection outlives that.
+/// A connection's statements and portals. SQL reaches the statements through the session's
+/// [Activity], and the portals as cursors. They are listed here because a follower's connection
+/// outlives its SQL session.
 final class NamedObjects {
   private final ExternalSession session;
   private final SqlClient client;
@@ -30,13 +31,18 @@ final class NamedObjects {
   private final Map<String, PreparedQuery> statements = new HashMap<>();
   private final Map<String, Portal> portals = new HashMap<>();
 
+  /// The named portals that were bound outside a transaction, and have neither run nor a cursor.
+  private final Map<String, Portal> waiting = new LinkedHashMap<>();
+
   NamedObjects(ExternalSession session, SqlClient client, Handover handover) {
     this.session = session;
     this.client = client;
     this.handover = handover;
     ofSql = new SessionObjects(client);
     client.activity().listPrepared(() -> named(statements).stream().map(this::listed).toList());
-    client.activity().findParsedWith(name -> statements.containsKey(name) ? listed(name) : null);
+    client
+        .activity()
+        .shareParsed(name -> statements.containsKey(name) ? listed(name) : null, this::forget);
   }
 
   private static List<String> named(Map<String, ?> objects) {
@@ -45,45 +51,6 @@ final class NamedObjects {
 
   private Activity.Prepared listed(String name) {
     return statement(name).listed(name);
-  }
-
-  /// Returns the types of a statement. `FETCH` from a portal has those of the portal.
-  Description describe(Command command, List<SqlType> declared) {
-    Portal portal =
-        command.refersByName()
-                && command.statement() instanceof Statement.Fetch fetch
-                && !fetch.move()
-            ? portals.get(fetch.cursor().text())
-            : null;
-    return portal == null
-        ? client.describe(command, declared)
-        : new Description(List.of(), portal.query.description().columns());
-  }
-
-  /// Runs `DEALLOCATE` or `CLOSE` if it names one of these objects, and returns whether it did.
-  boolean closes(Statement statement) {
-    switch (statement) {
-      case Statement.Deallocate(Name name)
-          when name != null && statements.containsKey(name.text()) ->
-          forget(name.text());
-      case Statement.CloseCursor(Name name) when name != null && portals.containsKey(name.text()) ->
-          closePortal(name.text());
-      default -> {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /// Applies a statement that has closed all objects of a kind in the SQL session.
-  void follow(Statement statement) {
-    boolean all = statement instanceof Statement.Discard discard && discard.what().equals("all");
-    if (all || (statement instanceof Statement.Deallocate each && each.name() == null)) {
-      named(statements).forEach(this::forget);
-    }
-    if (all || (statement instanceof Statement.CloseCursor each && each.cursor() == null)) {
-      named(portals).forEach(this::closePortal);
-    }
   }
 
   /// Makes a name available to a new statement. Only the unnamed one is replaced.
@@ -114,7 +81,11 @@ final class NamedObjects {
           SqlState.INVALID_SQL_STATEMENT_NAME,
           "prepared statement " + Names.quote(name) + " does not exist");
     }
-    return PreparedQuery.describe(this::describe, prepared.sql(), prepared, new ArrayList<>());
+    List<@Nullable PgType> given = new ArrayList<>();
+    for (SqlType type : prepared.fixedTypes()) {
+      given.add(given.size() < prepared.parameterCount() ? null : PgType.of(type));
+    }
+    return PreparedQuery.describe(client::describe, prepared.sql(), prepared, given);
   }
 
   /// Closes the statement of this name, if there is one.
@@ -128,11 +99,11 @@ final class NamedObjects {
     }
   }
 
-  /// Makes a name available to a new portal or cursor. Only the unnamed portal is replaced.
+  /// Makes a name available to a new portal. Only the unnamed portal is replaced.
   void clearPortal(String name) {
     if (name.isEmpty()) {
       closePortal(name);
-    } else if (portals.containsKey(name) || ofSql.findCursor(name) != null) {
+    } else if (findPortal(name) != null || ofSql.findCursor(name) != null) {
       throw new SqlException(
           SqlState.DUPLICATE_CURSOR, "cursor " + Names.quote(name) + " already exists");
     }
@@ -141,14 +112,63 @@ final class NamedObjects {
   void add(String name, Portal portal) {
     session.charge(bytes(name, portal));
     portals.put(name, portal);
+    if (!name.isEmpty()) {
+      waiting.put(name, portal);
+      if (client.inTransaction()) {
+        openCursors(null);
+      }
+    }
   }
 
-  @Nullable Portal findPortal(String name) {
+  /// Turns the waiting portals into cursors, before a statement runs or names one. That starts an
+  /// implicit transaction, unless none is waiting but the portal that is about to run.
+  void openCursors(@Nullable Portal running) {
+    if (waiting.isEmpty() || (waiting.size() == 1 && waiting.containsValue(running))) {
+      return;
+    }
+    client.beginImplicit();
+    for (String name : List.copyOf(waiting.keySet())) {
+      Portal portal = portal(name);
+      Command command = portal.query.command();
+      client.start().countFrom(System.nanoTime());
+      try {
+        portal.cursor =
+            ofSql.openCursor(
+                name,
+                command,
+                portal.format.columns(),
+                () -> portal.arguments.execute(client, requireNonNull(command)));
+      } catch (RuntimeException | Error e) {
+        closePortal(name);
+        throw e;
+      }
+      waiting.remove(name);
+    }
+  }
+
+  /// Notes that a portal runs without a cursor.
+  void startsAlone(Portal portal) {
+    if (!waiting.isEmpty()) {
+      waiting.values().remove(portal);
+    }
+  }
+
+  /// Returns null if there is no such portal, or SQL has closed its cursor.
+  private @Nullable Portal findPortal(String name) {
+    if (hasLostCursor(name)) {
+      drop(name);
+    }
     return portals.get(name);
   }
 
-  Portal portal(String name) {
+  /// Returns whether SQL or a rollback has closed the cursor of a portal that is still listed.
+  boolean hasLostCursor(String name) {
     Portal portal = portals.get(name);
+    return portal != null && portal.cursor != null && !portal.cursor.getAsBoolean();
+  }
+
+  Portal portal(String name) {
+    Portal portal = findPortal(name);
     if (portal == null) {
       throw new SqlException(
           SqlState.INVALID_CURSOR_NAME, "portal " + Names.quote(name) + " does not exist");
@@ -158,8 +178,8 @@ final class NamedObjects {
 
   /// Returns the format of a declared cursor's rows, or null if no cursor has the name.
   @Nullable RowFormat findCursor(String name) {
-    var columns = portals.containsKey(name) ? null : ofSql.findCursor(name);
-    return columns == null ? null : RowFormat.of(columns, isBinaryCursor(name));
+    var columns = findPortal(name) != null ? null : ofSql.findCursor(name);
+    return columns == null ? null : RowFormat.of(columns, false);
   }
 
   boolean isBinaryCursor(String name) {
@@ -173,12 +193,18 @@ final class NamedObjects {
 
   /// Closes the portal or cursor of this name, if there is one.
   void closePortal(String name) {
+    drop(name);
+    if (!name.isEmpty()) {
+      ofSql.closeCursor(name);
+    }
+  }
+
+  private void drop(String name) {
     Portal portal = portals.remove(name);
     if (portal != null) {
+      waiting.remove(name);
       portal.close();
       session.charge(-bytes(name, portal));
-    } else if (!name.isEmpty()) {
-      ofSql.closeCursor(name);
     }
   }
 
@@ -187,10 +213,20 @@ final class NamedObjects {
     return portal.bytes + (name.isEmpty() ? 0 : portal.query.bytes() + name.length());
   }
 
+  /// Releases the portals whose cursors SQL has closed.
+  void dropClosed() {
+    portals.keySet().stream().filter(this::hasLostCursor).toList().forEach(this::drop);
+  }
+
   /// Closes the portals at the end of a transaction.
   void closePortals() {
     if (!portals.isEmpty()) {
-      List.copyOf(portals.keySet()).forEach(this::closePortal);
+      for (String name : List.copyOf(portals.keySet())) {
+        // A cursor WITH HOLD may have taken the name of a portal that SQL has closed.
+        if (findPortal(name) != null) {
+          closePortal(name);
+        }
+      }
     }
   }
 }

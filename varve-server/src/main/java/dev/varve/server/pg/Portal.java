@@ -13,10 +13,13 @@ import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// A statement with its parameter values, and its open result.
+/// A statement with its parameter values and result formats. A named portal becomes a cursor of the
+/// SQL session once it is in a transaction. The unnamed one, which SQL cannot name, keeps its own
+/// result, as does one that runs alone.
 final class Portal implements AutoCloseable {
   static final String STALE = "cached plan must not change result type";
 
@@ -32,6 +35,9 @@ final class Portal implements AutoCloseable {
   LongFunction<String> tag = _ -> "";
   boolean started;
 
+  /// Tells whether the portal's cursor is still open. Null until it has one.
+  @Nullable BooleanSupplier cursor;
+
   /// On a follower, the messages that create it again on the leader.
   List<byte[]> messages = List.of();
 
@@ -42,7 +48,7 @@ final class Portal implements AutoCloseable {
     @Nullable Object[] values = readValues(query, in, context);
     arguments = new Arguments(values, query.types());
     List<ResultColumn> columns = query.description().columns();
-    format = new RowFormat(columns, formats(in, columns.size()));
+    format = new RowFormat(columns, formats(in, columns.size(), columns.isEmpty()));
     in.finish();
     in.release();
     bytes = 16_384 + 64L * values.length + Math.max(received, Values.sizeOfAll(values));
@@ -50,7 +56,7 @@ final class Portal implements AutoCloseable {
 
   /// Reads the formats and values of a statement's parameters.
   static @Nullable Object[] readValues(PreparedQuery query, MessageReader in, TypeContext context) {
-    boolean[] binary = formats(in, query.parameters().size());
+    boolean[] binary = formats(in, query.parameters().size(), false);
     int count = in.unsignedShort();
     if (count != binary.length) {
       throw new SqlException(
@@ -79,8 +85,14 @@ final class Portal implements AutoCloseable {
   }
 
   /// Reads no format code, one for all values, or one for each.
-  private static boolean[] formats(MessageReader in, int values) {
+  ///
+  /// @param ignored whether they are for the result of a statement without columns
+  private static boolean[] formats(MessageReader in, int values, boolean ignored) {
     int count = in.unsignedShort();
+    if (ignored) {
+      var _ = in.take(Short.BYTES * count);
+      return new boolean[values];
+    }
     if (count > 1 && count != values) {
       throw new SqlException(
           SqlState.PROTOCOL_VIOLATION,

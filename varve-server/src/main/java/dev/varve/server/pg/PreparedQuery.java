@@ -1,6 +1,7 @@
 package dev.varve.server.pg;
 
 import dev.varve.server.sql.SessionObjects;
+import dev.varve.server.sql.SqlClient;
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
@@ -101,19 +102,19 @@ record PreparedQuery(
 
   /// Describes `FETCH` and `EXECUTE` again, since their name may now stand for another query.
   /// Parameters of user-defined types follow `ALTER TYPE`.
-  PreparedQuery refreshed(NamedObjects names) {
+  PreparedQuery refreshed(SqlClient client) {
     if (command == null) {
       return this;
     }
     if (command.refersByName()) {
       return new PreparedQuery(
-          sql, command, declared, parameters, names.describe(command, declared), time);
+          sql, command, declared, parameters, client.describe(command, declared), time);
     }
     List<PgType> current = null;
     for (int i = 0; i < declared.size(); i++) {
       if (parameters.get(i).oid() >= FIRST_USER_OID) {
         current = current == null ? new ArrayList<>(parameters) : current;
-        current.set(i, PgType.of(names.describe(command, declared).parameters().get(i)));
+        current.set(i, PgType.of(client.describe(command, declared).parameters().get(i)));
       }
     }
     return current == null
@@ -149,8 +150,11 @@ record PreparedQuery(
         false);
   }
 
-  /// Returns whether the statement has a result set.
+  /// Returns whether the statement has a result set. `FETCH` and `EXECUTE` have none while their
+  /// name is unknown.
   boolean isQuery() {
-    return command != null && command.returnsRows();
+    return command != null
+        && command.returnsRows()
+        && !(command.refersByName() && description.columns().isEmpty());
   }
 }

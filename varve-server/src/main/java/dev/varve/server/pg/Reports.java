@@ -14,14 +14,13 @@ final class Reports {
   private final Map<String, String> reported = new HashMap<>();
   private Settings.@Nullable Mark last;
 
-  /// Sends the values that have changed, and applies the client's encoding.
-  void send(SqlClient client, MessageReader in, MessageWriter out) {
+  /// Sends the values that have changed.
+  void send(SqlClient client, MessageWriter out) {
     Settings settings = client.settings();
     if (last == settings.mark()) {
       return;
     }
     last = settings.mark();
-    in.encoding = out.encoding = settings.get(SettingTable.CLIENT_ENCODING).charset();
     boolean follower = !client.isLeader();
     for (var setting : SettingTable.all()) {
       if (setting.is(Trait.REPORTED)) {

@@ -3,9 +3,14 @@ package dev.varve.server.sql;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
+import dev.varve.sql.session.Portals;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the objects of a SQL session that a protocol message names.
@@ -29,11 +34,27 @@ public record SessionObjects(SqlClient client) {
     }
   }
 
+  /// See [Portals#open].
+  public BooleanSupplier openCursor(
+      String name,
+      @Nullable Command command,
+      List<ResultColumn> columns,
+      Supplier<SqlResult> execution) {
+    return new Portals(client.session()).open(name, command, columns, execution);
+  }
+
+  /// See [Portals#read].
+  public SqlResult readCursor(String name, Cancellation cancellation) {
+    client.authorize();
+    client.unconfirmed = true;
+    return new Portals(client.session()).read(name, cancellation);
+  }
+
   /// Closes the cursor with this name, if there is one.
   public void closeCursor(String name) {
     Session session = client.sessionIfOpen();
     if (session != null) {
-      session.closeCursor(name);
+      new Portals(session).close(name);
     }
   }
 

@@ -63,7 +63,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   private String database = Parser.DATABASE;
 
   /// Whether a statement has read since the leadership was last confirmed.
-  private boolean unconfirmed;
+  boolean unconfirmed;
 
   private @Nullable BooleanSupplier shardQuery;
 
@@ -208,7 +208,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   }
 
   /// A follower's session that could move also continues when its own node becomes the leader.
-  private Session session() {
+  Session session() {
     if (isBroken()) {
       throw brokenReason();
     }
@@ -370,7 +370,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
         || control instanceof Statement.Execute;
   }
 
-  private void authorize() {
+  void authorize() {
     Principal.Role role = principal.role();
     if (role == Principal.Role.NONE) {
       principal.audit("denied", "sql", "command");

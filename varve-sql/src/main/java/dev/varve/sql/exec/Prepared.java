@@ -80,6 +80,7 @@ public final class Prepared {
   private final boolean isQuery;
   private final boolean readsFiles;
   private final boolean locksRows;
+  private final boolean hasLockingClause;
   private final @Nullable ProcedureCall procedure;
 
   /// A materialized view that the statement reads and that has no data.
@@ -109,6 +110,7 @@ public final class Prepared {
             : explain == null ? statement : explain.statement();
     Command bound = binder.within(context).bind(inner, context::charge);
     readsFiles = binder.readsFiles();
+    hasLockingClause = binder.hasLockingClause();
     locksRows = bound.change() instanceof Command.Lock;
     if (binder.callsRoutines() && statement instanceof Query && bound.change() == null) {
       // A routine runs statements, so it must end while its transaction is open.
@@ -117,9 +119,14 @@ public final class Prepared {
               .with(bound.source(), bound.nested());
     }
     procedure = binder.procedure();
-    keyed = statement instanceof Statement.Declare ? CurrentRow.sources(bound.source()) : List.of();
-    bound = keyed.isEmpty() ? bound : withKeys(bound, keyed);
     Set<Table> distributed = distributedTables(context, binder);
+    keyed =
+        statement instanceof Statement.Declare
+            ? CurrentRow.sources(bound.source()).stream()
+                .filter(scan -> !distributed.contains(scan.table()))
+                .toList()
+            : List.of();
+    bound = keyed.isEmpty() ? bound : withKeys(bound, keyed);
     if (runs && !distributed.isEmpty()) {
       if (binder.currentRow() != null) {
         throw new SqlException(
@@ -262,6 +269,12 @@ public final class Prepared {
   /// Returns whether the statement is a query with a locking clause.
   public boolean locksRows() {
     return locksRows;
+  }
+
+  /// Returns whether the query runs to its end at once for the effects of a function such as
+  /// `set_config`, and has no locking clause.
+  public boolean runsForEffects() {
+    return locksRows && !hasLockingClause;
   }
 
   /// Returns the estimated size of the plan.

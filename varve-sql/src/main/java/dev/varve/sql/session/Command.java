@@ -13,6 +13,7 @@ import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parsed;
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Datum;
@@ -43,6 +44,7 @@ public final class Command {
   private final long treeBytes;
   private final boolean planned;
   private final boolean fetches;
+  final boolean declares;
   final boolean changesRows;
   final @Nullable Name database;
   private final boolean returnsRows;
@@ -71,6 +73,14 @@ public final class Command {
 
   private List<SqlType> declaredForPlan = List.of();
 
+  /// The name of the portal that the next execution opens.
+  @Nullable String opens;
+
+  /// Whether the query has turned out to have effects, so that opening a portal must not run it.
+  boolean deferred;
+
+  private boolean plannedForCursor;
+
   private record Described(Schema schema, List<SqlType> declared, Description description) {}
 
   Command(Parsed parsed, long treeBytes) {
@@ -79,7 +89,7 @@ public final class Command {
     tree = statement;
     sql = parsed.sql();
     database = parsed.database();
-    boolean declares = statement instanceof Statement.Declare;
+    declares = statement instanceof Statement.Declare;
     calls = statement instanceof Statement.Call call ? call.call().qualifiedName() : null;
     argumentCount = statement instanceof Statement.Call call ? call.call().arguments().size() : 0;
     planned =
@@ -188,11 +198,21 @@ public final class Command {
     }
   }
 
+  /// Returns what an execution that starts now runs: the statement, or a `DECLARE` of it.
+  Statement takeExecuted() {
+    String cursor = opens;
+    opens = null;
+    return cursor == null
+        ? statement()
+        : new Statement.Declare(new Name(cursor, -1), false, false, false, (Query) statement());
+  }
+
   void fixTypes(List<SqlType> types) {
     fixedTypes = List.copyOf(types);
   }
 
-  List<SqlType> fixedTypes() {
+  /// Returns the parameter types of a statement of `PREPARE`, which may be more than it uses.
+  public List<SqlType> fixedTypes() {
     return requireNonNull(fixedTypes);
   }
 
@@ -224,10 +244,21 @@ public final class Command {
   /// rows with different nulls share one plan.
   Prepared plan(
       StatementContext context, FunctionRegistry functions, @Nullable Object[] parameters) {
+    return plan(statement(), context, functions, parameters);
+  }
+
+  /// @param executed the result of [#takeExecuted]
+  Prepared plan(
+      Statement executed,
+      StatementContext context,
+      FunctionRegistry functions,
+      @Nullable Object[] parameters) {
+    boolean forCursor = executed instanceof Statement.Declare;
     for (int i = 0; i < declaredTypes.size(); i++) {
       checkDomains(parameters[i], declaredTypes.get(i), context);
     }
     if (plan != null
+        && forCursor == plannedForCursor
         && declaredTypes.equals(declaredForPlan)
         && fits(parameters)
         && plan.isCurrent(context)) {
@@ -248,7 +279,8 @@ public final class Command {
       Arrays.setAll(plannedTypes, fixedTypes(context.schema())::get);
     }
     plan = null;
-    plan = Prepared.prepare(statement(), context, functions, List.of(plannedTypes));
+    plannedForCursor = forCursor;
+    plan = Prepared.prepare(executed, context, functions, List.of(plannedTypes));
     return plan;
   }
 

@@ -194,7 +194,7 @@ final class Commands {
 
   void close() {
     closed = true;
-    named.deallocate(null);
+    named.close();
     releaseCurrent();
     byText.clear();
     cached.clear();

@@ -14,19 +14,25 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a declared query, and a position among them.
+/// The rows of a statement, and a position among them. `DECLARE`, a routine's `OPEN` and the wire
+/// protocol's Bind message each create one.
 ///
-/// The query runs on the snapshot of its `DECLARE`, as far as rows are asked for. `SCROLL` and
-/// `WITH HOLD` cursors keep every row. Another keeps none until it first moves backward, and then
-/// runs the query again.
+/// A query runs on the snapshot of its `DECLARE`, as far as rows are asked for. `SCROLL` and `WITH
+/// HOLD` cursors keep every row. Another keeps none until it first moves backward, and then runs
+/// the query again.
 ///
-/// Each row ends in the keys of the table rows that it comes from, for `WHERE CURRENT OF`.
+/// Any other statement runs to its end at the first move, and its rows are kept.
+///
+/// Each row of a query ends in the keys of the table rows that it comes from, for `WHERE CURRENT
+/// OF`.
 final class Cursor implements AutoCloseable {
   /// The query with its snapshot, until it has ended.
   private record Running(Prepared plan, StatementContext context, @Nullable Object[] values) {}
@@ -34,12 +40,13 @@ final class Cursor implements AutoCloseable {
   final long serial;
   final boolean holds;
   final Activity.Cursor description;
-  final List<ResultColumn> columns;
+  private List<ResultColumn> columns;
   private final String name;
   private final List<Table> keyed;
   private final boolean scrolls;
   private final Function<List<SqlType>, RowBuffer> buffers;
   private @Nullable Running running;
+  private @Nullable Supplier<SqlResult> pending;
   private @Nullable Result source;
   private @Nullable RowBuffer kept;
 
@@ -96,6 +103,56 @@ final class Cursor implements AutoCloseable {
     kept = scroll || holds ? newBuffer() : null;
   }
 
+  /// Creates a cursor whose statement runs at the first move.
+  Cursor(
+      Activity.Cursor description,
+      long serial,
+      List<ResultColumn> columns,
+      Supplier<SqlResult> statement,
+      Function<List<SqlType>, RowBuffer> buffers) {
+    this.description = description;
+    this.serial = serial;
+    this.columns = columns;
+    this.buffers = buffers;
+    name = description.name();
+    holds = false;
+    scrolls = false;
+    keyed = List.of();
+    pending = statement;
+  }
+
+  List<ResultColumn> columns() {
+    return columns;
+  }
+
+  /// Runs a statement that has not run yet, and returns the columns of the rows that moves return.
+  List<ResultColumn> start() {
+    requireUsable();
+    Supplier<SqlResult> statement = pending;
+    if (statement == null) {
+      return columns;
+    }
+    pending = null;
+    failed = true;
+    active = true;
+    try (SqlResult result = statement.get()) {
+      if (result instanceof StreamingResult streaming) {
+        streaming.skipExport();
+      }
+      columns = result.columns();
+      kept = newBuffer();
+      for (Object[] row = result.next(); row != null; row = result.next()) {
+        kept.add(row);
+        produced++;
+      }
+    } finally {
+      active = false;
+    }
+    exhausted = true;
+    failed = false;
+    return columns;
+  }
+
   private RowBuffer newBuffer() {
     return buffers.apply(
         Rels.concat(
@@ -105,7 +162,7 @@ final class Cursor implements AutoCloseable {
 
   /// Moves, passes the rows that `FETCH` returns to `rows`, and returns their number.
   long move(Statement.Fetch fetch, Consumer<@Nullable Object[]> rows) {
-    requireUsable();
+    var _ = start();
     long count = fetch.count();
     if (count == 0 && fetch.direction() != Statement.Direction.ABSOLUTE) {
       if (isOnRow() && !fetch.move()) {
@@ -125,6 +182,14 @@ final class Cursor implements AutoCloseable {
         yield jump(count < 0 ? produced + 1 + count : count, rows);
       }
     };
+  }
+
+  /// Moves to the next row and returns it without its keys, or returns null after the last row.
+  @Nullable Object @Nullable [] next() {
+    var _ = start();
+    Object[] row = row(position + 1);
+    position = row != null ? position + 1 : produced + 1;
+    return row == null ? null : Arrays.copyOf(row, columns.size());
   }
 
   private long step(long count, Consumer<@Nullable Object[]> rows) {
@@ -186,6 +251,8 @@ final class Cursor implements AutoCloseable {
       if (kept != null) {
         kept.add(row);
       }
+    } else if (!scrolls) {
+      end();
     }
   }
 
@@ -193,13 +260,13 @@ final class Cursor implements AutoCloseable {
   /// supplied none.
   byte @Nullable [] currentKey(Table table) {
     requireUsable();
+    if (!isOnRow()) {
+      throw invalid("is not positioned on a row");
+    }
     List<Integer> ids = keyed.stream().map(Table::id).toList();
     int index = ids.indexOf(table.id());
     if (running == null || index < 0 || index != ids.lastIndexOf(table.id())) {
       throw invalid("is not a plain or locking scan of " + Names.quote(table.name()));
-    }
-    if (!isOnRow()) {
-      throw invalid("is not positioned on a row");
     }
     return (byte[]) requireNonNull(row(position))[columns.size() + index];
   }
@@ -214,6 +281,12 @@ final class Cursor implements AutoCloseable {
 
   boolean isActive() {
     return active;
+  }
+
+  /// Returns whether the cursor is running a statement other than a query, which may end the
+  /// transaction.
+  boolean isRunningStatement() {
+    return active && running == null;
   }
 
   /// Throws if the caller is a routine that the cursor's own query has called.

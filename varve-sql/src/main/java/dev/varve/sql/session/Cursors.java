@@ -1,7 +1,5 @@
 package dev.varve.sql.session;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.exec.Prepared;
@@ -26,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A session's cursors, and the open results of `FETCH`.
@@ -36,19 +35,20 @@ final class Cursors {
   private static final int CURSOR_BYTES = 64 << 10;
 
   private final Object monitor;
+  private final Store store;
   private final Interrupts interrupts;
   private final SqlMemory.Account memory;
   private final Map<String, Cursor> open = new HashMap<>();
   private final Set<Fetched> results = new HashSet<>();
-  private @Nullable Store store;
 
   /// The serial number of the last cursor, and of the last one whose transaction has committed.
   private long declared;
 
   private long committed;
 
-  Cursors(Object monitor, Interrupts interrupts, SqlMemory.Account memory) {
+  Cursors(Object monitor, Store store, Interrupts interrupts, SqlMemory.Account memory) {
     this.monitor = monitor;
+    this.store = store;
     this.interrupts = interrupts;
     this.memory = memory;
   }
@@ -59,15 +59,27 @@ final class Cursors {
       Prepared plan,
       StatementContext context,
       @Nullable Object[] values) {
-    String name = declare.name().text();
+    add(
+        declare.name().text(),
+        () -> new Cursor(declare, sql, ++declared, plan, context, values, this::newBuffer));
+  }
+
+  /// Adds a cursor whose statement runs at its first move.
+  void defer(
+      Activity.Cursor description, List<ResultColumn> columns, Supplier<SqlResult> statement) {
+    add(
+        description.name(),
+        () -> new Cursor(description, ++declared, columns, statement, this::newBuffer));
+  }
+
+  private void add(String name, Supplier<Cursor> cursor) {
     if (open.containsKey(name)) {
       throw new SqlException(
           SqlState.DUPLICATE_CURSOR, "cursor " + Names.quote(name) + " already exists");
     }
-    store = context.store();
     memory.charge(CURSOR_BYTES);
     try {
-      open.put(name, new Cursor(declare, sql, ++declared, plan, context, values, this::newBuffer));
+      open.put(name, cursor.get());
     } catch (RuntimeException | Error e) {
       memory.charge(-CURSOR_BYTES);
       throw e;
@@ -75,7 +87,7 @@ final class Cursors {
   }
 
   private RowBuffer newBuffer(List<SqlType> types) {
-    return new RowBuffer(new Workspace(requireNonNull(store), interrupts::check), types);
+    return new RowBuffer(new Workspace(store, interrupts::check), types);
   }
 
   List<Activity.Cursor> list() {
@@ -101,7 +113,7 @@ final class Cursors {
     if (fetch.move()) {
       return FixedResult.count(cursor.move(fetch, _ -> interrupts.check()));
     }
-    Fetched result = new Fetched(cursor.columns);
+    Fetched result = new Fetched(cursor.start());
     try {
       var _ =
           cursor.move(
@@ -146,7 +158,11 @@ final class Cursors {
 
   /// Closes a cursor if it exists.
   void remove(String name) {
-    closeIf(cursor -> cursor.description.name().equals(name));
+    Cursor cursor = open.remove(name);
+    if (cursor != null) {
+      memory.charge(-CURSOR_BYTES);
+      cursor.close();
+    }
   }
 
   private void closeIf(Predicate<Cursor> condition) {
@@ -154,10 +170,8 @@ final class Cursors {
       return;
     }
     for (Map.Entry<String, Cursor> entry : Map.copyOf(open).entrySet()) {
-      if (condition.test(entry.getValue())) {
-        open.remove(entry.getKey());
-        memory.charge(-CURSOR_BYTES);
-        entry.getValue().close();
+      if (condition.test(entry.getValue()) && !entry.getValue().isRunningStatement()) {
+        remove(entry.getKey());
       }
     }
   }

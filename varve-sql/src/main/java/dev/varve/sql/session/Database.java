@@ -209,7 +209,7 @@ public final class Database implements AutoCloseable {
     admission.requireAllowed(settings, user);
     admission.configure(settings, database, user, home);
     Session session =
-        new Session(shared.tables, shared.functions, settings, activity, this::release);
+        new Session(shared.tables, store, shared.functions, settings, activity, this::release);
     session.caller(user);
     session.interrupts.enterDatabase(database.id());
     sessions.add(session);

@@ -24,7 +24,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The statements that a session has named with `PREPARE`. A rollback does not affect them.
-/// `EXECUTE` also finds those that a client has prepared through the wire protocol.
+/// `EXECUTE` and `DEALLOCATE` also find those that a client has prepared through the wire protocol.
 ///
 /// @threads the holder of the session's monitor
 final class PreparedStatements {
@@ -208,12 +208,20 @@ final class PreparedStatements {
   /// Forgets one statement, or all if the name is null.
   void deallocate(@Nullable Name name) {
     if (name == null) {
-      List.copyOf(named.keySet()).forEach(this::remove);
-      forgetParsed();
+      close();
+      activity.prepared().forEach(each -> activity.forgetParsed(each.name()));
+    } else if (activity.findParsed(name.text()) != null) {
+      activity.forgetParsed(name.text());
     } else {
       var _ = require(name);
       remove(name.text());
     }
+  }
+
+  /// Forgets the statements of `PREPARE`. Those of the protocol belong to the connection.
+  void close() {
+    List.copyOf(named.keySet()).forEach(this::remove);
+    forgetParsed();
   }
 
   /// Forgets a statement of `PREPARE` if it exists.

@@ -3,6 +3,7 @@ package dev.varve.sql.session;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.CurrentRow;
+import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.routine.Host;
 import dev.varve.sql.routine.RoutineRunner;
 import dev.varve.sql.setting.Settings;
@@ -152,6 +153,7 @@ final class RoutineHost implements Host {
   @Override
   public Output fetch(Statement.Fetch fetch) {
     Cursor cursor = session.cursors.require(fetch.cursor().text());
+    List<ResultColumn> columns = cursor.start();
     List<@Nullable Object[]> rows = new ArrayList<>(1);
     long count =
         cursor.move(
@@ -159,10 +161,10 @@ final class RoutineHost implements Host {
             row -> {
               session.interrupts.check();
               if (!fetch.move()) {
-                rows.add(Arrays.copyOf(row, cursor.columns.size()));
+                rows.add(Arrays.copyOf(row, columns.size()));
               }
             });
-    return new Output(cursor.columns, rows, count);
+    return new Output(columns, rows, count);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.varve.sql.session;
 
 import dev.varve.kv.Isolation;
+import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.ddl.DdlExecutor;
@@ -72,6 +73,7 @@ public final class Session implements AutoCloseable {
 
   Session(
       SqlStore store,
+      Store spill,
       FunctionRegistry functions,
       Settings settings,
       Activity activity,
@@ -84,7 +86,7 @@ public final class Session implements AutoCloseable {
     memory = store.memory().of(interrupts);
     commands = new Commands(this, interrupts, memory);
     settings.objectNames(() -> closed ? null : new CatalogNames(schema(), interrupts.caller()));
-    cursors = new Cursors(this, interrupts, memory);
+    cursors = new Cursors(this, spill, interrupts, memory);
     routines = new RoutineHost(this, functions);
     interrupts.routines(routines.runner);
     transactions = new Transactions(store, functions, interrupts, results, cursors);
@@ -125,7 +127,8 @@ public final class Session implements AutoCloseable {
         return new Description(List.of(), describe(target, unknown).columns());
       }
       if (command.statement() instanceof Statement.Fetch fetch) {
-        return new Description(List.of(), cursors.require(fetch.cursor().text()).columns);
+        Cursor cursor = cursors.find(fetch.cursor().text());
+        return new Description(List.of(), cursor == null ? List.of() : cursor.columns());
       }
       try (SqlResult result = execute(command, new Object[0], new Cancellation(0), null)) {
         return new Description(List.of(), result.columns());
@@ -252,7 +255,7 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  private <T> T guarded(String sql, Cancellation cancellation, Supplier<T> action) {
+  <T> T guarded(String sql, Cancellation cancellation, Supplier<T> action) {
     requireOpen();
     if (routines.runner.isRunning()) {
       return action.get(); // The limits of the calling statement apply.
@@ -283,7 +286,7 @@ public final class Session implements AutoCloseable {
     if (!routines.runner.isRunning()) {
       interrupts.notices().clear();
     }
-    Statement statement = command.statement();
+    Statement statement = command.takeExecuted();
     Controls.verify(this, command);
     if (statement instanceof Statement.Execute execute) {
       return ExecuteStatement.run(this, functions, execute, cancellation, written);
@@ -310,12 +313,16 @@ public final class Session implements AutoCloseable {
             context.onRow((_, row) -> written.add(row.clone()));
           }
           context.charge(Values.sizeOfAll(values));
-          Prepared plan = command.plan(context, functions, values);
+          Prepared plan = command.plan(statement, context, functions, values);
           commands.offer(command);
           command.hasRun = true;
           Privileges.check(context, plan);
           if (statement instanceof Statement.Declare declare) {
-            cursors.declare(declare, command.sql(), plan, context, values);
+            // The effects of a portal wait for its Execute message, so Portals defers it.
+            command.deferred = !command.declares && plan.runsForEffects();
+            if (!command.deferred) {
+              cursors.declare(declare, command.sql(), plan, context, values);
+            }
             return FixedResult.count(0);
           }
           // Once the changes are made, nothing may keep the caller from reading what they return.
@@ -382,15 +389,10 @@ public final class Session implements AutoCloseable {
     commands.named.remove(name);
   }
 
-  /// Closes the cursor with this name, if there is one.
-  public synchronized void closeCursor(String name) {
-    cursors.remove(name);
-  }
-
   /// Returns the columns of the cursor with this name, or null if there is none.
   public synchronized @Nullable List<ResultColumn> findCursor(String name) {
     Cursor cursor = cursors.find(name);
-    return cursor == null ? null : cursor.columns;
+    return cursor == null ? null : cursor.columns();
   }
 
   /// Returns the session's settings. Only the thread that runs its statements may use them.
@@ -568,7 +570,7 @@ public final class Session implements AutoCloseable {
     return closed;
   }
 
-  private void requireOpen() {
+  void requireOpen() {
     SqlException reason = interrupts.activity().termination();
     if (reason != null) {
       throw new SqlException(reason.state(), reason.reason());

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,7 @@ public final class Activity {
   private final Settings settings;
   private final List<Supplier<List<Prepared>>> prepared = new ArrayList<>();
   private Function<String, @Nullable Prepared> parsed = _ -> null;
+  private Consumer<String> forgetsParsed = _ -> {};
   private Supplier<List<Cursor>> cursors = List::of;
   private volatile int database = DatabaseSettings.ID;
   private volatile String user = Role.DEFAULT;
@@ -119,9 +121,15 @@ public final class Activity {
     prepared.add(source);
   }
 
-  /// Sets the source of [#findParsed].
-  public void findParsedWith(Function<String, @Nullable Prepared> source) {
-    parsed = source;
+  /// Sets what [#findParsed] and [#forgetParsed] call.
+  public void shareParsed(Function<String, @Nullable Prepared> find, Consumer<String> forget) {
+    parsed = find;
+    forgetsParsed = forget;
+  }
+
+  /// Closes a statement of the wire protocol. Only the session's own thread may call this.
+  public void forgetParsed(String name) {
+    forgetsParsed.accept(name);
   }
 
   /// Returns the statement that the wire protocol has prepared under this name, or null. Only the

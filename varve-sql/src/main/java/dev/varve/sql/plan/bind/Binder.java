@@ -163,6 +163,11 @@ public final class Binder {
     return procedure;
   }
 
+  /// Returns whether the statement has a locking clause.
+  public boolean hasLockingClause() {
+    return locking.isUsed();
+  }
+
   /// Returns whether the statement calls a user's routine.
   public boolean callsRoutines() {
     return callsRoutines;
