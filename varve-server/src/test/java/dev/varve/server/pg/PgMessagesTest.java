@@ -1,5 +1,6 @@
 package dev.varve.server.pg;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -53,6 +54,21 @@ final class PgMessagesTest {
       assertEquals("1 2 [other] SELECT 1", client.execute("", 0).sync());
       client.query("DEALLOCATE p");
       assertEquals("26000", client.query("EXECUTE p"));
+      for (String which : new String[] {"p", "ALL"}) {
+        assertEquals("1", client.parse("p", "SET work_mem = 1000").sync());
+        assertEquals("DO", client.query("DO $$BEGIN EXECUTE 'DEALLOCATE " + which + "'; END$$"));
+        assertEquals("26000", client.bind("", "p", false).sync());
+      }
+      client.query("PREPARE p (int, text) AS SELECT $1");
+      assertEquals("t[23|25] T", client.send('D', "Sp").sync());
+    }
+  }
+
+  @Test
+  void a_statement_without_rows_ignores_result_formats() throws IOException {
+    try (WireClient client = new WireClient(server)) {
+      client.parse("", "BEGIN").send('B', "", "", 0, (short) 2, (short) 0, (short) 1);
+      assertEquals("1 2 BEGIN", client.execute("", 0).sync());
     }
   }
 
@@ -154,10 +170,14 @@ final class PgMessagesTest {
         {"pair", "(é)"},
         {"json", "\"é\""},
         {"jsonb", "\"é\""},
-        {"jsonpath", "$.\"é\""}
+        {"jsonpath", "$.\"é\""},
+        {"refcursor", "é"},
+        {"tsvector", "'z' 'é':1"},
+        {"tsvector[]", "{'é'}"},
+        {"tsquery", "'é':* & !'éa'"}
       };
       for (String[] each : cases) {
-        client.parse("", "SELECT '" + each[1] + "'::" + each[0]).bind("", "", true);
+        client.parse("", "SELECT $$" + each[1] + "$$::" + each[0]).bind("", "", true);
         String sent = client.execute("", 0).sync().split("[\\[\\]]", -1)[1];
         assertTrue(sent.contains("é"), each[0]);
         client.parse("", "SELECT $1::" + each[0] + "::text").bind("", "", true, sent);
@@ -168,6 +188,46 @@ final class PgMessagesTest {
           client
               .query("COPY (SELECT 'é') TO STDOUT (FORMAT binary, ENCODING 'UTF8')")
               .contains("\1é"));
+      client.parse("", "SELECT chr(8364)::tsvector").bind("", "", true);
+      assertEquals("1 2 22P05", client.execute("", 0).sync());
+    }
+  }
+
+  @Test
+  void a_binary_copy_is_in_the_encoding_of_the_client() throws IOException {
+    // 0x80 is the euro sign.
+    String data =
+        "PGCOPY\n\377\r\n\0\0\0\0\0\0\0\0\0\0\3"
+            + "\0\0\0\1\200"
+            + "\0\0\0\10\0\0\0\1\200\0\0\0"
+            + "\0\0\0\1\200\377\377";
+    try (WireClient client = new WireClient(server)) {
+      client.query("SET client_encoding = WIN1252; CREATE TABLE t (a text, b tsvector, c bytea)");
+      client.send('Q', "COPY t FROM STDIN (FORMAT binary)");
+      client.send('d', (Object) data.getBytes(ISO_8859_1)).send('c');
+      assertEquals("G COPY 1", client.until('Z'));
+      assertEquals(
+          "T [8364|t|\\x80] SELECT 1",
+          client.query("SELECT ascii(a), b = chr(8364)::tsvector, c FROM t"));
+      assertEquals(
+          "H" + data + " c COPY 1",
+          client.query("COPY t TO STDOUT (FORMAT binary)").replace(" d", ""));
+      client.query("SET client_encoding = LATIN1");
+      assertTrue(client.query("COPY t TO STDOUT (FORMAT binary)").endsWith("22P05"));
+    }
+  }
+
+  @Test
+  void a_new_encoding_applies_at_once() throws IOException {
+    try (WireClient client = new WireClient(server)) {
+      assertEquals(
+          "BEGIN SET T [é|LATIN1] SELECT 1 COMMIT T [Ã©] SELECT 1",
+          client.query(
+              "BEGIN; SET LOCAL client_encoding = LATIN1; SELECT chr(233), pg_client_encoding();"
+                  + " COMMIT; SELECT chr(233)"));
+      client.parse("", "SET client_encoding = LATIN1").bind("", "", false).execute("", 0);
+      client.parse("", "SELECT ascii($1), 'é'").bind("", "", false, "é").execute("", 0);
+      assertEquals("1 2 SET 1 2 [233|é] SELECT 1", client.sync());
     }
   }
 }

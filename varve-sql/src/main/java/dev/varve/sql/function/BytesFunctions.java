@@ -3,6 +3,7 @@ package dev.varve.sql.function;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.type.ByteText;
 import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.SqlException;
@@ -48,7 +49,11 @@ final class BytesFunctions {
     f.add("crc32c(bytea) bigint", a -> checksum(new CRC32C(), a));
     f.add("encode(bytea, text) text", BytesFunctions::encode);
     f.add("decode(text, text) bytea", BytesFunctions::decode);
-    f.add("getdatabaseencoding pg_client_encoding() name", _ -> "UTF8");
+    f.add("getdatabaseencoding() name", _ -> "UTF8");
+    f.add(
+        "pg_client_encoding() name",
+        a -> a.context().settings().get(SettingTable.CLIENT_ENCODING).name(),
+        ScalarFunction.Trait.STABLE);
     f.add("pg_column_size(any) int", BytesFunctions::storedSize);
     f.add("convert_to(text, text) bytea", a -> Encodings.encode(a, a.text(0), a.text(1)));
     f.add("convert_from(bytea, text) text", a -> Encodings.decode(bytes(a, 0), a.text(1)));

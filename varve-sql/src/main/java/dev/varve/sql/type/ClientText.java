@@ -17,7 +17,7 @@ public final class ClientText {
   }
 
   /// Reads the rest of a buffer.
-  static String receive(ByteBuffer in, TypeContext context) {
+  public static String receive(ByteBuffer in, TypeContext context) {
     Charset encoding = context.encoding();
     return ValueCodec.text(
         encoding.equals(UTF_8) ? in : ByteBuffer.wrap(recode(in, encoding, UTF_8)));

@@ -1,6 +1,7 @@
 package dev.varve.sql.type.textsearch;
 
 import dev.varve.kv.KeyWriter;
+import dev.varve.sql.type.ClientText;
 import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -84,13 +85,18 @@ public final class TsQueryType extends DataType {
 
   @Override
   public byte[] toBytes(Object value) {
+    return write(value, TypeContext.DEFAULT);
+  }
+
+  /// No encoding of a client needs more bytes than UTF-8.
+  private static byte[] write(Object value, TypeContext context) {
     List<Node> nodes = ((TsQuery) value).nodes();
     ByteBuffer out = ByteBuffer.allocate(5 + 4 * nodes.size() + textBytes((TsQuery) value));
     out.put(VERSION).putInt(nodes.size());
     for (Node node : nodes) {
       if (node instanceof Term term) {
         out.put(TERM).put((byte) term.weights()).put((byte) (term.prefix() ? 1 : 0));
-        out.put(term.utf8).put((byte) 0);
+        out.put(ClientText.send(term.utf8, context)).put((byte) 0);
       } else if (node instanceof Operation it) {
         out.put(OPERATION).put((byte) it.operator().code);
         if (it.operator() == Operator.PHRASE) {
@@ -112,33 +118,33 @@ public final class TsQueryType extends DataType {
 
   @Override
   public byte[] send(Object value, SqlType type, TypeContext context) {
-    byte[] stored = toBytes(value);
+    byte[] stored = write(value, context);
     return Arrays.copyOfRange(stored, 1, stored.length);
   }
 
   @Override
   public Object receive(ByteBuffer in, TypeContext context) {
     int count = in.getInt();
-    Node root = count == 0 ? null : read(in, 0);
+    Node root = count == 0 ? null : read(in, 0, context);
     expect(root == null || root.size() == count);
     return new TsQuery(root);
   }
 
-  private static Node read(ByteBuffer in, int depth) {
+  private static Node read(ByteBuffer in, int depth, TypeContext context) {
     TsQuery.checkLimits(0, depth);
     byte tag = in.get();
     int code = in.get();
     if (tag == TERM) {
       expect(code >> 4 == 0);
       boolean prefix = in.get() != 0;
-      return new Term(TsVectorType.terminated(in), code, prefix);
+      return new Term(TsVectorType.terminated(in, context), code, prefix);
     }
     expect(tag == OPERATION && code >= 1 && code <= 4);
     Operator operator =
         List.of(Operator.NOT, Operator.AND, Operator.OR, Operator.PHRASE).get(code - 1);
     int distance = operator == Operator.PHRASE ? TsQuery.checkDistance(in.getShort()) : 0;
-    Node right = read(in, depth + 1);
+    Node right = read(in, depth + 1, context);
     return Operation.of(
-        operator, distance, operator == Operator.NOT ? right : read(in, depth + 1), right);
+        operator, distance, operator == Operator.NOT ? right : read(in, depth + 1, context), right);
   }
 }

@@ -1,12 +1,12 @@
 package dev.varve.sql.type.textsearch;
 
 import dev.varve.kv.KeyWriter;
+import dev.varve.sql.type.ClientText;
 import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;
-import dev.varve.sql.type.ValueCodec;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -102,8 +102,17 @@ public final class TsVectorType extends DataType {
 
   @Override
   public byte[] send(Object value, SqlType type, TypeContext context) {
-    byte[] stored = toBytes(value);
-    return Arrays.copyOfRange(stored, 1, stored.length);
+    TsVector vector = (TsVector) value;
+    // No encoding of a client needs more bytes than UTF-8.
+    ByteBuffer out = ByteBuffer.allocate(vector.bytes.length).putInt(vector.size());
+    for (int i = 0; i < vector.size(); i++) {
+      out.put(ClientText.send(vector.utf8(i), context)).put((byte) 0);
+      out.putShort((short) vector.count(i));
+      for (int mark : vector.marks(i)) {
+        out.putShort((short) mark);
+      }
+    }
+    return Arrays.copyOf(out.array(), out.position());
   }
 
   @Override
@@ -112,7 +121,7 @@ public final class TsVectorType extends DataType {
     int count = in.getInt();
     expect(count >= 0);
     for (int i = 0; i < count; i++) {
-      String lexeme = terminated(in);
+      String lexeme = terminated(in, context);
       int[] marks = new int[in.getChar()];
       expect(marks.length <= TsVector.MARKS_MAX);
       Arrays.setAll(marks, _ -> in.getChar());
@@ -123,13 +132,13 @@ public final class TsVectorType extends DataType {
   }
 
   /// Reads a lexeme that ends with a zero byte.
-  static String terminated(ByteBuffer in) {
+  static String terminated(ByteBuffer in, TypeContext context) {
     int start = in.position();
     int length = 0;
     while (in.get() != 0) {
       length++;
     }
     expect(length > 0);
-    return ValueCodec.text(in.slice(start, length));
+    return ClientText.receive(in.slice(start, length), context);
   }
 }
