@@ -16,6 +16,7 @@ import dev.varve.server.session.Partitions;
 import dev.varve.server.session.Service;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.LocalCommitter;
+import dev.varve.server.tuning.Tuning;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -50,9 +51,10 @@ public final class VarveServer implements AutoCloseable {
       ServerConfig config,
       Committer committer,
       @Nullable Cluster cluster,
+      Tuning tuning,
       Deque<Runnable> closers) {
     this.closers = closers;
-    service = new Service(store, config, Commands.all(), committer, cluster);
+    service = new Service(store, config, Commands.all(), committer, cluster, tuning);
     closers.push(service::close);
     service.sql().copier(CopyStreams::run);
     service.start();
@@ -86,16 +88,20 @@ public final class VarveServer implements AutoCloseable {
 
   /// Starts a server whose writes go through `committer`.
   public static VarveServer start(Store store, ServerConfig config, Committer committer) {
-    return start(store, config, committer, null);
+    return start(store, config, committer, null, Tuning.STANDARD);
   }
 
   /// Starts the server of a cluster's node.
   public static VarveServer start(Store store, ServerConfig config, Cluster cluster) {
-    return start(store, config, cluster.committer(), cluster);
+    return start(store, config, cluster.committer(), cluster, Tuning.STANDARD);
   }
 
-  private static VarveServer start(
-      Store store, ServerConfig config, Committer committer, @Nullable Cluster cluster) {
+  static VarveServer start(
+      Store store,
+      ServerConfig config,
+      Committer committer,
+      @Nullable Cluster cluster,
+      Tuning tuning) {
     if (!config.storeOptions(store.options()).equals(store.options())) {
       throw new UsageException(
           "the 'store.' settings differ from the open store's; open it with"
@@ -111,7 +117,7 @@ public final class VarveServer implements AutoCloseable {
     Deque<Runnable> closers = new ArrayDeque<>();
     closers.push(() -> SERVED.remove(store));
     try {
-      VarveServer server = new VarveServer(store, config, committer, cluster, closers);
+      VarveServer server = new VarveServer(store, config, committer, cluster, tuning, closers);
       var _ =
           server
               .service

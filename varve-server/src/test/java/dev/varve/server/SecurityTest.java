@@ -19,6 +19,7 @@ import dev.varve.server.reply.Reply;
 import dev.varve.server.session.LocalSession;
 import dev.varve.server.session.Service;
 import dev.varve.server.shard.LocalCommitter;
+import dev.varve.server.tuning.Tuning;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -219,14 +220,16 @@ final class SecurityTest {
                   TestServer.config("bind=0.0.0.0"),
                   Commands.all(),
                   new LocalCommitter(store),
-                  null));
+                  null,
+                  Tuning.STANDARD));
       try (Service service =
               new Service(
                   store,
                   TestServer.config("bind=0.0.0.0", "password=p"),
                   Commands.all(),
                   new LocalCommitter(store),
-                  null);
+                  null,
+                  Tuning.STANDARD);
           LocalSession session =
               service.openLocal(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1))) {
         service.start();

@@ -10,6 +10,7 @@ import dev.varve.server.config.ServerConfig;
 import dev.varve.server.session.Service;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.LocalCommitter;
+import dev.varve.server.tuning.Tuning;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -33,9 +34,13 @@ public final class TestServer implements AutoCloseable {
   }
 
   public TestServer(Store store, Committer committer, String... settings) {
+    this(store, committer, Tuning.STANDARD, settings);
+  }
+
+  public TestServer(Store store, Committer committer, Tuning tuning, String... settings) {
     this.store = store;
     try {
-      this.server = VarveServer.start(store, config(settings), committer);
+      this.server = VarveServer.start(store, config(settings), committer, null, tuning);
     } catch (RuntimeException e) {
       store.close();
       throw e;

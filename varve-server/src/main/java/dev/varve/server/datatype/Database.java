@@ -2,6 +2,7 @@ package dev.varve.server.datatype;
 
 import dev.varve.kv.KeyRange;
 import dev.varve.server.shard.Scan;
+import dev.varve.server.tuning.Tuning;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -83,6 +84,10 @@ public final class Database {
   /// Returns the current command's time in milliseconds since the epoch.
   public long now() {
     return owner.now();
+  }
+
+  public Tuning tuning() {
+    return storage.tuning;
   }
 
   public Allowance allowance() {
@@ -197,6 +202,7 @@ public final class Database {
       }
       size += added;
       expiring += addedExpiring;
+      assert 0 <= expiring && expiring <= size : expiring + " of " + size + " keys expire";
       storage.state.put(stateKey, Bytes.ofLongs(generation, size, expiring));
     }
   }

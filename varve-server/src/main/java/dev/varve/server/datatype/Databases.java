@@ -2,6 +2,7 @@ package dev.varve.server.datatype;
 
 import dev.varve.server.shard.Scan;
 import dev.varve.server.shard.View;
+import dev.varve.server.tuning.Threshold;
 import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -15,9 +16,6 @@ public final class Databases {
 
   /// The index of a database that clients cannot select. It holds the replies to request ids.
   public static final int INTERNAL = COUNT;
-
-  /// The most entries that one step of expiry or cleanup removes.
-  private static final int STEP = 512;
 
   final Storage storage;
   KeyListener listener;
@@ -170,12 +168,13 @@ public final class Databases {
   /// Removes a bounded number of expired keys and deleted elements. Returns whether more remain.
   public boolean maintain(long nowMillis) {
     begin(nowMillis);
-    int left = STEP;
+    int step = storage.tuning.get(Threshold.CLEANUP_STEP);
+    int left = step;
     for (int i = 0; i < databases.length && left > 0; i++) {
       left -= databases[turn].removeExpired(left);
       turn = (turn + 1) % databases.length;
     }
-    return storage.clean(STEP) || left <= 0;
+    return storage.clean(step) || left <= 0;
   }
 
   /// Applies part of an idle sorted set's journal, and returns whether more may remain. Unlike

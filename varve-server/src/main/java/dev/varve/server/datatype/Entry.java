@@ -1,6 +1,7 @@
 package dev.varve.server.datatype;
 
 import dev.varve.server.reply.CommandException;
+import dev.varve.server.tuning.Shortcut;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -282,7 +283,10 @@ public final class Entry {
     Header header = new Header(type, expiresAt, fields, parts.id(), parts.lastNumber());
     byte[] updated = header.encode(body);
     // Changing an element of a large value often leaves the record as it is.
-    if (isInline() || !header.equals(stored) || !Arrays.equals(updated, record)) {
+    if (isInline()
+        || !header.equals(stored)
+        || !Arrays.equals(updated, record)
+        || !db.tuning().allows(Shortcut.UNCHANGED_RECORD)) {
       db.storage().keys.put(storedKey, updated);
     }
     record = updated;

@@ -11,6 +11,7 @@ final class FieldExpiries {
   }
 
   byte[] encodeTimes() {
+    assert times.size() == order.size() : times.size() + " times have " + order.size() + " ranks";
     return times.encode().bytes();
   }
 

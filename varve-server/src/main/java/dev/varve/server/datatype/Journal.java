@@ -3,6 +3,7 @@ package dev.varve.server.datatype;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.shard.KeyHash;
+import dev.varve.server.tuning.Threshold;
 import java.util.Arrays;
 
 /// The stored log of the changes that a large sorted set's tree has not applied yet.
@@ -12,7 +13,6 @@ import java.util.Arrays;
 /// entries, tells whether that copy matches the record: it may be ahead after a rollback, or behind
 /// on a follower.
 final class Journal {
-  static final int CHUNK_BYTES = 512;
 
   private static final byte REMOVED = 0;
   private static final byte ADDED = 1;
@@ -47,6 +47,7 @@ final class Journal {
   }
 
   byte[] encodePosition() {
+    assert firstChunk <= lastChunk : "a journal starts after its end";
     return Bytes.ofLongs(number, firstChunk, lastChunk, stamp);
   }
 
@@ -56,7 +57,7 @@ final class Journal {
 
   /// Returns about how many bytes the chunks hold.
   long bytes() {
-    return (lastChunk - firstChunk) * CHUNK_BYTES;
+    return (lastChunk - firstChunk) * (parts.tuning().get(Threshold.JOURNAL_TAIL_BYTES) + 1);
   }
 
   PendingItems pending() {
@@ -77,12 +78,13 @@ final class Journal {
       replay(items);
     }
     if (items == null || !isCurrent()) {
-      items = new PendingItems();
+      items = new PendingItems(parts.tuning());
       state.chunk = firstChunk;
       state.offset = 0;
       replay(items);
       state.stamp = stamp;
     }
+    assert isCurrent() : "a replay stopped in chunk " + state.chunk + " of " + lastChunk;
     state.items = items;
     state.resize(bytes());
     return items;
@@ -164,7 +166,7 @@ final class Journal {
     Bytes.putInt(tail, at + 1, content.length);
     System.arraycopy(content, 0, tail, at + ENTRY_HEADER, content.length);
     stamp = KeyHash.extend(stamp, tail, at, tail.length, STAMP_FACTOR);
-    if (tail.length >= CHUNK_BYTES) {
+    if (parts.tuning().exceeds(Threshold.JOURNAL_TAIL_BYTES, tail.length)) {
       parts.put(number, Bytes.ofLongs(lastChunk++), tail);
       tail = Bytes.EMPTY;
       state.resize(bytes());

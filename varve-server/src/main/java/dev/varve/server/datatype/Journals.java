@@ -1,6 +1,7 @@
 package dev.varve.server.datatype;
 
 import dev.varve.server.shard.View;
+import dev.varve.server.tuning.Threshold;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,10 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// snapshot.
 final class Journals {
   private static final int SETS_MAX = 4096;
-  private static final long IDLE_MILLIS = 5000;
-
-  /// A set starts a journal after this many changes without an idle period.
-  private static final int CHANGES_BEFORE_JOURNAL = 16;
 
   // The heap that a replayed journal takes.
   private static final int HEAP_PER_BYTE = 3;
@@ -48,6 +45,7 @@ final class Journals {
     void resize(long newBytes) {
       total += listed ? newBytes - bytes : 0;
       bytes = newBytes;
+      assert total >= 0 : "the journals count " + total + " bytes";
     }
 
     /// Announces the replay of a journal of this size. A snapshot's reader keeps one at a time.
@@ -67,7 +65,9 @@ final class Journals {
     }
 
     boolean mayStartJournal() {
-      return changes > CHANGES_BEFORE_JOURNAL && total < totalMax / 2 && states.size() < SETS_MAX;
+      return total < totalMax / 2
+          && states.size() < SETS_MAX
+          && view.tuning().exceeds(Threshold.UNJOURNALED_CHANGES, changes);
     }
 
     /// Returns how many bytes this set's journal may have now.
@@ -128,7 +128,8 @@ final class Journals {
     for (Iterator<Map.Entry<Long, State>> all = states.entrySet().iterator(); all.hasNext(); ) {
       Map.Entry<Long, State> next = all.next();
       State state = next.getValue();
-      if (Math.abs(databases.now() - state.changedAt) < IDLE_MILLIS
+      if (Math.abs(databases.now() - state.changedAt)
+              < view.tuning().get(Threshold.JOURNAL_IDLE_MILLIS)
           || databases.reserved.test(state.key.key())) {
         continue;
       }

@@ -3,6 +3,8 @@ package dev.varve.server.datatype;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.shard.Scan;
+import dev.varve.server.tuning.Shortcut;
+import dev.varve.server.tuning.Threshold;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -18,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 /// name to index and value, and index to name. Removal moves the last member into the gap. The
 /// dense indexes give uniform random picks and a scan cursor that needs no state.
 final class MemberMap {
-  private static final int INLINE_MEMBERS_MAX = 128;
-  private static final int INLINE_BYTES_MAX = 2048;
   private static final int LARGE_TAG = 1;
 
   /// Longer names are stored under a prefix of this length and their SHA-256 hash.
@@ -49,6 +49,8 @@ final class MemberMap {
   }
 
   Packed encode() {
+    assert inline.size() == (names == 0 ? 2 * size : 0)
+        : "a map of " + size + " members packs " + inline.size() + " items";
     return names == 0 ? inline : Packed.of(LARGE_TAG, Bytes.ofLongs(names, size));
   }
 
@@ -97,7 +99,10 @@ final class MemberMap {
       return putInline(name, value);
     }
     byte[] key = nameKey(name);
-    byte[] old = name == lastRead ? lastStored : parts.get(names, key);
+    byte[] old =
+        name == lastRead && parts.tuning().allows(Shortcut.RECENT_MEMBER)
+            ? lastStored
+            : parts.get(names, key);
     lastRead = null;
     if (old == null) {
       place(size++, name, value);
@@ -114,7 +119,8 @@ final class MemberMap {
             ? inline.splice(inline.size(), inline.size(), name, value)
             : inline.splice(at + 1, at + 2, value);
     size = inline.size() / 2;
-    if (size > INLINE_MEMBERS_MAX || inline.bytes().length > INLINE_BYTES_MAX) {
+    if (parts.tuning().exceeds(Threshold.INLINE_MEMBERS, size)
+        || parts.tuning().exceeds(Threshold.INLINE_MEMBER_BYTES, inline.bytes().length)) {
       spill();
     }
     return at < 0;
@@ -151,6 +157,7 @@ final class MemberMap {
       return false;
     }
     long gap = Bytes.longAt(old, 0);
+    assert gap < size : "member " + gap + " is in a map of " + size;
     if (gap != --size) {
       byte[] last = nameAt(size);
       place(gap, last, requireNonNull(get(last)));
@@ -163,7 +170,7 @@ final class MemberMap {
 
   /// Visits names and values until the visitor returns false.
   void visit(BiPredicate<byte[], byte[]> visitor) {
-    if (size > INLINE_MEMBERS_MAX) {
+    if (names != 0 && parts.tuning().exceeds(Threshold.INDEXED_MEMBERS, size)) {
       visitByName(Bytes.EMPTY, visitor);
       return;
     }

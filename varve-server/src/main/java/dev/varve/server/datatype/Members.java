@@ -231,6 +231,7 @@ public final class Members {
     if (times == null || times.size() == 0) {
       entry.setFieldTimes(Header.FieldTimes.NONE);
     } else {
+      assert times.size() <= map.size() : times.size() + " of " + map.size() + " fields expire";
       long last = times.size() == map.size() ? times.timeAt(times.size() - 1) : 0;
       entry.setFieldTimes(new Header.FieldTimes(times.timeAt(0), last));
       body = Packed.of(EXPIRING_TAG, body.bytes(), times.encodeTimes(), times.encodeOrder());

@@ -10,6 +10,16 @@ record Packed(byte[] bytes) {
 
   static final Packed EMPTY = new Packed(new byte[HEADER]);
 
+  Packed {
+    assert bytes.length == encodedLength(bytes)
+        : "an array of " + encodedLength(bytes) + " bytes has " + bytes.length;
+  }
+
+  private static int encodedLength(byte[] bytes) {
+    int data = HEADER + Integer.BYTES * Bytes.intAt(bytes, 1);
+    return data == HEADER ? data : data + Bytes.intAt(bytes, data - Integer.BYTES);
+  }
+
   static Packed of(int tag, byte[]... items) {
     int data = HEADER + Integer.BYTES * items.length;
     int length = data;

@@ -1,5 +1,6 @@
 package dev.varve.server.datatype;
 
+import dev.varve.server.tuning.Threshold;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -17,7 +18,6 @@ import java.util.function.ToLongFunction;
 /// a link: the child's number, its count and, in a sorted tree, a lower bound of its items. The
 /// bound of a page's first link is ignored.
 final class PageTree {
-  static final int PAGE_BYTES = 2048;
   private static final int COUNT_AT = 8;
   private static final int BOUND_AT = 16;
 
@@ -47,6 +47,7 @@ final class PageTree {
   }
 
   Packed root() {
+    assert size == count(root) : "a tree of " + size + " items counts " + count(root);
     return root;
   }
 
@@ -177,7 +178,10 @@ final class PageTree {
 
   private Packed write(Packed page, long index, byte[] item, boolean insert, Place place) {
     if (page.tag() == 0) {
-      return page.splice((int) index, (int) index + (insert ? 0 : 1), item);
+      Packed leaf = page.splice((int) index, (int) index + (insert ? 0 : 1), item);
+      assert !sorted || isInOrder(leaf, (int) index, item)
+          : "item " + index + " of a leaf is out of order";
+      return leaf;
     }
     // An index between two children fits either of them; in a sorted tree the bounds decide.
     Step step = sorted ? stepTo(page, item) : stepTo(page, index);
@@ -193,8 +197,9 @@ final class PageTree {
     return insert ? page.withLong(at, COUNT_AT, count(page, at) + 1) : page;
   }
 
-  private static boolean isOverfull(Packed page) {
-    return page.bytes().length > PAGE_BYTES && page.size() >= (page.tag() == 0 ? 2 : 4);
+  private boolean isOverfull(Packed page) {
+    return page.size() >= (page.tag() == 0 ? 2 : 4)
+        && parts.tuning().exceeds(Threshold.PAGE_BYTES, page.bytes().length);
   }
 
   /// Stores a page as two and returns the links to them.
@@ -317,7 +322,9 @@ final class PageTree {
   private Packed recount(Packed parent, int at, Packed child) {
     parts.putPage(number(parent, at), child);
     Packed result = parent.withLong(at, COUNT_AT, count(child));
-    return child.tag() == 0 && child.bytes().length < PAGE_BYTES / 4 && at > 0
+    return child.tag() == 0
+            && child.bytes().length <= parts.tuning().get(Threshold.MERGED_LEAF_BYTES)
+            && at > 0
         ? mergeLeft(result, at, child)
         : result;
   }
@@ -327,7 +334,7 @@ final class PageTree {
     if (!isOverfull(page)) {
       return new byte[][] {link(number, page, bound)};
     }
-    int pieces = Math.ceilDiv(page.bytes().length, PAGE_BYTES);
+    int pieces = Math.ceilDiv(page.bytes().length, parts.tuning().get(Threshold.PAGE_BYTES));
     int least = page.tag() == 0 ? 1 : 2;
     int at = Math.clamp((long) page.size() * (pieces / 2) / pieces, least, page.size() - least);
     byte[][] left = storeSplit(page.splice(at, page.size()), number, bound);
@@ -340,9 +347,10 @@ final class PageTree {
   /// Moves a small leaf into its left neighbor if it fits.
   private Packed mergeLeft(Packed parent, int at, Packed leaf) {
     Packed left = child(parent, at - 1);
-    if (left.bytes().length + leaf.bytes().length > PAGE_BYTES) {
+    if (left.bytes().length + leaf.bytes().length > parts.tuning().get(Threshold.PAGE_BYTES)) {
       return parent;
     }
+    assert parts.tuning().marks.hit(Threshold.MERGED_LEAF_BYTES);
     parts.deletePage(number(parent, at));
     Packed merged = left.splice(left.size(), left.size(), leaf.items());
     return parent.splice(
@@ -394,7 +402,25 @@ final class PageTree {
   }
 
   private Packed child(Packed inner, int at) {
-    return parts.page(number(inner, at));
+    Packed child = parts.page(number(inner, at));
+    assert child.tag() == inner.tag() - 1
+        : "a page of level " + child.tag() + " is below level " + inner.tag();
+    assert count(child) == count(inner, at) && child.size() > 0
+        : "a link counts " + count(inner, at) + " of " + count(child) + " items";
+    assert !sorted || child.tag() > 0 || isWithinBounds(inner, at, child)
+        : "a leaf exceeds its bounds";
+    return child;
+  }
+
+  private static boolean isWithinBounds(Packed parent, int at, Packed leaf) {
+    return (at == 0 || parent.compare(at, BOUND_AT, leaf.get(0)) <= 0)
+        && (at == parent.size() - 1
+            || parent.compare(at + 1, BOUND_AT, leaf.get(leaf.size() - 1)) > 0);
+  }
+
+  private static boolean isInOrder(Packed leaf, int at, byte[] item) {
+    return (at == 0 || leaf.compare(at - 1, 0, item) < 0)
+        && (at == leaf.size() - 1 || leaf.compare(at + 1, 0, item) > 0);
   }
 
   private static long number(Packed inner, int at) {

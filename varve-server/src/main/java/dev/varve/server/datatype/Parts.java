@@ -4,6 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.KeyRange;
 import dev.varve.server.shard.Scan;
+import dev.varve.server.tuning.Shortcut;
+import dev.varve.server.tuning.Threshold;
+import dev.varve.server.tuning.Tuning;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -32,6 +35,10 @@ final class Parts {
     this.storage = storage;
     this.id = id;
     this.lastNumber = lastNumber;
+  }
+
+  Tuning tuning() {
+    return storage.tuning;
   }
 
   long id() {
@@ -63,6 +70,7 @@ final class Parts {
   }
 
   void put(long number, byte[] suffix, byte[] value) {
+    assert id != 0 : "a part is written before its value has an id";
     storage.parts.put(Bytes.prefixed(suffix, id, number), value);
   }
 
@@ -81,7 +89,7 @@ final class Parts {
       return page;
     }
     for (Loaded each = loaded; each != null; each = each.earlier) {
-      if (each.number == number) {
+      if (each.number == number && tuning().allows(Shortcut.RECENT_PAGES)) {
         return each.page;
       }
     }
@@ -92,11 +100,12 @@ final class Parts {
   }
 
   void putPage(long number, Packed page) {
+    assert number <= lastNumber : "page " + number + " is not allocated";
     if (dirty == null) {
       dirty = new HashMap<>();
     }
     if (dirty.put(number, page) == null) {
-      storage.allowance.charge(PageTree.PAGE_BYTES);
+      storage.allowance.charge(tuning().get(Threshold.PAGE_BYTES));
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.varve.server.datatype;
 
+import dev.varve.server.tuning.Threshold;
+import dev.varve.server.tuning.Tuning;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -14,8 +16,6 @@ final class PendingItems {
   /// The oldest chunk of a block that no journal entry concerns.
   static final long CLEAN = Long.MAX_VALUE;
 
-  private static final int BLOCK_ITEMS = Long.SIZE;
-
   /// The changes from `low` up to, but excluding, `high`, which is empty if there is no end.
   ///
   /// @param added which of the items are added; the others are removed
@@ -25,13 +25,15 @@ final class PendingItems {
     final byte[] low;
 
     /// The first eight bytes of each item, which decide most comparisons.
-    final long[] heads = new long[BLOCK_ITEMS];
+    final long[] heads;
 
-    final byte[][] items = new byte[BLOCK_ITEMS][];
+    final byte[][] items;
     long added;
     int size;
 
-    Block(byte[] low) {
+    Block(byte[] low, int capacity) {
+      heads = new long[capacity];
+      items = new byte[capacity][];
       this.low = low;
     }
 
@@ -77,8 +79,11 @@ final class PendingItems {
     }
   }
 
+  private final Tuning tuning;
+  private final int blockItems;
+
   // Indexed by block, so that searches and sums touch no block.
-  private Block[] blocks = {new Block(Bytes.EMPTY)};
+  private Block[] blocks;
   private long[] lows = {Long.MIN_VALUE};
   private long[] oldest = {CLEAN};
   private int[] nets = {0};
@@ -89,11 +94,19 @@ final class PendingItems {
 
   private int summed = 1;
 
+  PendingItems(Tuning tuning) {
+    this.tuning = tuning;
+    blockItems = tuning.get(Threshold.JOURNAL_BLOCK_ITEMS);
+    assert blockItems % 2 == 0 && blockItems <= Long.SIZE
+        : "a block cannot have " + blockItems + " items";
+    blocks = new Block[] {new Block(Bytes.EMPTY, blockItems)};
+  }
+
   /// Records a change, which cancels the opposite one. Returns the item's block.
   int toggle(byte[] item, boolean adds, long chunk) {
     long head = head(item);
     int index = blockOf(head, item);
-    if (blocks[index].size == BLOCK_ITEMS) {
+    if (blocks[index].size == blockItems) {
       split(index);
       index = blockOf(head, item);
     }
@@ -115,14 +128,15 @@ final class PendingItems {
   }
 
   private void split(int index) {
+    assert tuning.marks.hit(Threshold.JOURNAL_BLOCK_ITEMS);
     Block left = blocks[index];
-    int half = BLOCK_ITEMS / 2;
-    Block right = new Block(left.items[half]);
+    int half = blockItems / 2;
+    Block right = new Block(left.items[half], blockItems);
     System.arraycopy(left.heads, half, right.heads, 0, half);
     System.arraycopy(left.items, half, right.items, 0, half);
     right.added = left.added >>> half;
     right.size = half;
-    left.remove(half, BLOCK_ITEMS);
+    left.remove(half, blockItems);
     if (count == blocks.length) {
       blocks = Arrays.copyOf(blocks, 2 * count);
       lows = Arrays.copyOf(lows, 2 * count);
@@ -158,8 +172,13 @@ final class PendingItems {
     return (long) sums[index] + blocks[index].netBefore(blocks[index].search(head, value));
   }
 
+  /// Returns the additions less the removals.
+  long net() {
+    return Arrays.stream(nets, 0, count).sum();
+  }
+
   boolean isFull(int index) {
-    return blocks[index].size == BLOCK_ITEMS;
+    return blocks[index].size == blockItems;
   }
 
   byte[] firstItem(int index) {

@@ -153,6 +153,10 @@ public final class SortedSetValue {
   }
 
   private Packed encode() {
+    assert scores == null
+            ? !tree.hasJournal() && tree.pages().root().tag() == 0
+            : scores.size() == size()
+        : "the scores do not cover a set of " + size();
     return tree.encode(scores == null ? null : scores.encode());
   }
 

@@ -1,5 +1,8 @@
 package dev.varve.server.datatype;
 
+import dev.varve.server.tuning.Shortcut;
+import dev.varve.server.tuning.Threshold;
+import dev.varve.server.tuning.Tuning;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -14,23 +17,15 @@ final class SortedTree {
   /// The tag of a set's body while it has a journal.
   static final int JOURNAL_TAG = 1;
 
-  private static final int JOURNAL_ITEMS_MIN = 512;
-  private static final int JOURNAL_BYTES_PER_ITEM = 16;
-
-  /// Too few larger items share a page to gain from waiting.
+  /// Too few larger items share a page to gain from waiting. This is part of the stored format: a
+  /// larger item is changed in the tree, so no journal may hold it.
   private static final int ITEM_BYTES_MAX = 512;
 
-  private static final int RUN_ITEMS = 128;
-
-  /// A full block of changes among this few stored items is applied at once. Waiting would gain
-  /// nothing, and reads would have to step over its items.
-  private static final int DENSE_ITEMS = 96;
-
-  private static final int WINDOW_ITEMS = 128;
   private static final int WINDOW_BYTES = 1 << 20;
 
   private final Entry entry;
   private final Parts parts;
+  private final Tuning tuning;
   private @Nullable PageTree pages;
   private @Nullable Journal journal;
   private Journals.@Nullable State state;
@@ -43,6 +38,7 @@ final class SortedTree {
   SortedTree(Entry entry, Packed body) {
     this.entry = entry;
     this.parts = entry.parts();
+    this.tuning = parts.tuning();
     if (body.tag() == JOURNAL_TAG) {
       rootNumber = body.longAt(0, 0);
       size = body.longAt(0, 8);
@@ -57,6 +53,8 @@ final class SortedTree {
   ///
   /// @param scores the encoded map of scores, if there is one
   Packed encode(@Nullable Packed scores) {
+    assert journal != null || size == pages().size()
+        : "a set of " + size + " has " + pages().size() + " items";
     if (scores == null) {
       return Packed.of(0, pages().root().bytes());
     }
@@ -116,7 +114,7 @@ final class SortedTree {
 
   /// Reads windows of items forward, and visits each backward.
   private void visitBackward(long from, long to, Predicate<byte[]> visitor) {
-    int wanted = WINDOW_ITEMS;
+    int wanted = tuning.get(Threshold.BACKWARD_WINDOW_ITEMS);
     for (long end = to; end > from; ) {
       long start = Math.max(from, end - wanted);
       List<byte[]> window = new ArrayList<>();
@@ -126,6 +124,7 @@ final class SortedTree {
       if (window.size() < end - start) {
         wanted = Math.max(1, window.size() / 2);
       } else if (window.reversed().stream().allMatch(visitor)) {
+        assert start == from || tuning.marks.hit(Threshold.BACKWARD_WINDOW_ITEMS);
         end = start;
       } else {
         return;
@@ -195,7 +194,8 @@ final class SortedTree {
 
   /// Removes the items from `from` up to, but excluding, `to`.
   void remove(long from, long to) {
-    if (journal == null && (to - from > RUN_ITEMS || size < JOURNAL_ITEMS_MIN)) {
+    int run = tuning.get(Threshold.JOURNAL_RUN_ITEMS);
+    if (journal == null && (to - from > run || !isLarge())) {
       pages().remove(from, to);
       size -= to - from;
       return;
@@ -204,19 +204,25 @@ final class SortedTree {
       List<byte[]> items = new ArrayList<>();
       visit(
           from,
-          from + Math.min(left, RUN_ITEMS),
+          from + Math.min(left, run),
           false,
-          item -> items.add(item) && item.length <= WINDOW_BYTES / RUN_ITEMS);
+          item -> items.add(item) && item.length <= WINDOW_BYTES / run);
       items.forEach(this::remove);
       left -= items.size();
     }
   }
 
+  /// Returns whether a set without a journal may get one. A single leaf cannot, because it also
+  /// serves as the map of scores.
+  private boolean isLarge() {
+    return pages().root().tag() > 0 && tuning.exceeds(Threshold.UNJOURNALED_ITEMS, size);
+  }
+
   private void change(byte[] item, boolean adds) {
-    if (journal != null || size >= JOURNAL_ITEMS_MIN) {
+    if (journal != null || isLarge()) {
       state().noteChange(entry.now());
     }
-    if (journal == null && size >= JOURNAL_ITEMS_MIN && item.length <= ITEM_BYTES_MAX) {
+    if (journal == null && isLarge() && item.length <= ITEM_BYTES_MAX) {
       startJournalIfBusy();
     }
     size += adds ? 1 : -1;
@@ -234,7 +240,9 @@ final class SortedTree {
   }
 
   private void startJournalIfBusy() {
-    if (state().mayStartJournal() && entry.storage().mayUpgrade()) {
+    if (state().mayStartJournal()
+        && entry.storage().mayUpgrade()
+        && tuning.allows(Shortcut.JOURNAL)) {
       entry.storage().upgrade();
       rootNumber = parts.newNumber();
       journal = Journal.create(parts, state());
@@ -253,16 +261,28 @@ final class SortedTree {
     PendingItems pending = log.pending();
     if (pending.isFull(block)
         && pages().rank(pending.lastItem(block)) - pages().rank(pending.firstItem(block))
-            <= DENSE_ITEMS) {
-      apply(log.take(block, 0));
-    } else if (log.bytes() > Math.min(JOURNAL_BYTES_PER_ITEM * size, state().bytesMax())) {
-      apply(log.take(pending.oldestBlock(), RUN_ITEMS));
+            <= tuning.get(Threshold.JOURNAL_DENSE_ITEMS)) {
+      assert tuning.marks.hit(Threshold.JOURNAL_DENSE_ITEMS);
+      apply(log, block, 0);
+    } else if (log.bytes()
+        > Math.min(tuning.get(Threshold.JOURNAL_BYTES_PER_ITEM) * size, state().bytesMax())) {
+      assert tuning.marks.hit(Threshold.JOURNAL_BYTES_PER_ITEM);
+      applyOldest(log);
     }
   }
 
-  private void apply(PendingItems.Run run) {
+  private void applyOldest(Journal log) {
+    apply(log, log.pending().oldestBlock(), tuning.get(Threshold.JOURNAL_RUN_ITEMS));
+    assert log.pending().oldestChunk() == PendingItems.CLEAN
+        || tuning.marks.hit(Threshold.JOURNAL_RUN_ITEMS);
+  }
+
+  private void apply(Journal log, int block, int wanted) {
+    PendingItems.Run run = log.take(block, wanted);
     if (!run.items().isEmpty()) {
       pages().apply(run.items(), run.added());
+      assert size == pages().size() + log.pending().net()
+          : "the tree and the journal do not add up to " + size;
       storeRoot();
     }
   }
@@ -275,9 +295,10 @@ final class SortedTree {
   void applyJournal() {
     Journal log = journal;
     if (log != null) {
-      apply(log.take(log.pending().oldestBlock(), RUN_ITEMS));
+      applyOldest(log);
       if (log.pending().oldestChunk() == PendingItems.CLEAN) {
         var _ = pages();
+        assert tuning.marks.hit(Threshold.JOURNAL_IDLE_MILLIS);
         parts.deletePage(rootNumber);
         log.delete();
         journal = null;

@@ -9,6 +9,8 @@ import dev.varve.kv.UsageException;
 import dev.varve.server.shard.Scan;
 import dev.varve.server.shard.Table;
 import dev.varve.server.shard.View;
+import dev.varve.server.tuning.Threshold;
+import dev.varve.server.tuning.Tuning;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -33,6 +35,7 @@ final class Storage {
   final Table expiry;
   final Table state;
   final Allowance allowance;
+  final Tuning tuning;
   final Journals journals;
   final Usage usage = new Usage(this);
 
@@ -44,6 +47,7 @@ final class Storage {
 
   Storage(View view, Allowance allowance) {
     this.allowance = allowance;
+    tuning = view.tuning();
     journals = new Journals(view);
     KeyspaceOptions lsm = KeyspaceOptions.of(EngineKind.LSM);
     keys = new ObservedTable(view.table("keys", lsm));
@@ -71,6 +75,7 @@ final class Storage {
   }
 
   void saveHeader() {
+    assert queueHead <= queueTail : "the cleanup queue starts after its end";
     state.put(HEADER_KEY, Bytes.ofLongs(version, lastId, queueHead, queueTail));
   }
 
@@ -175,6 +180,7 @@ final class Storage {
         table.scan(KeyRange.prefix(prefix).intersect(KeyRange.atLeast(resume)), false)) {
       for (; scan.next(); removed += weight(scan.key())) {
         if (removed >= limit) {
+          assert tuning.marks.hit(Threshold.CLEANUP_STEP);
           parts.put(jobKey(queueHead), Bytes.prefixed(scan.key(), kind));
           return removed;
         }

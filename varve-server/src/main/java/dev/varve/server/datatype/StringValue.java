@@ -2,6 +2,7 @@ package dev.varve.server.datatype;
 
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.tuning.Threshold;
 import org.jspecify.annotations.Nullable;
 
 /// A string or bitmap. A missing key reads as empty.
@@ -11,10 +12,8 @@ import org.jspecify.annotations.Nullable;
 public final class StringValue {
   public static final int BYTES_MAX = 512 << 20;
 
+  /// Part of the stored format.
   private static final int CHUNK = 2048;
-
-  /// Large enough for a HyperLogLog.
-  private static final int INLINE_BYTES_MAX = 6 * CHUNK + 16;
 
   private final Entry entry;
   private boolean written;
@@ -85,7 +84,7 @@ public final class StringValue {
     }
     written = true;
     int length = Math.max(length(), (int) offset + data.length);
-    if (length <= INLINE_BYTES_MAX) {
+    if (!entry.storage().tuning.exceeds(Threshold.INLINE_STRING_BYTES, length)) {
       byte[] value = read(0, length);
       System.arraycopy(data, 0, value, (int) offset, data.length);
       set(value);
@@ -116,7 +115,9 @@ public final class StringValue {
   }
 
   private byte @Nullable [] chunkAt(int offset) {
-    return entry.parts().get(offset / CHUNK, Bytes.EMPTY);
+    byte[] chunk = entry.parts().get(offset / CHUNK, Bytes.EMPTY);
+    assert chunk == null || chunk.length == CHUNK : "a chunk has " + chunk.length + " bytes";
+    return chunk;
   }
 
   /// Returns how many of the bytes from `at` to `end` lie in the same chunk as `at`.

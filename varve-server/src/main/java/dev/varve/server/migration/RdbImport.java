@@ -12,6 +12,7 @@ import dev.varve.server.script.Functions;
 import dev.varve.server.script.StoredLibraries;
 import dev.varve.server.shard.LocalCommitter;
 import dev.varve.server.shard.Shard;
+import dev.varve.server.tuning.Tuning;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,7 +49,8 @@ public final class RdbImport implements AutoCloseable {
   public RdbImport(Store store) {
     ServerConfig defaults = ServerConfig.defaults();
     elementBytes = defaults.number(Setting.MAX_CLIENT_BUFFER);
-    shard = new Shard(store, new LocalCommitter(store), CACHE_BYTES, 4 * elementBytes);
+    shard =
+        new Shard(store, new LocalCommitter(store), CACHE_BYTES, 4 * elementBytes, Tuning.STANDARD);
     databases = new Databases(shard.view(), KeyListener.NONE, 4 * elementBytes);
     bookmarks = new Bookmarks(shard.view());
     StoredLibraries libraries = new StoredLibraries(shard.view());

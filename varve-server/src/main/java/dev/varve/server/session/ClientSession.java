@@ -10,6 +10,7 @@ import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.Shard;
 import dev.varve.server.sql.ScriptSession;
 import dev.varve.server.transaction.Priority;
+import dev.varve.server.tuning.Threshold;
 import dev.varve.server.wire.RequestParser;
 import java.net.InetSocketAddress;
 import java.util.Deque;
@@ -30,8 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// @threads the public methods up to [#disconnected], and [#isIdle], are for the transport's
 ///   thread; the rest is for the shard's
 public final class ClientSession {
-  /// The most commands that run before other clients get a turn.
-  private static final int TURN_COMMANDS = 1024;
 
   private static final long TURN_NANOS = 2_000_000;
 
@@ -213,7 +212,7 @@ public final class ClientSession {
   /// Like [#schedule], but evaluates short commands on the calling thread if the shard is free. If
   /// it returns true, the caller must call [Service#endRound] once it has no more input.
   public boolean evaluate() {
-    if (!slow && !service.isRunningScript() && service.shard.tryRun(() -> runTurn(true))) {
+    if (!slow && service.tryRunShort(() -> runTurn(true))) {
       return true;
     }
     schedule();
@@ -311,7 +310,9 @@ public final class ClientSession {
       if (isSlow != slow) {
         slow = isSlow;
       }
-      if ((isSlow && onEventLoop) || count == TURN_COMMANDS || activeAt - began > TURN_NANOS) {
+      if ((isSlow && onEventLoop)
+          || service.tuning.exceeds(Threshold.TURN_COMMANDS, count + 1L)
+          || activeAt - began > TURN_NANOS) {
         schedule();
         break;
       }
@@ -374,7 +375,7 @@ public final class ClientSession {
   boolean evaluateWhile(Predicate<Args> admits) {
     int count = 0;
     try {
-      while (count < TURN_COMMANDS
+      while (count < service.tuning.get(Threshold.TURN_COMMANDS)
           && canEvaluate()
           && admits.test(pipelines.element().requests.element())) {
         count++;

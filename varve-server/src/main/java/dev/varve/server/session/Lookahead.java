@@ -2,6 +2,7 @@ package dev.varve.server.session;
 
 import dev.varve.server.command.Args;
 import dev.varve.server.datatype.Database;
+import dev.varve.server.tuning.Shortcut;
 import java.util.Arrays;
 
 /// Tells a database what a pipeline is about to read, so that the waits for main memory overlap.
@@ -22,7 +23,9 @@ final class Lookahead {
   /// Announces the keys of the next requests or, if they share one, their members. Returns how many
   /// requests that covers.
   int announce(ClientSession session, Iterable<Args> requests) {
-    if (session.multi != null || (service.partitions != null && service.partitions.isSharded())) {
+    if (session.multi != null
+        || (service.partitions != null && service.partitions.isSharded())
+        || !service.tuning.allows(Shortcut.LOOKAHEAD)) {
       return keys.length;
     }
     int seen = 0;

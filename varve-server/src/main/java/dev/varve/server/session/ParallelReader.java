@@ -11,6 +11,7 @@ import dev.varve.server.datatype.Databases;
 import dev.varve.server.datatype.EventClass;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.FrozenView;
+import dev.varve.server.tuning.Threshold;
 import dev.varve.server.wire.ReplyEncoder;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +45,7 @@ public final class ParallelReader {
   /// Answers and removes the reads at the start of `requests`, if they would otherwise wait. If it
   /// returns true, the caller must call [#release] before it next waits for input.
   public boolean answer(ClientSession session, Deque<Args> requests) {
-    if (!service.shard.isBusy()
+    if ((service.shard.isBusy() ? 1 : 0) < service.tuning.get(Threshold.PARALLEL_READ_LOAD)
         || !session.isBetweenPlainCommands()
         || !isAllowed()
         || admit(session, requests.element()) == null) {
@@ -71,6 +72,7 @@ public final class ParallelReader {
       release();
       return false;
     }
+    assert service.tuning.marks.hit(Threshold.PARALLEL_READ_LOAD);
     service.readTallies.add(tally);
     session.replies.sendWhen(source.durable, output, began);
     return true;

@@ -11,6 +11,7 @@ import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.FrozenView;
 import dev.varve.server.shard.View;
+import dev.varve.server.tuning.Threshold;
 import dev.varve.server.wire.ReplyEncoder;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,10 +23,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads one at a time
 public final class ReplyStream implements AutoCloseable {
-  /// A reply streams if holding it would take more memory than this.
-  private static final long WHOLE_BYTES_MAX = 1 << 20;
-
-  private static final long PAGE_BYTES_MAX = 128 << 10;
 
   private final Buffers buffers;
   private final FrozenView view;
@@ -56,7 +53,7 @@ public final class ReplyStream implements AutoCloseable {
   static Reply run(Call call, Streamable handler) {
     Database db = call.db();
     if (!handler.costly()) {
-      db.allowance().lowerTo(WHOLE_BYTES_MAX);
+      db.allowance().lowerTo(call.service.tuning.get(Threshold.WHOLE_REPLY_BYTES));
     }
     try {
       return handler.run(call, call.args);
@@ -65,6 +62,7 @@ public final class ReplyStream implements AutoCloseable {
         throw e;
       }
     }
+    assert call.service.tuning.marks.hit(Threshold.WHOLE_REPLY_BYTES);
     int selected = call.selected();
     boolean resp3 = call.resp3();
     open(
@@ -93,7 +91,7 @@ public final class ReplyStream implements AutoCloseable {
               view,
               databases,
               () -> lister.apply(view, databases),
-              Math.min(PAGE_BYTES_MAX, clientBytes / 8));
+              Math.min(call.service.tuning.get(Threshold.REPLY_PAGE_BYTES), clientBytes / 8));
       databases.chargeReplays(call.stream::holdReplay);
     } catch (RuntimeException | Error e) {
       view.close();
@@ -152,6 +150,7 @@ public final class ReplyStream implements AutoCloseable {
     if (sent > whole.count() || (page.isEmpty() && !hasEnded())) {
       throw new IllegalStateException("a reply of " + whole.count() + " items had " + sent);
     }
+    assert hasEnded() || view.tuning().marks.hit(Threshold.REPLY_PAGE_BYTES);
     return page;
   }
 

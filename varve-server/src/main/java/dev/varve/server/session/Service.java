@@ -28,6 +28,8 @@ import dev.varve.server.shard.Vitals;
 import dev.varve.server.sql.SqlService;
 import dev.varve.server.stats.Lookups;
 import dev.varve.server.stats.ServerStats;
+import dev.varve.server.tuning.Shortcut;
+import dev.varve.server.tuning.Tuning;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,10 +46,10 @@ import org.jspecify.annotations.Nullable;
 /// @threads the public methods are safe unless they say otherwise; the public fields are for
 ///   commands, on the shard's thread
 public final class Service implements AutoCloseable {
-  private static final long CACHE_BYTES_MAX = 256 << 20;
   private static final long ACCESSES_BYTES_MAX = 128 << 20;
 
   public final Shard shard;
+  final Tuning tuning;
   final Databases databases;
   public final Users users;
   final Logins logins;
@@ -111,7 +113,9 @@ public final class Service implements AutoCloseable {
       ServerConfig config,
       CommandTable commands,
       Committer committer,
-      @Nullable Cluster cluster) {
+      @Nullable Cluster cluster,
+      Tuning tuning) {
+    this.tuning = tuning;
     this.commands = commands;
     stats = new ServerStats(commands.entries().stream().map(CommandTable.Entry::stats).toList());
     this.store = store;
@@ -130,12 +134,7 @@ public final class Service implements AutoCloseable {
     audit = new AuditLog(config);
     sql = new SqlService(store, config, cluster);
     buffers = new Buffers(clientBytes, config.number(Setting.MAX_TOTAL_BUFFER));
-    shard =
-        new Shard(
-            store,
-            committer,
-            Math.min(CACHE_BYTES_MAX, store.options().memory().bytes() / 12),
-            clientBytes);
+    shard = new Shard(store, committer, store.options().memory().bytes() / 12, clientBytes, tuning);
     users = new Users(shard.view(), config);
     logins = new Logins(config, System::nanoTime);
     scripting = new Scripting(this);
@@ -202,6 +201,13 @@ public final class Service implements AutoCloseable {
     scripting.busy.arriving.add(session);
     shard.execute(scripting.busy::admit);
     return session;
+  }
+
+  /// Runs a short task on the calling event loop, unless the shard is taken.
+  boolean tryRunShort(Runnable task) {
+    return !isRunningScript()
+        && tuning.allows(Shortcut.EVENT_LOOP_EVALUATION)
+        && shard.tryRun(task);
   }
 
   /// Commits the requests that the calling thread has run through [ClientSession#evaluate].

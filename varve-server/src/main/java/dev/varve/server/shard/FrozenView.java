@@ -6,6 +6,7 @@ import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.Store;
+import dev.varve.server.tuning.Tuning;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -17,11 +18,13 @@ import org.jspecify.annotations.Nullable;
 public final class FrozenView implements View, AutoCloseable {
   private final Store store;
   private final StoreReads reads;
+  private final Tuning tuning;
   private final Snapshot snapshot;
   private final Map<Integer, List<Overlay>> overlays;
 
   /// @param overlays by keyspace id, newest first
-  FrozenView(Store store, Map<Integer, List<Overlay>> overlays, StoreReads reads) {
+  FrozenView(Store store, Map<Integer, List<Overlay>> overlays, StoreReads reads, Tuning tuning) {
+    this.tuning = tuning;
     this.store = store;
     this.reads = reads;
     this.overlays = overlays;
@@ -76,6 +79,11 @@ public final class FrozenView implements View, AutoCloseable {
     private static IllegalStateException readOnly() {
       return new IllegalStateException("a snapshot cannot be written");
     }
+  }
+
+  @Override
+  public Tuning tuning() {
+    return tuning;
   }
 
   @Override

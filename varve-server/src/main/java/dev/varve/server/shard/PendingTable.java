@@ -28,7 +28,7 @@ final class PendingTable implements Table {
   /// How many keys the previous overlay had, up to a limit.
   private int lastWrites;
 
-  /// @param cache null if others may write the keyspace
+  /// @param cache null if there is none, as when others may write the keyspace
   PendingTable(PendingView view, Keyspace keyspace, @Nullable ReadCache cache) {
     this.view = view;
     this.keyspace = keyspace;

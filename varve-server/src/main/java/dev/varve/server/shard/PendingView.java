@@ -8,6 +8,9 @@ import dev.varve.kv.LimitException;
 import dev.varve.kv.Limits;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
+import dev.varve.server.tuning.Shortcut;
+import dev.varve.server.tuning.Threshold;
+import dev.varve.server.tuning.Tuning;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,7 +52,8 @@ public final class PendingView implements View {
 
   private final Store store;
   private final ReadCache cache;
-  final StoreReads reads = new StoreReads();
+  final StoreReads reads;
+  private final Tuning tuning;
   private @Nullable Set<CacheMiss.Key> fetched;
   private final long bytesMax;
   private final Map<Integer, PendingTable> tables = new HashMap<>();
@@ -78,9 +82,12 @@ public final class PendingView implements View {
   /// How many of the puts belong to commands that remove data.
   private int removalPuts;
 
-  PendingView(Store store, long cacheBytes, long bytesMax) {
+  PendingView(Store store, long cacheBytes, long bytesMax, Tuning tuning) {
+    this.tuning = tuning;
+    this.reads = new StoreReads(tuning);
     this.store = store;
-    this.cache = new ReadCache(cacheBytes);
+    this.cache =
+        new ReadCache(Math.min(cacheBytes, tuning.get(Threshold.READ_CACHE_BYTES)), tuning.marks);
     this.bytesMax = Math.min(bytesMax, Limits.VALUE_BYTES_MAX);
   }
 
@@ -94,7 +101,8 @@ public final class PendingView implements View {
             sized.add(keyspace);
             sizeWriteBuffer(keyspace);
           }
-          return new PendingTable(this, keyspace, cache);
+          return new PendingTable(
+              this, keyspace, tuning.allows(Shortcut.READ_CACHE) ? cache : null);
         });
   }
 
@@ -117,6 +125,11 @@ public final class PendingView implements View {
   /// Makes the open batch wait until the application's own commits are durable too.
   public void notePlainRead() {
     usedPlainKeyspace = true;
+  }
+
+  @Override
+  public Tuning tuning() {
+    return tuning;
   }
 
   @Override
@@ -210,7 +223,6 @@ public final class PendingView implements View {
   /// Bounds the memory of a transaction or script, whose finished commands can only be undone
   /// together.
   public final class Compound {
-    private static final long SLACK_BYTES = 1 << 20;
 
     private final int start = savepoint();
     private long overwrittenBefore = overwrittenBytes;
@@ -232,7 +244,9 @@ public final class PendingView implements View {
       }
       // The log's length is part of the threshold, so that the scans take linear time in total.
       long length = undoLog.size() - (long) start;
-      if (overwrittenBytes - overwrittenBefore > SLACK_BYTES + length * WRITE_OVERHEAD / 2) {
+      if (tuning.exceeds(
+          Threshold.UNDO_SLACK_BYTES,
+          overwrittenBytes - overwrittenBefore - length * WRITE_OVERHEAD / 2)) {
         overwrittenBefore = overwrittenBytes;
         keepFirstWrites();
       }
@@ -261,7 +275,7 @@ public final class PendingView implements View {
   }
 
   FrozenView freeze(Map<Integer, List<Overlay>> overlays) {
-    return new FrozenView(store, overlays, reads);
+    return new FrozenView(store, overlays, reads, tuning);
   }
 
   void recordTable(PendingTable table) {
@@ -287,6 +301,7 @@ public final class PendingView implements View {
       if (fetched.contains(missed)) {
         return keyspace.get(key);
       }
+      assert tuning.marks.hit(Threshold.SLOW_READ_SCORE);
       throw new CacheMiss(missed, reads);
     }
     return reads.get(keyspace, key);

@@ -1,5 +1,7 @@
 package dev.varve.server.shard;
 
+import dev.varve.server.tuning.Threshold;
+import dev.varve.sql.tuning.Marks;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -38,6 +40,7 @@ final class ReadCache {
   private static final long POSITION_MAX = 1L << (Long.SIZE - 1 - HASH_BITS);
   private static final byte[] UNUSED = {};
 
+  private final Marks marks;
   private final int segmentsMax;
   private final int slotsMax;
 
@@ -58,7 +61,8 @@ final class ReadCache {
   private volatile long bytes;
 
   /// Creates a cache whose records take at most `bytesMax`, but at least 128 KiB.
-  ReadCache(long bytesMax) {
+  ReadCache(long bytesMax, Marks marks) {
+    this.marks = marks;
     segmentsMax = Math.clamp(bytesMax >> SEGMENT_SHIFT, 2, 1 << 12);
     slotsMax = Integer.highestOneBit(segmentsMax) * (SEGMENT_BYTES / BYTES_PER_SLOT);
     segments = new byte[2 * Integer.highestOneBit(segmentsMax)][];
@@ -163,6 +167,8 @@ final class ReadCache {
     writeValue(segment, at, key, value);
     place((head << HASH_BITS) | (mix(owner, hash) & HASH_MASK));
     head += size;
+    assert tail < head && head <= end() && segmentCount <= segmentsMax
+        : "a record lies outside the segments";
   }
 
   private long end() {
@@ -179,6 +185,7 @@ final class ReadCache {
       segmentCount++;
       measure();
     } else {
+      assert marks.hit(Threshold.READ_CACHE_BYTES);
       segments[index(head)] = segment(tail);
       segments[index(tail)] = UNUSED;
       tail += SEGMENT_BYTES;

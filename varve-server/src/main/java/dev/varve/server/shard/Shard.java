@@ -2,6 +2,8 @@ package dev.varve.server.shard;
 
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
+import dev.varve.server.tuning.Threshold;
+import dev.varve.server.tuning.Tuning;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +31,6 @@ public final class Shard implements Executor, AutoCloseable {
 
   private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(true);
   private static final int BATCH_BYTES = 512 << 10;
-  private static final int BATCH_COMMANDS = 1024;
 
   /// While the committer is idle, a batch is submitted at this size, so that syncing and sending
   /// overlap with evaluation.
@@ -73,8 +74,9 @@ public final class Shard implements Executor, AutoCloseable {
   /// Creates a shard. Until [#start], the calling thread may use its view.
   ///
   /// @param commandBytesMax the most that one command may write
-  public Shard(Store store, Committer committer, long cacheBytes, long commandBytesMax) {
-    this(new Evaluator(), store, committer, cacheBytes, commandBytesMax);
+  public Shard(
+      Store store, Committer committer, long cacheBytes, long commandBytesMax, Tuning tuning) {
+    this(new Evaluator(), store, committer, cacheBytes, commandBytesMax, tuning);
   }
 
   private Shard(
@@ -82,17 +84,18 @@ public final class Shard implements Executor, AutoCloseable {
       Store store,
       Committer committer,
       long cacheBytes,
-      long commandBytesMax) {
+      long commandBytesMax,
+      Tuning tuning) {
     this.evaluator = evaluator;
     this.committer = committer;
-    this.view = new PendingView(store, cacheBytes, commandBytesMax + BATCH_BYTES);
+    this.view = new PendingView(store, cacheBytes, commandBytesMax + BATCH_BYTES, tuning);
     this.term = committer.term();
     evaluator.shards.add(this);
   }
 
   /// Creates a shard on this one's thread. A task must [#enter] it before using its view.
   public Shard sibling(Store store, Committer other, long cacheBytes, long commandBytesMax) {
-    return new Shard(evaluator, store, other, cacheBytes, commandBytesMax);
+    return new Shard(evaluator, store, other, cacheBytes, commandBytesMax, view.tuning());
   }
 
   /// Waits for the commits of a sibling, and takes it off the thread.
@@ -224,7 +227,9 @@ public final class Shard implements Executor, AutoCloseable {
   /// rejected, each command gets its own batch, so that reads still succeed.
   public void endCommand() {
     view.releaseSavepoints();
-    if (++commands >= BATCH_COMMANDS || view.bytes() >= BATCH_BYTES || lastRejection != null) {
+    if (view.tuning().exceeds(Threshold.BATCH_COMMANDS, ++commands + 1L)
+        || view.bytes() >= BATCH_BYTES
+        || lastRejection != null) {
       submit();
     }
   }

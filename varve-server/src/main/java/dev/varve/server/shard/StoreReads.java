@@ -1,6 +1,8 @@
 package dev.varve.server.shard;
 
 import dev.varve.kv.KeyspaceView;
+import dev.varve.server.tuning.Threshold;
+import dev.varve.server.tuning.Tuning;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +19,8 @@ final class StoreReads {
   private static final int SLOW_WEIGHT_MAX = 64;
 
   private static final long HAND_OFF_NANOS = 15_000;
-  private static final int THRESHOLD = 4 * SLOW_WEIGHT_MAX;
+
+  private final int threshold;
 
   /// Rises by the hand-offs that a slow read was worth, and falls by one with every other read. A
   /// few pauses of the thread therefore change nothing.
@@ -25,6 +28,10 @@ final class StoreReads {
 
   private volatile long slowAt = System.nanoTime();
   private volatile LongSupplier clock = System::nanoTime;
+
+  StoreReads(Tuning tuning) {
+    threshold = tuning.get(Threshold.SLOW_READ_SCORE);
+  }
 
   /// Starts again with another source of nanoseconds.
   void useClock(LongSupplier nanos) {
@@ -39,7 +46,7 @@ final class StoreReads {
   }
 
   boolean areSlow() {
-    return score >= THRESHOLD;
+    return score >= threshold;
   }
 
   byte @Nullable [] get(KeyspaceView keyspace, byte[] key) {
@@ -51,7 +58,7 @@ final class StoreReads {
       slowAt = began + waited;
     }
     int before = score;
-    int after = Math.clamp(before + change, 0, 2 * THRESHOLD);
+    int after = Math.clamp(before + change, 0, 2 * threshold);
     if (after != before) {
       score = after;
     }

@@ -1,6 +1,7 @@
 package dev.varve.server.shard;
 
 import dev.varve.kv.KeyspaceOptions;
+import dev.varve.server.tuning.Tuning;
 
 /// A shard's data as a command sees it: the store plus the writes that it has not applied yet.
 ///
@@ -15,6 +16,11 @@ public interface View {
   /// Returns a number that changes whenever writes are discarded or the store may have changed
   /// through another leader. Anything cached from the tables must then be read again.
   long epoch();
+
+  /// Returns the thresholds and shortcuts of the server that owns the data.
+  default Tuning tuning() {
+    return Tuning.STANDARD;
+  }
 
   /// Runs `action` if the writes made at this point of the current command are undone.
   default void onRollback(Runnable action) {}

@@ -90,7 +90,7 @@ class DifferentialTest {
   }
 
   /// Blocking commands run inside `MULTI`, where they return at once.
-  private static List<String> play(RespClient client, List<String[]> commands) {
+  static List<String> play(RespClient client, List<String[]> commands) {
     for (String[] command : commands) {
       (blocks(command)
               ? List.of(Args.of("multi"), Args.of(command), Args.of("exec"))

@@ -56,6 +56,11 @@ record RedisScript(String name, List<String> lines, List<List<Step>> sections) {
       return source + " => " + mark + recorded;
     }
 
+    /// Returns the command's first word in lower case.
+    String name() {
+      return command.replaceFirst("^repeat \\d+ ", "").split(" ", 2)[0].toLowerCase(Locale.ROOT);
+    }
+
     String replyOfVarve() {
       return difference == null ? reply : difference.reply;
     }

@@ -38,7 +38,7 @@ class RedisScriptsTest {
     return names().stream().filter(name -> name.startsWith(System.getProperty("varve.script", "")));
   }
 
-  private static RedisScript read(String name) throws IOException {
+  static RedisScript read(String name) throws IOException {
     return RedisScript.parse(name, Files.readAllLines(SCRIPTS.resolve(name)));
   }
 

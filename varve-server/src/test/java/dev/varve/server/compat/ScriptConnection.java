@@ -77,12 +77,19 @@ final class ScriptConnection implements AutoCloseable {
   }
 
   void send(List<byte[]> words) throws IOException {
+    sendAll(List.of(words));
+  }
+
+  /// Sends commands in one write, so that the server sees a pipeline.
+  void sendAll(List<List<byte[]>> commands) throws IOException {
     ByteArrayOutputStream request = new ByteArrayOutputStream();
-    request.writeBytes(("*" + words.size() + "\r\n").getBytes(ISO_8859_1));
-    for (byte[] word : words) {
-      request.writeBytes(("$" + word.length + "\r\n").getBytes(ISO_8859_1));
-      request.writeBytes(word);
-      request.writeBytes(new byte[] {'\r', '\n'});
+    for (List<byte[]> words : commands) {
+      request.writeBytes(("*" + words.size() + "\r\n").getBytes(ISO_8859_1));
+      for (byte[] word : words) {
+        request.writeBytes(("$" + word.length + "\r\n").getBytes(ISO_8859_1));
+        request.writeBytes(word);
+        request.writeBytes(new byte[] {'\r', '\n'});
+      }
     }
     request.writeTo(socket.getOutputStream());
   }

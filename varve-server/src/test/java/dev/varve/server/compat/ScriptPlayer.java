@@ -36,13 +36,19 @@ final class ScriptPlayer {
   private static final Pattern COPIES = Pattern.compile("\\{([^{}*]+)\\*(\\d+)}");
   private static final Pattern REPEAT = Pattern.compile("repeat (\\d+) (.+)");
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([a-z]+)}");
+  private static final Pattern STRING = Pattern.compile("\"(?:\\\\.|[^\"\\\\])*+\"");
+  private static final Pattern PAIR = Pattern.compile(STRING + "[,:] " + STRING);
   private static final Pattern HOLE = Pattern.compile("<<(?:([a-z]+)=)?(.+?)>>");
 
   private final RedisScript script;
-  private final int port;
+  private final Target target;
   private final Map<String, ScriptConnection> connections = new LinkedHashMap<>();
   private final Map<String, String> clientIds = new HashMap<>();
   private final Map<String, String> variables = new HashMap<>();
+
+  /// By connection, the `SELECT` and `HELLO` commands that it repeats after a restart.
+  private final Map<String, List<String>> handshakes = new HashMap<>();
+
   private final List<String> mismatches = new ArrayList<>();
   private ScriptConnection control;
 
@@ -50,20 +56,44 @@ final class ScriptPlayer {
     void run(Step step) throws IOException;
   }
 
-  private ScriptPlayer(RedisScript script, int port) {
+  /// The server on which a script plays.
+  interface Target {
+    int port();
+
+    /// Returns whether a step's reply may differ from the script's. The step still runs.
+    default boolean excludes(Step step) {
+      return false;
+    }
+
+    /// Returns whether the elements of a step's reply may come in another order than the script's.
+    default boolean reorders(Step step) {
+      return false;
+    }
+
+    /// Runs after each step, and returns whether it has restarted the server.
+    default boolean after(Step step, List<Step> section) {
+      return false;
+    }
+  }
+
+  private ScriptPlayer(RedisScript script, Target target) {
     this.script = script;
-    this.port = port;
+    this.target = target;
   }
 
   /// Fails with all replies that are not the ones that the script expects of Varve.
   static void check(RedisScript script, int port) throws IOException {
-    ScriptPlayer player = new ScriptPlayer(script, port);
+    check(script, () -> port);
+  }
+
+  static void check(RedisScript script, Target target) throws IOException {
+    ScriptPlayer player = new ScriptPlayer(script, target);
     player.play(step -> player.compare(step, step.replyOfVarve()));
   }
 
   /// Returns the script's lines with the server's replies. Fails if a varying reply does not match.
   static List<String> record(RedisScript script, int port) throws IOException {
-    ScriptPlayer player = new ScriptPlayer(script, port);
+    ScriptPlayer player = new ScriptPlayer(script, () -> port);
     List<String> lines = new ArrayList<>(script.lines());
     player.play(
         step -> {
@@ -77,12 +107,16 @@ final class ScriptPlayer {
   }
 
   private void play(Action action) throws IOException {
-    try (ScriptConnection opened = new ScriptConnection(port)) {
-      control = opened;
+    control = new ScriptConnection(target.port());
+    try {
       for (List<Step> section : script.sections()) {
         for (Step step : section) {
           try {
             action.run(step);
+            if (target.after(step, section)) {
+              disconnect();
+              control = new ScriptConnection(target.port());
+            }
           } catch (IOException | RuntimeException | AssertionError e) {
             mismatches.add(script.place(step) + "\n  failed: " + e);
             throw new AssertionError(String.join("\n", mismatches), e);
@@ -91,13 +125,19 @@ final class ScriptPlayer {
         endSection(section.getLast());
       }
     } finally {
-      for (ScriptConnection connection : connections.values()) {
-        connection.close();
-      }
+      disconnect();
     }
     if (!mismatches.isEmpty()) {
       throw new AssertionError("\n" + String.join("\n", mismatches));
     }
+  }
+
+  private void disconnect() throws IOException {
+    control.close();
+    for (ScriptConnection connection : connections.values()) {
+      connection.close();
+    }
+    connections.clear();
   }
 
   private void endSection(Step last) throws IOException {
@@ -110,6 +150,7 @@ final class ScriptPlayer {
       }
     }
     connections.clear();
+    handshakes.clear();
     TestServer.await(() -> ask("INFO", "clients").contains("connected_clients:1\r"));
     assertEquals("OK", ask("FLUSHALL"));
   }
@@ -126,6 +167,8 @@ final class ScriptPlayer {
     String actual = execute(step);
     boolean exact = step.marker().isRecorded() && step.difference() == null;
     if (step.marker().hasReply()
+        && !target.excludes(step)
+        && !(target.reorders(step) && elements(step, actual).equals(elements(step, expected)))
         && !abbreviate(actual).equals(expected)
         && (exact || expected == null || !matches(expected, actual))) {
       mismatches.add(
@@ -135,6 +178,16 @@ final class ScriptPlayer {
                   Objects.requireNonNullElse(expected, "(not recorded)"),
                   abbreviate(actual)));
     }
+  }
+
+  /// Returns the strings of a flat reply, or its pairs for `HGETALL`, sorted and after its
+  /// brackets.
+  private static List<String> elements(Step step, String reply) {
+    Matcher strings = (step.name().equals("hgetall") ? PAIR : STRING).matcher(reply);
+    return Stream.concat(
+            Stream.of(strings.replaceAll("")),
+            strings.reset().results().map(MatchResult::group).sorted())
+        .toList();
   }
 
   /// Matches text in which `<<regex>>` stands for a varying part. `<<name=regex>>` also keeps it.
@@ -167,6 +220,9 @@ final class ScriptPlayer {
 
   private String execute(Step step) throws IOException {
     ScriptConnection connection = connection(step.connection());
+    if (step.name().matches("select|hello")) {
+      handshakes.computeIfAbsent(step.connection(), _ -> new ArrayList<>()).add(step.command());
+    }
     Matcher repeat = REPEAT.matcher(step.command());
     if (repeat.matches()) {
       return repeat(connection, Integer.parseInt(repeat.group(1)), repeat.group(2)).toString();
@@ -190,16 +246,21 @@ final class ScriptPlayer {
 
   private ScriptConnection connection(String name) throws IOException {
     if (!connections.containsKey(name)) {
-      connections.put(name, new ScriptConnection(port));
+      connections.put(name, new ScriptConnection(target.port()));
       clientIds.put(name, connections.get(name).call("CLIENT", "ID").text());
+      for (String command : handshakes.getOrDefault(name, List.of())) {
+        connections.get(name).send(words(command));
+        var _ = connections.get(name).read();
+      }
     }
     return connections.get(name);
   }
 
   private Value repeat(ScriptConnection connection, int count, String command) throws IOException {
-    for (int i = 1; i <= count; i++) {
-      connection.send(words(command.replace("#", Integer.toString(i))));
-    }
+    connection.sendAll(
+        IntStream.rangeClosed(1, count)
+            .mapToObj(i -> words(command.replace("#", Integer.toString(i))))
+            .toList());
     List<Value> replies = new ArrayList<>();
     while (replies.size() < count) {
       replies.add(connection.read());

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.server.tuning.Threshold;
+import dev.varve.server.tuning.Tuning;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -118,7 +120,7 @@ class JournalTest {
       shard.call("zadd z " + random.nextInt() + " member:" + random.nextInt(20_000));
     }
     long each = shard.writtenBytes / 10_000;
-    assertTrue(each < PageTree.PAGE_BYTES / 2, each + " bytes per change");
+    assertTrue(each < Tuning.STANDARD.get(Threshold.PAGE_BYTES) / 2, each + " bytes per change");
   }
 
   @Test

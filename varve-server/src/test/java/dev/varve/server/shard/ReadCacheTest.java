@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.sql.tuning.Marks;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ReadCacheTest {
   @Test
   void never_returns_an_outdated_value_and_keeps_its_limit() {
-    ReadCache cache = new ReadCache(512 << 10);
+    ReadCache cache = new ReadCache(512 << 10, new Marks());
     Map<String, byte[]> model = new HashMap<>();
     Random random = new Random(1);
     int hits = 0;
@@ -44,7 +45,7 @@ class ReadCacheTest {
 
   @Test
   void grows_with_its_entries_but_not_with_their_replacements() {
-    ReadCache cache = new ReadCache(256 << 20);
+    ReadCache cache = new ReadCache(256 << 20, new Marks());
     for (int round = 0; round < 400; round++) {
       for (int i = 0; i < 500; i++) {
         byte[] key = key(i);

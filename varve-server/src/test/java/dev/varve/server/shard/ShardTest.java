@@ -13,6 +13,7 @@ import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.LimitException;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
+import dev.varve.server.tuning.Tuning;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,7 @@ final class ShardTest {
 
   private final Store store = Varve.inMemory();
   private final DelayedCommitter committer = new DelayedCommitter();
-  private final Shard shard = new Shard(store, committer, 0, 1 << 20);
+  private final Shard shard = new Shard(store, committer, 0, 1 << 20, Tuning.STANDARD);
   private final Table table = shard.view().table("test", KeyspaceOptions.of(EngineKind.RBTREE));
 
   private record Proposal(WriteBatch batch, CompletableFuture<Boolean> done) {}

@@ -14,13 +14,14 @@ import dev.varve.server.command.Numbers;
 import dev.varve.server.datatype.Database;
 import dev.varve.server.datatype.StringValue;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.tuning.Threshold;
+import dev.varve.server.tuning.Tuning;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.IntBinaryOperator;
 
 /// Bitmap commands. Bit 0 is the most significant bit of a string's first byte.
 final class BitmapCommands {
-  private static final int WINDOW_BYTES = 16 << 10;
   private static final String BAD_OFFSET = "bit offset is not an integer or out of range";
 
   private BitmapCommands() {}
@@ -116,9 +117,14 @@ final class BitmapCommands {
   }
 
   /// Reads the bytes from bit `at`, a multiple of 8, with the bits outside `span` cleared.
-  private static byte[] window(StringValue string, Span span, long at, boolean invert) {
-    byte[] bytes =
-        string.read((int) (at / 8), (int) Math.min(WINDOW_BYTES, Math.ceilDiv(span.to() - at, 8)));
+  private static byte[] window(
+      Tuning tuning, StringValue string, Span span, long at, boolean invert) {
+    long left = Math.ceilDiv(span.to() - at, 8);
+    long count =
+        tuning.exceeds(Threshold.BITMAP_WINDOW_BYTES, left)
+            ? tuning.get(Threshold.BITMAP_WINDOW_BYTES)
+            : left;
+    byte[] bytes = string.read((int) (at / 8), (int) count);
     for (int i = 0; invert && i < bytes.length; i++) {
       bytes[i] = (byte) ~bytes[i];
     }
@@ -142,8 +148,11 @@ final class BitmapCommands {
     }
     Span span = bits(string, start, end, unit(args, 4));
     long count = 0;
-    for (long at = span.from() & -8; at < span.to(); at += 8 * WINDOW_BYTES) {
-      count += BitSet.valueOf(window(string, span, at, false)).cardinality();
+    Tuning tuning = context.db().tuning();
+    for (long at = span.from() & -8;
+        at < span.to();
+        at += 8L * tuning.get(Threshold.BITMAP_WINDOW_BYTES)) {
+      count += BitSet.valueOf(window(tuning, string, span, at, false)).cardinality();
     }
     return Reply.of(count);
   }
@@ -163,8 +172,11 @@ final class BitmapCommands {
     long start = args.size() > 3 ? args.integer(3) : 0;
     int unit = unit(args, 5);
     Span span = bits(string, start, args.size() > 4 ? args.integer(4) : -1, unit);
-    for (long at = span.from() & -8; at < span.to(); at += 8 * WINDOW_BYTES) {
-      byte[] bytes = window(string, span, at, clear);
+    Tuning tuning = context.db().tuning();
+    for (long at = span.from() & -8;
+        at < span.to();
+        at += 8L * tuning.get(Threshold.BITMAP_WINDOW_BYTES)) {
+      byte[] bytes = window(tuning, string, span, at, clear);
       for (int i = 0; i < bytes.length; i++) {
         if (bytes[i] != 0) {
           return Reply.of(at + 8L * i + Integer.numberOfLeadingZeros(bytes[i] << 24));

@@ -4,6 +4,7 @@ import dev.varve.server.command.Listing;
 import dev.varve.server.datatype.Database;
 import dev.varve.server.datatype.Members;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.tuning.Threshold;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -13,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Builds the [Listing]s that several commands share.
 final class Listings {
-  /// Matching keys up to this size are kept, which saves a second scan.
-  private static final int KEPT_KEY_BYTES = 1 << 20;
 
   private static final int KEY_OVERHEAD = 32;
 
@@ -85,7 +84,7 @@ final class Listings {
           if (ScanPage.matches(pattern, key)) {
             count[0]++;
             bytes[0] += key.length + KEY_OVERHEAD;
-            if (bytes[0] <= KEPT_KEY_BYTES) {
+            if (!db.tuning().exceeds(Threshold.KEPT_KEY_BYTES, bytes[0])) {
               few.add(key);
             }
           }
@@ -104,7 +103,6 @@ final class Listings {
         Listing.Shape.ARRAY,
         count[0],
         new Listing.Source() {
-          private static final int STEP = 128;
           private long cursor;
           private boolean ended;
           private boolean full;
@@ -115,9 +113,10 @@ final class Listings {
               cursor =
                   db.scan(
                       cursor,
-                      STEP,
+                      db.tuning().get(Threshold.KEY_SCAN_STEP),
                       (key, _) ->
                           full |= ScanPage.matches(pattern, key) && !sink.test(Reply.bulk(key)));
+              assert cursor == 0 || db.tuning().marks.hit(Threshold.KEY_SCAN_STEP);
             }
           }
         });

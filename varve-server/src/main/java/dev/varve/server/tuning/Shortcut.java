@@ -1,0 +1,19 @@
+package dev.varve.server.tuning;
+
+/// A way to save work that changes no result.
+public enum Shortcut {
+  /// A shard caches the entries that it has read.
+  READ_CACHE,
+  /// A pipeline's keys are loaded together before its commands run.
+  LOOKAHEAD,
+  /// An event loop evaluates short commands itself.
+  EVENT_LOOP_EVALUATION,
+  /// A command keeps the pages that it has read last.
+  RECENT_PAGES,
+  /// A write of a member uses the entry that was just read.
+  RECENT_MEMBER,
+  /// A large value's record is not written if it has not changed.
+  UNCHANGED_RECORD,
+  /// A busy sorted set logs its changes in a journal.
+  JOURNAL
+}
