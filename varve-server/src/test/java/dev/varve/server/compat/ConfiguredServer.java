@@ -22,6 +22,8 @@ import dev.varve.server.shard.LocalCommitter;
 import dev.varve.server.shard.PendingView;
 import dev.varve.server.tuning.Threshold;
 import dev.varve.server.tuning.Tuning;
+import java.io.Closeable;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -132,13 +134,20 @@ final class ConfiguredServer implements ScriptPlayer.Target, AutoCloseable {
   }
 
   @Override
-  public boolean after(Step step, List<Step> section) {
-    boolean durable = isDurableAfter(step, section);
-    return writes(step) && (durable || configuration != Configuration.RESTART) && afterWrite();
+  public boolean after(Step step, List<Step> section, Closeable clients) throws IOException {
+    boolean restarting = configuration == Configuration.RESTART;
+    if ((restarting && !isDurableAfter(step, section)) || !writes(step)) {
+      return false;
+    }
+    if (restarting) {
+      clients.close();
+    }
+    afterWrite();
+    return restarting;
   }
 
-  /// Does what the configuration does after a write, and returns whether the server has restarted.
-  boolean afterWrite() {
+  /// Does what the configuration does after a write.
+  void afterWrite() {
     switch (configuration) {
       case MAINTENANCE, MINIMUM ->
           maintenance.add(server.service().readDatabases(ConfiguredServer::maintain));
@@ -149,7 +158,6 @@ final class ConfiguredServer implements ScriptPlayer.Target, AutoCloseable {
       case RESTART -> restart();
       default -> {}
     }
-    return configuration == Configuration.RESTART;
   }
 
   private Keyspace parts() {

@@ -103,7 +103,7 @@ class RedisReplayTest {
                     .formatted(configuration, section, SEED, round, List.of(commands.get(i))));
           }
         }
-        var _ = server.afterWrite();
+        server.afterWrite();
       }
     }
   }

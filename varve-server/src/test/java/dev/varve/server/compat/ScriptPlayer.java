@@ -9,6 +9,7 @@ import dev.varve.server.compat.RedisScript.Marker;
 import dev.varve.server.compat.RedisScript.Step;
 import dev.varve.server.compat.ScriptConnection.Value;
 import dev.varve.server.wire.InlineWords;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -71,7 +72,9 @@ final class ScriptPlayer {
     }
 
     /// Runs after each step, and returns whether it has restarted the server.
-    default boolean after(Step step, List<Step> section) {
+    ///
+    /// @param clients to be closed before a restart, which would otherwise wait for them
+    default boolean after(Step step, List<Step> section, Closeable clients) throws IOException {
       return false;
     }
   }
@@ -113,8 +116,7 @@ final class ScriptPlayer {
         for (Step step : section) {
           try {
             action.run(step);
-            if (target.after(step, section)) {
-              disconnect();
+            if (target.after(step, section, this::disconnect)) {
               control = new ScriptConnection(target.port());
             }
           } catch (IOException | RuntimeException | AssertionError e) {
