@@ -1,5 +1,7 @@
 package dev.varve.sql.type;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.KeyWriter;
 import dev.varve.sql.type.SqlType.Kind;
 import java.io.ByteArrayOutputStream;
@@ -16,6 +18,10 @@ public final class RowType extends DataType {
   /// @param slot identifies the field in stored values. It never changes and is never reused, so
   ///   adding or dropping a field rewrites no row.
   public record Field(String name, SqlType type, int slot) {}
+
+  private static final int HANDLE_TAG = 0;
+  private static final int ARRAY_TAG = 1;
+  private static final int ROW_TAG = 2;
 
   private static final Identity ANONYMOUS = new Identity("record", 2249, 2287, -1);
 
@@ -156,7 +162,7 @@ public final class RowType extends DataType {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.write(Members.VERSION);
     if (isUnknown()) {
-      Members.storeCount(out, ValueCodec.handle(row.definition()));
+      storeType(out, row.type());
       out.writeBytes(row.definition().toBytes(row));
       return out.toByteArray();
     }
@@ -174,8 +180,7 @@ public final class RowType extends DataType {
   public Object fromBytes(byte[] bytes, int offset, int length) {
     ByteBuffer in = Members.open(bytes, offset, length);
     if (isUnknown()) {
-      return ValueCodec.fromBytes(
-          ValueCodec.withHandle(Members.loadCount(in)), bytes, in.position(), in.remaining());
+      return ValueCodec.fromBytes(loadType(in), bytes, in.position(), in.remaining());
     }
     @Nullable Object[] values = new Object[fields.size()];
     while (in.hasRemaining()) {
@@ -186,6 +191,38 @@ public final class RowType extends DataType {
       }
     }
     return new RowValue(this, values);
+  }
+
+  /// Spells out anonymous types, which a routine creates as it runs and no plan keeps alive.
+  private static void storeType(ByteArrayOutputStream out, SqlType type) {
+    if (type.isArray()) {
+      out.write(ARRAY_TAG);
+      storeType(out, type.element());
+    } else if (type.definition() instanceof RowType row && row.isAnonymous() && !row.isUnknown()) {
+      out.write(ROW_TAG);
+      Members.storeCount(out, row.fields.size());
+      for (Field field : row.fields) {
+        Members.store(out, SqlType.TEXT, field.name());
+        storeType(out, field.type());
+      }
+    } else {
+      out.write(HANDLE_TAG);
+      Members.storeCount(out, ValueCodec.handle(type.definition()));
+    }
+  }
+
+  private static SqlType loadType(ByteBuffer in) {
+    int tag = in.get();
+    if (tag != ROW_TAG) {
+      return tag == ARRAY_TAG ? loadType(in).array() : ValueCodec.withHandle(Members.loadCount(in));
+    }
+    List<String> names = new ArrayList<>();
+    List<SqlType> types = new ArrayList<>();
+    for (int count = Members.loadCount(in); count > 0; count--) {
+      names.add((String) requireNonNull(Members.load(in, SqlType.TEXT)));
+      types.add(loadType(in));
+    }
+    return anonymous(names, types).type();
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.varve.sql.exec.batch;
 
 import dev.varve.kv.SpillFile;
 import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -134,7 +135,12 @@ final class BlockFile {
       case LONG -> buffer.putLong(column.longs[row]);
       case DOUBLE -> buffer.putDouble(column.doubles[row]);
       case OBJECT -> {
-        byte[] bytes = ValueCodec.toBytes(column.object(row));
+        // A value in a column of `record` or `record[]` has another type than the one that reads
+        // it.
+        byte[] bytes =
+            column.type.isArray() || column.type.definition() instanceof RowType
+                ? column.type.definition().toBytes(column.object(row))
+                : ValueCodec.toBytes(column.object(row));
         reserve(Integer.BYTES + bytes.length).putInt(bytes.length).put(bytes);
       }
     }
