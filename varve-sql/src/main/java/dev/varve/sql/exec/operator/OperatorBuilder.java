@@ -54,6 +54,7 @@ public final class OperatorBuilder {
   private final @Nullable IdentityHashMap<Rel, Measurement> measurements;
   private final Map<CommonTable, StoredTable> commonTables = new HashMap<>();
   private final Map<Subquery, Operator> subqueries = new HashMap<>();
+  private final IdentityHashMap<Rel, SubqueryEvaluator> uncorrelated = new IdentityHashMap<>(0);
   private final List<Gather> gathers = new ArrayList<>(0);
 
   /// The join filters whose scans have not been built yet, from the outermost join inwards.
@@ -77,16 +78,21 @@ public final class OperatorBuilder {
 
   /// Returns a compiler for batches with these columns.
   public Compiler compiler(List<Var> layout) {
-    return new Compiler(
-        environment,
-        layout,
-        subquery ->
-            new SubqueryEvaluator(
-                environment,
-                subquery,
-                planOf(subquery),
-                new Correlation(environment, subquery.correlation(), layout),
-                compiler(layout).compileAll(subquery.args())));
+    return new Compiler(environment, layout, subquery -> evaluator(subquery, layout));
+  }
+
+  private Evaluator evaluator(Subquery subquery, List<Var> layout) {
+    SubqueryEvaluator evaluator =
+        new SubqueryEvaluator(
+            environment,
+            subquery,
+            planOf(subquery),
+            new Correlation(environment, subquery.correlation(), layout),
+            compiler(layout).compileAll(subquery.args()));
+    if (subquery.correlation().isEmpty()) {
+      evaluator.shareWith(uncorrelated.computeIfAbsent(subquery.logical(), _ -> evaluator));
+    }
+    return evaluator;
   }
 
   /// A subquery that the optimizer put in several places has one instance, which is open only

@@ -29,6 +29,10 @@ final class SubqueryEvaluator extends Evaluator {
   private final Evaluator[] operands;
   private final boolean repeatable;
   private final Batch key;
+
+  /// The evaluator that runs the query for all places to which the optimizer has copied it.
+  private SubqueryEvaluator runner = this;
+
   private boolean loaded;
   private @Nullable Object value;
 
@@ -72,8 +76,22 @@ final class SubqueryEvaluator extends Evaluator {
     loaded = false;
   }
 
+  /// Uses the rows of an earlier evaluator of an uncorrelated query, which must run only once.
+  void shareWith(SubqueryEvaluator earlier) {
+    Subquery other = earlier.subquery;
+    if (other.kind() == subquery.kind()
+        && other.op() == subquery.op()
+        && other.columns().equals(subquery.columns())) {
+      runner = earlier;
+    }
+  }
+
   @Override
   public @Nullable Object value(Batch batch, int row) {
+    return runner.value(batch, row, operands);
+  }
+
+  private @Nullable Object value(Batch batch, int row, Evaluator[] compared) {
     correlation.bind(batch, row);
     if (correlation.changed() || !loaded || !repeatable) {
       load();
@@ -82,7 +100,7 @@ final class SubqueryEvaluator extends Evaluator {
       return value;
     }
     for (int i = 0; i < operands.length; i++) {
-      key.columns[i].set(0, operands[i].value(batch, row));
+      key.columns[i].set(0, compared[i].value(batch, row));
     }
     key.size = 1;
     if (index != null && index.find(key).next() != null) {
