@@ -69,7 +69,7 @@ final class Execution {
                 : change(command);
   }
 
-  private static boolean hasSideEffects(Command command, Catalog catalog) {
+  static boolean hasSideEffects(Command command, Catalog catalog) {
     return Effect.of(command.source()).and(Effect.of(command.expressions())) == Effect.CHANGES
         || StatementTriggers.mayFire(command.change(), catalog)
         || command.nested().stream().anyMatch(each -> hasSideEffects(each.command(), catalog));

@@ -133,7 +133,13 @@ public final class Prepared {
             SqlState.FEATURE_NOT_SUPPORTED,
             "WHERE CURRENT OF cannot be used with a distributed table");
       }
-      bound = new Distributor(context, binder, optimizer::estimate).distribute(bound);
+      bound =
+          new Distributor(
+                  context,
+                  binder,
+                  optimizer::estimate,
+                  Execution.hasSideEffects(bound, schema.catalog()))
+              .distribute(bound);
     }
     command = optimizer.optimize(bound);
     currentRow = binder.currentRow();

@@ -6,6 +6,7 @@ import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.PagedRows;
 import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
@@ -36,13 +37,13 @@ final class ReturnedSet implements Iterator<@Nullable Object> {
 
   void add(@Nullable Object value) {
     size++;
-    if (bytes < MEMORY_BYTES) {
+    if (bytes < Math.min(MEMORY_BYTES, owner.tuning().get(Threshold.SPILL_BYTES))) {
       first.add(value);
       bytes += 16 + Values.size(value);
       return;
     }
     if (rest == null) {
-      workspace = new Workspace(owner.store(), owner::checkCancelled);
+      workspace = new Workspace(owner.tuning(), owner.store(), owner::checkCancelled);
       rest = new PagedRows(workspace, List.of(type));
       scratch = new Batch(List.of(type));
       owner.cleanups().add(cleanup);

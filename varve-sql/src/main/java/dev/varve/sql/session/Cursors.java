@@ -12,6 +12,7 @@ import dev.varve.sql.storage.SqlMemory;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -36,6 +37,7 @@ final class Cursors {
 
   private final Object monitor;
   private final Store store;
+  private final Tuning tuning;
   private final Interrupts interrupts;
   private final SqlMemory.Account memory;
   private final Map<String, Cursor> open = new HashMap<>();
@@ -46,9 +48,11 @@ final class Cursors {
 
   private long committed;
 
-  Cursors(Object monitor, Store store, Interrupts interrupts, SqlMemory.Account memory) {
+  Cursors(
+      Object monitor, Store store, Tuning tuning, Interrupts interrupts, SqlMemory.Account memory) {
     this.monitor = monitor;
     this.store = store;
+    this.tuning = tuning;
     this.interrupts = interrupts;
     this.memory = memory;
   }
@@ -87,7 +91,7 @@ final class Cursors {
   }
 
   private RowBuffer newBuffer(List<SqlType> types) {
-    return new RowBuffer(new Workspace(store, interrupts::check), types);
+    return new RowBuffer(new Workspace(tuning, store, interrupts::check), types);
   }
 
   List<Activity.Cursor> list() {

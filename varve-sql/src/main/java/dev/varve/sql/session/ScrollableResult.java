@@ -3,6 +3,7 @@ package dev.varve.sql.session;
 import dev.varve.kv.Store;
 import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.Values;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -41,7 +42,7 @@ public final class ScrollableResult implements SqlResult {
     }
     RowBuffer buffer =
         new RowBuffer(
-            new Workspace(store, () -> {}),
+            new Workspace(Tuning.STANDARD, store, () -> {}),
             source.columns().stream().map(ResultColumn::type).toList());
     try (source) {
       for (Object[] row; buffer.size() < limit && (row = source.next()) != null; ) {

@@ -86,7 +86,7 @@ public final class Session implements AutoCloseable {
     memory = store.memory().of(interrupts);
     commands = new Commands(this, interrupts, memory);
     settings.objectNames(() -> closed ? null : new CatalogNames(schema(), interrupts.caller()));
-    cursors = new Cursors(this, spill, interrupts, memory);
+    cursors = new Cursors(this, spill, store.tuning, interrupts, memory);
     routines = new RoutineHost(this, functions);
     interrupts.routines(routines.runner);
     transactions = new Transactions(store, functions, interrupts, results, cursors);

@@ -35,7 +35,7 @@ public final class IndexBackfill implements AutoCloseable {
   public IndexBackfill(SqlStore store, Table table, Index index) {
     tableId = table.id();
     this.index = index;
-    sorter = new EntrySorter(store.storage.store());
+    sorter = new EntrySorter(store.storage.store(), store.tuning);
     watched = store.find(table.space());
     if (watched != null) {
       watched.backfills.add(this);

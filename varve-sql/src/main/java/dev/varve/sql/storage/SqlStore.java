@@ -67,7 +67,7 @@ public final class SqlStore {
   /// The number of transactions that keep readers out of a table.
   final AtomicInteger readBlockers = new AtomicInteger();
 
-  final UnsyncedCommits unsynced = new UnsyncedCommits();
+  final UnsyncedCommits unsynced;
   final DerivedIndexes derivedIndexes = new DerivedIndexes(this);
 
   /// The number of open transactions that hold a lock.
@@ -107,6 +107,7 @@ public final class SqlStore {
   public SqlStore(Storage storage, Function<Schema, RowRules.Compiler> compiler) {
     this.storage = storage;
     tuning = storage.tuning();
+    unsynced = new UnsyncedCommits(tuning);
     this.compiler = compiler;
     pipeline = new SubmittedCommits(storage);
     memory = storage.memory();

@@ -93,15 +93,18 @@ public record IndexRanges(
 
   private boolean isLarge(StatementContext statement, List<IndexRange> ranges) {
     long rows = statement.rowCount(table);
-    return rows >= statement.tuning().get(Threshold.ABANDONED_INDEX_ROWS)
-        && ranges.stream()
-                    .limit(8)
-                    .mapToLong(range -> statement.estimate(table, index, range))
-                    .average()
-                    .orElse(0)
-                * ranges.size()
-                * INDEX_SHARE
-            > rows;
+    boolean large =
+        rows >= statement.tuning().get(Threshold.ABANDONED_INDEX_ROWS)
+            && ranges.stream()
+                        .limit(8)
+                        .mapToLong(range -> statement.estimate(table, index, range))
+                        .average()
+                        .orElse(0)
+                    * ranges.size()
+                    * INDEX_SHARE
+                > rows;
+    assert !large || statement.tuning().marks.hit(Threshold.ABANDONED_INDEX_ROWS);
+    return large;
   }
 
   private final class Reader extends CursorRows {
@@ -140,7 +143,7 @@ public record IndexRanges(
     public int read(ColumnVector[] into, int max) {
       int count = super.read(into, max);
       if (mayAbandon && !isAtEnd() && isLarge(request.statement(), ranges)) {
-        assert request.statement().tuning().marks.hit(Threshold.ABANDONED_INDEX_ROWS);
+
         abandoned = true;
         continueWith(() -> request.statement().scan(table, request.columns()));
         count = super.read(into, max);

@@ -32,7 +32,7 @@ public enum Threshold {
   DIVIDED_RANGE_ROWS(4096, 0),
   /// The rows at which a batch of a scan, a `VALUES` list or a sort ends, if it has not before.
   BATCH_ROWS(Integer.MAX_VALUE, 1),
-  /// The memory at which an operator spills, if the budget has not made it spill before.
+  /// The memory at which an operator spills, if the budget allows that much.
   SPILL_BYTES(Integer.MAX_VALUE, 1),
 
   /// The rows of a table that gets statistics and skip scans. Every plan on a smaller one is fast.
@@ -43,9 +43,18 @@ public enum Threshold {
   KEY_LIST_BRANCHES(9, 2),
   /// The tables of a join that is ordered greedily, not exhaustively.
   GREEDY_JOIN_TABLES(9, 2),
+  /// The rows of a `VALUES` list that goes to the shards as data, so that the plan stays small.
+  SENT_LIST_ROWS(65, 1),
   /// The rows of a system table from which planning to probe its view is faster than reading it.
   PROBED_SYSTEM_ROWS(5001, 1),
 
+  /// The memory at which work that a statement puts off spills, if the budget allows that much.
+  BACKLOG_BYTES(32 << 20, 1),
+  /// The memory at which the entries of a new index spill, if the budget allows that much.
+  INDEX_SORT_BYTES(Integer.MAX_VALUE, 1),
+  /// The writes of a transaction after which new keys are packed, and its commit counts as having
+  /// written every key.
+  BULK_WRITES(256, 0),
   /// The size of a transaction's writes and locks at which they are staged, whatever the budget.
   STAGED_BYTES(768 << 20, 1),
   /// The keys at which a step of a staged commit ends.

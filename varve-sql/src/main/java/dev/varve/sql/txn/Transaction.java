@@ -48,6 +48,8 @@ public abstract class Transaction {
 
   private long largest;
 
+  private final Tuning tuning;
+
   /// The growth after which [#isSpillDue] is asked again.
   private final long checkStep;
 
@@ -68,6 +70,7 @@ public abstract class Transaction {
 
   /// Creates a transaction without writes or locks.
   protected Transaction(LockOwner session, LockWaits lockWaits, Tuning tuning) {
+    this.tuning = tuning;
     checkStep = Math.min(RESERVATION_STEP, tuning.get(Threshold.STAGED_BYTES));
     nextCheck = checkStep;
     this.session = session;
@@ -146,7 +149,7 @@ public abstract class Transaction {
   /// @param lastSeen the last commit to the space that cannot be a conflict
   public final boolean pack(
       WriteSet set, byte[] key, byte[] value, boolean unique, int rowDelta, long lastSeen) {
-    if (written.size() < UnsyncedCommits.KEYS_MAX
+    if (written.size() < tuning.get(Threshold.BULK_WRITES)
         || set.wasUnpacked
         || key.length + value.length > PackedWrites.ENTRY_BYTES_MAX
         || (unique && set.space.lastCommit > lastSeen)) {
@@ -162,6 +165,7 @@ public abstract class Transaction {
       credit += cost;
       return false;
     }
+    assert tuning.marks.hit(Threshold.BULK_WRITES);
     held += cost;
     written.add(packed.marker);
     if (unique) {
@@ -432,7 +436,7 @@ public abstract class Transaction {
   /// Returns the greatest key written in each space.
   protected final List<WriteSet.Node> addWrites(WriteBatch batch) {
     List<WriteSet.Node> lastWrites = new ArrayList<>();
-    if (written.size() > UnsyncedCommits.KEYS_MAX) {
+    if (written.size() > tuning.get(Threshold.BULK_WRITES)) {
       batch.reserve(batchBytes());
     }
     for (WriteSet writes : sets.values()) {

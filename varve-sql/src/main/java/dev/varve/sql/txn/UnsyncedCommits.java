@@ -1,5 +1,7 @@
 package dev.varve.sql.txn;
 
+import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.Arrays;
@@ -20,10 +22,10 @@ import java.util.concurrent.atomic.AtomicLongArray;
 public final class UnsyncedCommits {
   private static final int SLOTS = 1 << 12;
 
-  /// A commit with more writes counts as having written every key.
-  static final int KEYS_MAX = 256;
-
   private record Commit(long number, CompletableFuture<Void> durable) {}
+
+  /// A commit with more writes counts as having written every key.
+  private final int keysMax;
 
   private final Queue<Commit> commits = new ConcurrentLinkedQueue<>();
   private final AtomicLongArray lastByKey = new AtomicLongArray(SLOTS);
@@ -34,6 +36,10 @@ public final class UnsyncedCommits {
   /// The last commit that may be visible.
   public volatile long last;
 
+  public UnsyncedCommits(Tuning tuning) {
+    keysMax = tuning.get(Threshold.BULK_WRITES);
+  }
+
   private static int slot(byte[] key) {
     return (Arrays.hashCode(key) * 0x9E3779B9) >>> 20;
   }
@@ -41,7 +47,7 @@ public final class UnsyncedCommits {
   /// Records a commit before it becomes visible.
   public void starting(long number, List<WriteSet.Node> written, boolean isBulk) {
     last = number;
-    if (isBulk || written.size() > KEYS_MAX) {
+    if (isBulk || written.size() > keysMax) {
       lastBulk = number;
       return;
     }

@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiPredicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -55,6 +56,15 @@ public record Script(String name, List<String> lines, List<List<Step>> sections)
   public record Step(int line, String call, String marker, String result, Difference difference) {
     boolean isRecorded() {
       return !marker.equals("@varies") && !marker.equals("@varve");
+    }
+
+    Step with(String otherCall) {
+      return new Step(line, otherCall, marker, result, difference);
+    }
+
+    /// Returns the result that Varve must give.
+    String expected() {
+      return difference == null ? result : difference.result;
     }
 
     public boolean isUnordered() {
@@ -112,15 +122,21 @@ public record Script(String name, List<String> lines, List<List<Step>> sections)
 
   /// Fails with all results that are not the ones that the script expects of Varve.
   public void check(Databases databases) throws SQLException {
+    check(databases, (_, _) -> false);
+  }
+
+  /// Likewise, except for the actual results that `accepted` allows.
+  void check(Databases databases, BiPredicate<Step, String> accepted) throws SQLException {
     List<String> mismatches = new ArrayList<>();
     play(
         databases,
         mismatches,
         (step, interpreter) -> {
           String actual = interpreter.run(step);
-          String expected = step.difference == null ? step.result : step.difference.result;
+          String expected = step.expected();
           boolean exact = step.isRecorded() && step.difference == null;
-          if (!(exact ? expected.equals(actual) : matches(expected, actual))) {
+          if (!(exact ? expected.equals(actual) : matches(expected, actual))
+              && !accepted.test(step, actual)) {
             mismatches.add(mismatch(step, expected, actual + interpreter.explanation()));
           }
         });

@@ -73,6 +73,10 @@ abstract class SqlInterpreter implements Script.Interpreter {
     return format(sql.equals("...") ? await(blocked.remove(name)) : client.execute(sql), step);
   }
 
+  final boolean hasBlockedStatement() {
+    return !blocked.isEmpty();
+  }
+
   @Override
   public String explanation() {
     return lastMessage;

@@ -2,12 +2,15 @@ package dev.varve.sql.script;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.varve.testing.Samples;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -44,7 +47,18 @@ class SqlScriptsTest {
     }
   }
 
-  private static Script read(String name) throws IOException {
+  /// Returns the scripts that a replay runs: a share that depends on its name and the seed, or all
+  /// with `-Psoak`, or those that `varve.script` selects.
+  static List<String> share(String replay) throws IOException {
+    List<String> names = new ArrayList<>(names());
+    if (System.getProperty("varve.script") != null) {
+      return names;
+    }
+    Collections.shuffle(names, new Random(Long.getLong("varve.seed", 1) + replay.hashCode()));
+    return names.subList(0, Samples.size(2, names.size()));
+  }
+
+  static Script read(String name) throws IOException {
     return Script.parse(name, Files.readAllLines(SCRIPTS.resolve(name)));
   }
 

@@ -10,19 +10,41 @@ import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /// Runs a SQL script on a database in memory.
-final class VarveInterpreter extends SqlInterpreter {
-  private final Database database = Database.inMemory();
+class VarveInterpreter extends SqlInterpreter {
+  Database database;
+
+  /// The session of each client, which a subclass may replace between statements.
+  final List<Session> sessions = new CopyOnWriteArrayList<>();
+
+  private volatile int last;
+
+  VarveInterpreter() {
+    this(Database.inMemory());
+  }
+
+  VarveInterpreter(Database database) {
+    this.database = database;
+  }
+
+  Session newSession() {
+    Session session = database.session();
+    session.execute("SET TIME ZONE 'UTC'").close();
+    return session;
+  }
 
   @Override
   Client connect() {
-    Session session = database.session();
-    session.execute("SET TIME ZONE 'UTC'").close();
+    int number = sessions.size();
+    sessions.add(newSession());
     return new Client() {
       @Override
       public Outcome execute(String sql) {
+        last = number;
+        Session session = sessions.get(number);
         try (SqlResult result = session.execute(sql)) {
           return outcome(result, session.settings());
         } catch (SqlException e) {
@@ -35,11 +57,20 @@ final class VarveInterpreter extends SqlInterpreter {
 
       @Override
       public boolean isWaiting(Thread thread) {
-        return thread.getState() != Thread.State.RUNNABLE
-            && Stream.of(thread.getStackTrace())
-                .anyMatch(frame -> frame.getClassName().matches("dev\\.varve\\.sql\\..*Lock.*"));
+        return isBlocked(thread);
       }
     };
+  }
+
+  /// Returns whether the statement that runs on a thread waits for a lock.
+  boolean isBlocked(Thread thread) {
+    return thread.getState() != Thread.State.RUNNABLE
+        && Stream.of(thread.getStackTrace())
+            .anyMatch(frame -> frame.getClassName().matches("dev\\.varve\\.sql\\..*Lock.*"));
+  }
+
+  final Session lastSession() {
+    return sessions.get(last);
   }
 
   private static Outcome outcome(SqlResult result, TypeContext context) {

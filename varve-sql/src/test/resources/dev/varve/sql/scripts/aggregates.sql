@@ -6,6 +6,7 @@ SELECT variance(x), variance(y), sum(x), avg(x), sum(y) FROM m => @types varianc
 SELECT var_pop(v), var_samp(v) FROM (VALUES (1e9::float8 + 1), (1e9 + 3)) t(v) => 1|2
 SELECT var_pop(v) FROM (VALUES (1::float8), ('Infinity')) t(v) => NaN
 SELECT g, regr_count(y, x), regr_slope(y, x)::real, regr_intercept(y, x)::real, corr(y, x)::real, regr_r2(y, x)::real FROM m GROUP BY g ORDER BY g => a|3|2|1|1|1; b|1|NULL|NULL|NULL|NULL
+# Not under PARALLEL, SEGMENTS, DISTRIBUTED: the last digit of a float depends on the order of the additions.
 SELECT regr_avgx(y, x), regr_avgy(y, x), regr_sxx(y, x), regr_syy(y, x), regr_sxy(y, x), covar_pop(y, x), covar_samp(y, x) FROM m => 3.25|4.5|14.749999999999998|35|-3.5|-0.875|-1.1666666666666667
 SELECT regr_count(y, x), corr(y, x), variance(x) FROM m WHERE false => 0|NULL|NULL
 SELECT x, covar_pop(y, x) OVER (ORDER BY x ROWS 1 PRECEDING) FROM m ORDER BY x => 1|0; 2|0.5; 4|2; 6|-4; 12|0; NULL|NULL

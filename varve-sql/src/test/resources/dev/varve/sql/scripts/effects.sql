@@ -8,6 +8,7 @@ SELECT currval('s'), nextval('s'), nextval('s') FROM t WHERE n <= 3 => 3|4|5; 5|
 SELECT count(*) FROM (SELECT nextval('s') a, 'no. ' || lastval() b FROM t) q WHERE b = 'no. ' || a => 40
 SELECT sum(nextval('s') - currval('s')), count(DISTINCT currval('s')) FROM t => 0|40
 SELECT sum(nextval('s')) - sum(nextval('s')) FROM t => -40
+# From here not under DISTRIBUTED: the results depend on the order in which rows are read.
 SELECT setval('s', n * 100), nextval('s') FROM t WHERE n <= 3 => 100|101; 200|201; 300|301
 SELECT a, currval('s') FROM (SELECT nextval('s') a FROM t WHERE n <= 3) q => 302|302; 303|303; 304|304
 SELECT currval('s') FROM t WHERE n <= 3 AND nextval('s') > 0 => 305; 306; 307
@@ -31,6 +32,7 @@ SELECT count(*) FROM (SELECT nextval('s') FROM t) q => 40
 SELECT currval('s'), setval('s', 1) => 40|1
 SELECT a FROM (SELECT nextval('s') a FROM t) q WHERE a > 8 LIMIT 1 => 9
 SELECT currval('s'), setval('s', 1) => 9|1
+# Not under DISTRIBUTED: the results depend on the order in which rows are read.
 SELECT n FROM t WHERE nextval('s') > 8 LIMIT 2 => 8; 9
 SELECT currval('s'), setval('s', 1) => 10|1
 SELECT nextval('s') FROM t LIMIT 2 OFFSET 3 => 5; 6
@@ -76,8 +78,11 @@ SELECT nextval('s'), n FROM t ORDER BY -k, n LIMIT 2 => 9|1; 10|3
 SELECT nextval('s'), n FROM t ORDER BY k, n LIMIT 2 OFFSET 1 => 12|4; 13|3
 SELECT nextval('s'), k FROM t ORDER BY k FETCH FIRST 1 ROW WITH TIES => 14|10; 15|10
 SELECT setval('s', 100) => 100
+# Not under DISTRIBUTED: the results depend on the order in which rows are read.
 SELECT nextval('s'), n FROM t ORDER BY 1 DESC => 104|4; 103|3; 102|2; 101|1
+# Not under DISTRIBUTED: the results depend on the order in which rows are read.
 SELECT a, n FROM (SELECT nextval('s') a, n, k FROM t) q ORDER BY k, n LIMIT 1 => 106|2
+# Not under DISTRIBUTED: the results depend on the order in which rows are read.
 SELECT a, n FROM (SELECT nextval('s') a, n FROM t) q ORDER BY n DESC LIMIT 1 => 112|4
 SELECT DISTINCT ON (k) k, n, nextval('s') FROM t ORDER BY k, n DESC => 10|4|113; 20|3|114; 30|1|115
 SELECT nextval('s'), k FROM t GROUP BY k ORDER BY k DESC => 116|30; 117|20; 118|10
@@ -109,6 +114,7 @@ SELECT count(*) FROM pair WHERE a = b => 400
 ## Settings
 CREATE TABLE t AS SELECT g AS n FROM generate_series(1, 3) g => ok 3
 SELECT set_config('app.n', n::text, false), current_setting('app.n') FROM t => 1|1; 2|2; 3|3
+# From here not under DISTRIBUTED: the results depend on the order in which rows are read.
 SELECT current_setting('app.n'), set_config('app.n', n::text, false) FROM t => 3|1; 1|2; 2|3
 SELECT set_config('app.n', n::text, false), '2' IN (current_setting('app.n'), 'x'), current_setting('app.n')::int + 1 FROM t => 1|f|2; 2|t|3; 3|f|4
 SELECT set_config('app.n', n::text, false), (SELECT current_setting('app.n')), (SELECT current_setting('app.n') || q.one) FROM (SELECT n, n / 9 one FROM t) q => 1|1|10; 2|1|20; 3|1|30
@@ -127,6 +133,7 @@ INSERT INTO log VALUES (4, tenant()), (5, tenant()) RETURNING * => 4|30; 5|40
 ## Random numbers after a seed
 CREATE TABLE t AS SELECT g AS n FROM generate_series(1, 20) g => ok 20
 SELECT setseed(0.25) => ''
+# From here not under DISTRIBUTED: a shard ignores the seed.
 SELECT floor(random() * 99), floor(random() * 99) FROM t WHERE n <= 3 => 19|20; 15|34; 43|7
 SELECT n, floor(random() * 99) FROM t WHERE random() < 0.3 => 1|13; 3|44; 4|39; 5|20; 14|7; 18|65
 SELECT n, floor(random() * 99) FROM t WHERE n <= 3 ORDER BY n DESC => 3|46; 2|7; 1|76
@@ -137,6 +144,7 @@ SELECT floor(random() * 99) => 89
 ## Advisory locks
 CREATE TABLE job AS SELECT g AS id FROM generate_series(1, 100) g => ok 100
 b: SELECT count(*) FROM (SELECT pg_advisory_lock(id) FROM job WHERE id <= 6) q => 6
+# From here not under DISTRIBUTED: the results depend on the order in which rows are read.
 SELECT id FROM job WHERE pg_try_advisory_lock(id) LIMIT 1 => 7
 WITH taken AS (SELECT id FROM job WHERE id > 10 AND pg_try_advisory_lock(id)) SELECT * FROM taken LIMIT 2 => 11; 12
 WITH RECURSIVE r (id, locked) AS (SELECT 20, false UNION ALL SELECT id + 1, pg_try_advisory_lock(id + 1) FROM r WHERE id < 100) SELECT id FROM r WHERE locked LIMIT 1 => 21

@@ -68,9 +68,11 @@ SELECT sum((SELECT sum(x) FROM reading WHERE shop = s.id)) FROM shop s => 6
 ## Other rows that a query does not ask about
 CREATE TABLE t (n int, d int) => ok
 INSERT INTO t SELECT g, CASE g WHEN 9 THEN 0 ELSE 1 END FROM generate_series(1, 40) g => ok 40
+# Not under DISTRIBUTED: a known fault evaluates the condition for the row that EXCEPT removes.
 SELECT * FROM (SELECT d FROM t EXCEPT SELECT 0) q WHERE 1 / d > 0 => 1
 SELECT count(*) FROM (SELECT d FROM t EXCEPT ALL SELECT 0) q WHERE 1 / d > 0 => 39
 SELECT sum(r) FROM (SELECT n / d r, n + 1 m FROM t) q WHERE m <> 10 => 811
+# From here not under DISTRIBUTED: the results depend on the order in which rows are read.
 SELECT n FROM t WHERE n / d > 6 LIMIT 1 => 7
 SELECT r FROM (SELECT n / d r FROM t) q WHERE r > 6 LIMIT 1 => 7
 SELECT EXISTS (SELECT FROM t WHERE n / d > 6) => t

@@ -106,6 +106,7 @@ SELECT table_name, column_name FROM information_schema.columns WHERE table_schem
 ## a snapshot does not lose another's change
 BEGIN ISOLATION LEVEL REPEATABLE READ => ok
 CREATE TABLE mine (n int) => ok
+# From here not under DISTRIBUTED: distributing a table makes other schema changes wait.
 b: CREATE TABLE yours (n int) => ok
 CREATE TABLE more (n int) => ok
 COMMIT => ok
@@ -219,6 +220,7 @@ CREATE TABLE s.t (n int PRIMARY KEY) => ok
 INSERT INTO t SELECT generate_series(1, 500) => ok 500
 SHOW TABLES => @varve s.t|BASE TABLE|btree; t|BASE TABLE|btree
 SHOW INDEXES FROM s.t => @varve s.t|t_pkey|btree|n|YES|YES
+# Not under COLUMNS, SEGMENTS: a segment is compressed.
 SELECT pg_table_size('t') > 500, pg_indexes_size('t') = pg_relation_size('t_n_key'), pg_total_relation_size('t'::regclass) = pg_table_size('t') + pg_indexes_size('t'), pg_relation_size('s.t') => t|t|t|0
 SELECT pg_size_pretty(n::bigint) FROM (VALUES (10239), (10240), (-20480), (10485247), (10485248), (9000000000000000000)) v (n) => 10239 bytes; 10 kB; -20 kB; 10239 kB; 10 MB; 7994 PB
 CREATE TABLE times (a time, b timetz, c timestamp(3), d timestamptz, e varchar(2)) => ok

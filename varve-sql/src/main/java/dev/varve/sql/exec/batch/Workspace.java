@@ -50,9 +50,9 @@ public final class Workspace {
   }
 
   /// Creates a workspace that outlives its statement, and so can only store rows.
-  public Workspace(Store store, Runnable cancellation) {
+  public Workspace(Tuning tuning, Store store, Runnable cancellation) {
     this(
-        Tuning.STANDARD,
+        tuning,
         () -> {
           throw new IllegalStateException("the workspace has no statement");
         },

@@ -145,19 +145,23 @@ final class PerValue extends Evaluator {
   /// Returns the code of each row, with the last one for null, or null if the rows have none.
   private int @Nullable [] codes(Batch batch, int[] rows, int count, int wanted) {
     ColumnVector column = batch.columns[input];
-    if (!enabled || batch.size < tuning().get(Threshold.DICTIONARY_MEMO_ROWS)) {
+    if (!enabled) {
       return null;
     }
     if (column.layout == SqlType.Layout.LONG) {
+      if (!isMany(batch.size)) {
+        return null;
+      }
       dateRows += count;
       return tuning().reaches(Threshold.DATE_MEMO_ROWS, dateRows)
           ? dateCodes(column, rows, count, wanted)
           : null;
     }
-    if (column.dictionary == null) {
+    if (column.dictionary == null
+        || !tuning().reaches(Threshold.DICTIONARY_MEMO_ROWS, batch.size)) {
       return null;
     }
-    assert tuning().marks.hit(Threshold.DICTIONARY_MEMO_ROWS);
+
     if (column.dictionary != dictionary || purpose != wanted) {
       dictionary = column.dictionary;
       forget(column.dictionary.size() + 1, wanted);

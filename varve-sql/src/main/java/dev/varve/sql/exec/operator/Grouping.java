@@ -169,8 +169,9 @@ final class Grouping implements Source {
       account(own);
       crowded =
           full
-              || workspace.tuning.reaches(
-                  Threshold.SHARED_GROUPS, (long) own.size() * feeders.length);
+              || (shape.keyCount > 0
+                  && workspace.tuning.reaches(
+                      Threshold.SHARED_GROUPS, (long) own.size() * feeders.length));
       return true;
     }
 

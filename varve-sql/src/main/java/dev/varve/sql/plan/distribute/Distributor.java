@@ -5,6 +5,7 @@ import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.CommonTable;
+import dev.varve.sql.plan.Effect;
 import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.LazyRows;
 import dev.varve.sql.plan.Rel;
@@ -17,6 +18,7 @@ import dev.varve.sql.plan.TableCall;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -39,14 +41,13 @@ import org.jspecify.annotations.Nullable;
 /// works from the scans upwards, and keeps each operator on the shards for as long as that is
 /// correct.
 public final class Distributor {
-  /// A longer list of rows is sent as data, so that the fragment stays small.
-  private static final int LISTED_ROWS_MAX = 64;
 
   private static final double SENT_ROWS_MAX = 50_000;
 
   final Binder binder;
   final FunctionRegistry functions;
   private final StatementContext context;
+  private final boolean hasSideEffects;
   private final ToDoubleFunction<Rel> estimator;
   private final Joins joins = new Joins(this);
   private final Reductions reductions = new Reductions(this);
@@ -63,7 +64,14 @@ public final class Distributor {
   /// Creates the planner of one statement.
   ///
   /// @param estimator returns the number of rows of a logical plan
-  public Distributor(StatementContext context, Binder binder, ToDoubleFunction<Rel> estimator) {
+  /// @param hasSideEffects whether the statement changes what its own expressions observe, which
+  ///   only the coordinator can then evaluate
+  public Distributor(
+      StatementContext context,
+      Binder binder,
+      ToDoubleFunction<Rel> estimator,
+      boolean hasSideEffects) {
+    this.hasSideEffects = hasSideEffects;
     this.context = context;
     this.binder = binder;
     this.estimator = estimator;
@@ -283,7 +291,7 @@ public final class Distributor {
     Rel own =
         new Rel.Rows(rows.columns(), rows.rows().stream().map(row -> central(row, false)).toList());
     List<Scalar> values = Rels.expressions(rows);
-    return rows.rows().size() <= LISTED_ROWS_MAX
+    return !context.tuning().reaches(Threshold.SENT_LIST_ROWS, rows.rows().size())
             && Scalars.subqueries(values).isEmpty()
             && new Expressions(this, null).ship(values) != null
         ? new Placed.Anywhere(own)
@@ -365,7 +373,12 @@ public final class Distributor {
     for (int i = 0; i < compute.columns().size(); i++) {
       Var column = compute.columns().get(i);
       Scalar value = compute.values().get(i);
-      List<Scalar> one = input instanceof Placed.Central ? null : expressions.ship(List.of(value));
+      Effect effect = hasSideEffects ? Effect.of(value) : Effect.NONE;
+      boolean followsEffects = effect == Effect.OBSERVES || effect == Effect.CHANGES;
+      List<Scalar> one =
+          input instanceof Placed.Central || followsEffects
+              ? null
+              : expressions.ship(List.of(value));
       if (one != null) {
         shipped.put(column, one.getFirst());
       } else if (!(input instanceof Placed.Sharded && defers.test(column, value))) {

@@ -139,12 +139,17 @@ record Reductions(Distributor planner) {
     Placed input;
     if (below instanceof Rel.Compute compute) {
       // Columns that only the coordinator can compute wait until the limit, if the sort allows it.
+      // Volatile ones are also computed for the rows that a sort or an offset drops.
+      boolean waits =
+          (sort == null && Scalars.NULL.equals(limit.offset()))
+              || compute.values().stream().noneMatch(Scalars::isVolatile);
       List<Var> sorted = sort == null ? List.of() : SortKey.columns(sort.keys());
       input =
           planner.compute(
               planner.place(compute.input()),
               compute,
-              (column, value) -> !sorted.contains(column) && late.add(column) && values.add(value));
+              (column, value) ->
+                  waits && !sorted.contains(column) && late.add(column) && values.add(value));
     } else {
       input = planner.place(below);
     }

@@ -3,6 +3,8 @@ package dev.varve.sql.storage.row;
 import dev.varve.kv.MemoryReservation;
 import dev.varve.kv.SpillFile;
 import dev.varve.kv.Store;
+import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.tuning.Tuning;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -28,6 +30,7 @@ public final class EntrySorter implements AutoCloseable {
   private record Head(Item item, Run run) {}
 
   private final Store store;
+  private final Tuning tuning;
   private final MemoryReservation memory;
   private final List<Item> buffer = new ArrayList<>();
   private final List<SpillFile> files = new ArrayList<>();
@@ -35,7 +38,8 @@ public final class EntrySorter implements AutoCloseable {
       new PriorityQueue<>(Comparator.comparing(Head::item, ORDER));
   private long bytes;
 
-  public EntrySorter(Store store) {
+  public EntrySorter(Store store, Tuning tuning) {
+    this.tuning = tuning;
     this.store = store;
     memory = store.memoryReservation();
   }
@@ -43,7 +47,8 @@ public final class EntrySorter implements AutoCloseable {
   public void add(byte[] key, byte[] rowKey) {
     buffer.add(new Item(key, rowKey));
     bytes += key.length + rowKey.length + 72;
-    if (bytes > store.options().memory().bytes() / 8) {
+    if (bytes > store.options().memory().bytes() / 8
+        || tuning.reaches(Threshold.INDEX_SORT_BYTES, bytes)) {
       spillBuffer();
     } else if (bytes > memory.bytes()) {
       memory.reserve(64 << 10);

@@ -2,6 +2,7 @@ package dev.varve.sql.storage.write;
 
 import dev.varve.kv.SpillFile;
 import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.ValueCodec;
 import dev.varve.sql.type.Values;
 import java.io.DataInput;
@@ -44,8 +45,9 @@ final class Backlog<T extends Backlog.Item> implements AutoCloseable {
 
   /// Returns the memory that one backlog, or a piece of it, may take.
   static long bytesMax(SqlTransaction transaction) {
-    return Math.clamp(
-        transaction.store().storage.store().options().memory().bytes() / 32, 64 << 10, 32 << 20);
+    long share = transaction.store().storage.store().options().memory().bytes() / 32;
+    return Math.min(
+        Math.max(share, 64 << 10), transaction.store().tuning.get(Threshold.BACKLOG_BYTES));
   }
 
   static long size(Item item) {
@@ -61,7 +63,8 @@ final class Backlog<T extends Backlog.Item> implements AutoCloseable {
   }
 
   void add(T item) {
-    if (bytes > 64 << 10 && bytes > bytesMax(transaction)) {
+    if (bytes > bytesMax(transaction)) {
+      assert transaction.store().tuning.marks.hit(Threshold.BACKLOG_BYTES);
       store();
     }
     long size = size(item);

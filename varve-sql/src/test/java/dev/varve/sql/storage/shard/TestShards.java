@@ -13,6 +13,7 @@ import dev.varve.sql.session.ShardRecovery;
 import dev.varve.sql.shard.ShardLink;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.TableVerifier;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -57,6 +58,7 @@ public final class TestShards implements AutoCloseable {
   public volatile long batchBytesMax = Long.MAX_VALUE;
 
   private final ExecutorService workers = Executors.newCachedThreadPool();
+  private final Tuning tuning;
   private final List<Store> stores = new ArrayList<>();
   private final Map<Integer, Leader> leaders = new ConcurrentHashMap<>();
   private final AtomicIntegerArray layout = new AtomicIntegerArray(HashSlots.COUNT);
@@ -69,6 +71,12 @@ public final class TestShards implements AutoCloseable {
 
   /// Like [#TestShards(int)], on other stores.
   public TestShards(int count, Supplier<Store> newStore) {
+    this(count, newStore, Tuning.STANDARD);
+  }
+
+  /// Likewise with a tuning that all shards share.
+  public TestShards(int count, Supplier<Store> newStore, Tuning tuning) {
+    this.tuning = tuning;
     for (int shard = 0; shard < count; shard++) {
       stores.add(newStore.get());
       elect(shard);
@@ -244,6 +252,11 @@ public final class TestShards implements AutoCloseable {
     @Override
     public Store store() {
       return stores.get(shard);
+    }
+
+    @Override
+    public Tuning tuning() {
+      return tuning;
     }
 
     @Override

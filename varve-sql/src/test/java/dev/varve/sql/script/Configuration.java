@@ -1,0 +1,119 @@
+package dev.varve.sql.script;
+
+import static dev.varve.sql.tuning.Threshold.APPENDED_ROWS;
+import static dev.varve.sql.tuning.Threshold.BACKLOG_BYTES;
+import static dev.varve.sql.tuning.Threshold.BATCH_ROWS;
+import static dev.varve.sql.tuning.Threshold.BULK_WRITES;
+import static dev.varve.sql.tuning.Threshold.DICTIONARY_MEMO_ROWS;
+import static dev.varve.sql.tuning.Threshold.DIVIDED_RANGE_ROWS;
+import static dev.varve.sql.tuning.Threshold.GATHERED_ROWS;
+import static dev.varve.sql.tuning.Threshold.INDEX_SORT_BYTES;
+import static dev.varve.sql.tuning.Threshold.SEGMENT_ROWS;
+import static dev.varve.sql.tuning.Threshold.SENT_LIST_ROWS;
+import static dev.varve.sql.tuning.Threshold.SHARED_GROUPS;
+import static dev.varve.sql.tuning.Threshold.SPILL_BYTES;
+import static dev.varve.sql.tuning.Threshold.STAGED_BYTES;
+import static dev.varve.sql.tuning.Threshold.STAGED_STEP_KEYS;
+
+import dev.varve.sql.tuning.Shortcut;
+import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.tuning.Tuning;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/// A way to run the SQL scripts that must not change their results.
+@NullMarked
+enum Configuration {
+  /// Each fast path starts at its minimum. A new threshold belongs to this one.
+  MINIMUM(fastPaths()),
+  SMALL_BATCHES(with(fastPaths(), Map.of(BATCH_ROWS, 2))),
+  /// An operator has memory for one or two rows.
+  SPILLS(Map.of(SPILL_BYTES, 64, BATCH_ROWS, 1, BACKLOG_BYTES, 1, INDEX_SORT_BYTES, 200)),
+  STAGING(Map.of(STAGED_BYTES, 1, STAGED_STEP_KEYS, 2, BULK_WRITES, 1)),
+  PARALLEL(with(fastPaths(), Map.of(DIVIDED_RANGE_ROWS, 0, SHARED_GROUPS, 4))),
+  /// Tables are column tables, and each insert writes a segment.
+  COLUMNS(with(fastPaths(), Map.of(APPENDED_ROWS, 1, GATHERED_ROWS, 1, DICTIONARY_MEMO_ROWS, 1))),
+  /// Tables are column tables with tiny segments between single rows, and threads read them.
+  SEGMENTS(Map.of(APPENDED_ROWS, 4, GATHERED_ROWS, 3, SEGMENT_ROWS, 2, SHARED_GROUPS, 1)),
+  NO_INDEX_SCANS(Map.of()),
+  /// The other shortcuts are off. Some of them apply only with index scans.
+  NO_SHORTCUTS(Map.of()),
+  /// The database is closed and opened before each statement, unless a session would lose state.
+  REOPEN(Map.of()),
+  /// Tables are spread over shards; see [DistributedInterpreter].
+  DISTRIBUTED(Map.of(SENT_LIST_ROWS, 3));
+
+  /// A definition up to its last parenthesis, or up to the `AS` of its query.
+  private static final Pattern TABLE =
+      Pattern.compile(
+          "(?i)^((?:[a-z]: )?CREATE (?:TEMP\\w* |UNLOGGED )?TABLE (?:IF NOT EXISTS )?[^ (]+)"
+              + "(?:( ?\\([\\w, ]*\\))?(?= AS )|(?!.*(?:\\) WITH |;))( ?\\(.*\\))$)");
+
+  @SuppressWarnings("ImmutableEnumChecker") // An unmodifiable copy.
+  final Map<Threshold, Integer> forced;
+
+  Configuration(Map<Threshold, Integer> forced) {
+    this.forced = Map.copyOf(forced);
+  }
+
+  /// Returns the minimum of each threshold that needs no particular configuration to be reached.
+  private static Map<Threshold, Integer> fastPaths() {
+    EnumSet<Threshold> others =
+        EnumSet.of(
+            BATCH_ROWS,
+            SPILL_BYTES,
+            BACKLOG_BYTES,
+            INDEX_SORT_BYTES,
+            SENT_LIST_ROWS,
+            STAGED_BYTES,
+            STAGED_STEP_KEYS,
+            DIVIDED_RANGE_ROWS,
+            SHARED_GROUPS,
+            APPENDED_ROWS,
+            GATHERED_ROWS,
+            SEGMENT_ROWS,
+            DICTIONARY_MEMO_ROWS);
+    Map<Threshold, Integer> values = new EnumMap<>(Threshold.class);
+    EnumSet.complementOf(others).forEach(each -> values.put(each, each.minimum));
+    return values;
+  }
+
+  private static Map<Threshold, Integer> with(
+      Map<Threshold, Integer> values, Map<Threshold, Integer> more) {
+    values.putAll(more);
+    return values;
+  }
+
+  Set<Shortcut> disabled() {
+    return switch (this) {
+      case NO_INDEX_SCANS -> EnumSet.of(Shortcut.INDEX_SCAN);
+      case NO_SHORTCUTS -> EnumSet.complementOf(EnumSet.of(Shortcut.INDEX_SCAN));
+      default -> Set.of();
+    };
+  }
+
+  /// Returns a tuning without marks.
+  Tuning newTuning() {
+    return new Tuning(forced, disabled());
+  }
+
+  /// Returns whether the output of `EXPLAIN` cannot be compared.
+  boolean changesPlans() {
+    return this == DISTRIBUTED || !disabled().isEmpty();
+  }
+
+  boolean usesThreads() {
+    return this == PARALLEL || this == SEGMENTS;
+  }
+
+  /// Returns the statement to run in place of a script's.
+  String rewrite(String sql) {
+    return this == COLUMNS || this == SEGMENTS
+        ? TABLE.matcher(sql).replaceFirst("$1$2$3 WITH (engine = columnar)")
+        : sql;
+  }
+}

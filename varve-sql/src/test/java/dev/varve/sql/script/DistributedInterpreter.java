@@ -1,0 +1,128 @@
+package dev.varve.sql.script;
+
+import static java.util.stream.Collectors.toSet;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.varve.Varve;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.storage.shard.TestShards;
+import dev.varve.sql.tuning.Tuning;
+import dev.varve.sql.type.SqlException;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a section of a SQL script on three shards. Each new table is distributed by the first
+/// column that allows it, or else replicated.
+///
+/// That adds constraints and an index, which can change later results. A *twin* on one store
+/// therefore gets the same definitions, and skips the statements that the shards reject.
+@NullMarked
+final class DistributedInterpreter extends VarveInterpreter {
+  private static final Pattern CREATE = Pattern.compile("(?i)(?:.: )?CREATE TABLE ([\\w.]+) .*");
+
+  private final TestShards shards;
+  private final VarveInterpreter twin = new VarveInterpreter();
+  private Set<Thread> waitingBefore = Set.of();
+  private @Nullable String twinResult;
+  private int tables;
+
+  DistributedInterpreter(Tuning tuning) {
+    this(new TestShards(3, Varve::inMemory, tuning));
+  }
+
+  private DistributedInterpreter(TestShards shards) {
+    super(shards.coordinator());
+    this.shards = shards;
+  }
+
+  /// Returns the twin's result of the last step, or null if the shards rejected that step as
+  /// unsupported.
+  @Nullable String twinResult() {
+    return twinResult;
+  }
+
+  /// Returns the number of tables that were distributed.
+  int tables() {
+    return tables;
+  }
+
+  @Override
+  public String explanation() {
+    return super.explanation() + "\n one store: " + twinResult;
+  }
+
+  @Override
+  public String run(Script.Step step) throws SQLException {
+    if (step.marker().equals("@blocks")) {
+      waitingBefore = waiting();
+    }
+    String result = super.run(step);
+    if (result.startsWith("error 0A000")
+        && super.explanation().matches("(?s).*(distributed|shard).*")) {
+      twinResult = null;
+      // Any error has the same effect on the twin's transaction.
+      twin.run(step.with(step.call().replaceFirst("^([a-z]: )?.*", "$1SELECT 1 / 0")));
+      return result;
+    }
+    twinResult = twin.run(step);
+    Matcher create = CREATE.matcher(step.call());
+    if (create.matches() && result.startsWith("ok") && !step.call().contains("DISTRIBUTE")) {
+      distribute(create.group(1));
+    }
+    return result;
+  }
+
+  private void distribute(String table) {
+    List<String> clauses = new ArrayList<>();
+    String columns =
+        "SELECT quote_ident(attname) FROM pg_attribute"
+            + " WHERE attnum > 0 AND attrelid = to_regclass(?) ORDER BY attnum";
+    try (SqlResult result = twin.lastSession().execute(columns, table)) {
+      for (Object[] row = result.next(); row != null; row = result.next()) {
+        clauses.add("(" + row[0] + ")");
+      }
+    }
+    clauses.add("REPLICATION");
+    for (String clause : clauses) {
+      String sql = "ALTER TABLE " + table + " DISTRIBUTE BY " + clause;
+      boolean done = succeeds(lastSession(), sql);
+      assertEquals(succeeds(twin.lastSession(), sql), done, sql);
+      if (done) {
+        tables++;
+        return;
+      }
+    }
+  }
+
+  private static boolean succeeds(Session session, String sql) {
+    try {
+      session.execute(sql).close();
+      return true;
+    } catch (SqlException _) {
+      return false;
+    }
+  }
+
+  /// A statement waits for a row on a thread of the row's shard.
+  @Override
+  boolean isBlocked(Thread thread) {
+    return !waitingBefore.containsAll(waiting());
+  }
+
+  private Set<Thread> waiting() {
+    return Thread.getAllStackTraces().keySet().stream().filter(super::isBlocked).collect(toSet());
+  }
+
+  @Override
+  public void close() {
+    twin.close();
+    shards.close();
+  }
+}
