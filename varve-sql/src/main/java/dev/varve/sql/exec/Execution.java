@@ -118,6 +118,7 @@ final class Execution {
     } finally {
       environment.finish();
     }
+    assert builder.isClosed();
     idle = succeeded && environment.isSmall();
     if (!idle) {
       onUnusable.run();

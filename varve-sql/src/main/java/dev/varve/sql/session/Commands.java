@@ -110,8 +110,10 @@ final class Commands {
   }
 
   private void charge(long bytes) {
-    memory.charge(bytes);
-    currentBytes += bytes;
+    if (!closed) { // A command that outlives its session can still be parsed again.
+      memory.charge(bytes);
+      currentBytes += bytes;
+    }
   }
 
   /// Caches a command that was parsed or planned, if it fits. A long one must have run before,

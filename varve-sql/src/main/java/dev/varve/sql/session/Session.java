@@ -592,5 +592,7 @@ public final class Session implements AutoCloseable {
     commands.close();
     List.copyOf(results).reversed().forEach(SqlResult::close);
     onClose.accept(this);
+    // A function can close the session whose statement has called it.
+    assert interrupts.isWorking() || interrupts.hasReleasedAll();
   }
 }

@@ -8,12 +8,14 @@ import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.txn.AdvisoryLocks;
+import dev.varve.sql.txn.FaultPoint;
 import dev.varve.sql.txn.LockOwner;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// One session's user, settings and notices, and the execution to which its timeouts apply.
@@ -55,6 +57,11 @@ public final class Interrupts implements LockOwner {
 
   /// Whether the session is in a call and waits for no lock. Sessions that wait for memory poll it.
   boolean working;
+
+  /// The number of open statement contexts, each of which holds a snapshot and its cursors.
+  int contexts;
+
+  private @Nullable Predicate<FaultPoint> faults;
 
   /// Creates the state of an idle session with the default settings.
   public Interrupts() {
@@ -213,8 +220,25 @@ public final class Interrupts implements LockOwner {
     return previous;
   }
 
+  /// Sets the test that decides on each [FaultPoint]. A statement's worker threads call it too.
+  public void injectFaults(@Nullable Predicate<FaultPoint> test) {
+    faults = test;
+  }
+
+  @Override
+  public boolean passes(FaultPoint point) {
+    return faults == null || faults.test(point);
+  }
+
+  /// Asserts that a session that has ended holds no snapshot, cursor or memory, and never will.
+  public boolean hasReleasedAll() {
+    assert contexts == 0 : contexts + " statements still hold a snapshot";
+    return memory == null || memory.close();
+  }
+
   @Override
   public void check() {
+    assert passes(FaultPoint.CHECK);
     if (current.isCancelled()) {
       SqlException reason = activity.termination();
       if (reason != null) {

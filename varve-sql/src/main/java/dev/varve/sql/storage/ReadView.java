@@ -60,6 +60,7 @@ public final class ReadView {
   }
 
   public KeyspaceView of(Space space) {
+    assert users > 0 : "read a released snapshot";
     if (lastView == null || lastEngine != space.engine()) {
       lastView = atSnapshot(store.keyspace(space.engine()));
       lastEngine = space.engine();
@@ -156,12 +157,14 @@ public final class ReadView {
   }
 
   public ReadView retain() {
+    assert users > 0 : "retained a released snapshot";
     users++;
     return this;
   }
 
   /// Returns a view of the same snapshot for another thread.
   ReadView share() {
+    assert users > 0 : "shared a released snapshot";
     if (sharers == null) {
       sharers = new AtomicInteger(1);
     }
@@ -172,6 +175,7 @@ public final class ReadView {
   }
 
   public void release() {
+    assert users > 0 : "released a snapshot twice";
     if (--users == 0 && (sharers == null || sharers.decrementAndGet() == 0)) {
       snapshot.close();
     }

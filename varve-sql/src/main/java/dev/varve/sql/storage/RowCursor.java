@@ -22,6 +22,7 @@ public final class RowCursor implements AutoCloseable {
   private boolean wantsKey;
   private @Nullable BatchDecoder batches;
   private int moves;
+  private boolean closed;
 
   public RowCursor(StatementContext context, Table table, Entries rows, int[] columns) {
     this.context = context;
@@ -75,6 +76,7 @@ public final class RowCursor implements AutoCloseable {
 
   /// Moves to the next row; returns false at the end.
   public boolean next() {
+    assert !closed : "moved a closed cursor";
     if ((++moves & 255) == 0) {
       context.checkCancelled();
     }
@@ -109,6 +111,7 @@ public final class RowCursor implements AutoCloseable {
 
   /// Fills the vectors with up to `max` rows and returns their number. Only 0 means the end.
   public int nextBatch(ColumnVector[] into, int max) {
+    assert !closed : "read a closed cursor";
     context.checkCancelled();
     for (int i = 0; i < columns.length; i++) {
       into[i].clearNulls();
@@ -125,6 +128,7 @@ public final class RowCursor implements AutoCloseable {
 
   @Override
   public void close() {
+    closed = true;
     context.forget(this);
     rows.close();
   }

@@ -3,6 +3,7 @@ package dev.varve.sql.storage;
 import dev.varve.kv.MemoryReservation;
 import dev.varve.kv.Store;
 import dev.varve.sql.storage.column.ColumnCache;
+import dev.varve.sql.txn.FaultPoint;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.HashSet;
@@ -73,6 +74,7 @@ public final class SqlMemory {
     private final Interrupts session;
     private @Nullable MemoryReservation reservation;
     private long used;
+    private boolean closed;
 
     // Changed under the monitor, where other sessions read them.
     private long reserved;
@@ -87,6 +89,9 @@ public final class SqlMemory {
     ///
     /// @throws SqlException with SQLSTATE 53200, and nothing added, if they do not fit
     public void charge(long bytes) {
+      assert !closed || bytes == 0 : "charged " + bytes + " bytes to a closed account";
+      assert used + bytes >= 0 : "released " + -bytes + " of " + used + " bytes";
+      assert bytes <= 0 || session.passes(FaultPoint.CHARGE);
       long excess = used + bytes - FREE_BYTES - reserved;
       if (bytes > 0 && excess > 0) {
         grow(Math.max(excess, STEP_BYTES), used + bytes);
@@ -94,6 +99,14 @@ public final class SqlMemory {
         shrink(Math.min(reserved, -excess));
       }
       used += bytes;
+    }
+
+    /// Asserts that the account is empty. Only assertions call this.
+    boolean close() {
+      closed = true;
+      assert used == 0 && reserved == 0 && cached == 0
+          : "closed with " + used + " bytes used, " + reserved + " reserved, " + cached + " cached";
+      return true;
     }
 
     private void grow(long bytes, long needed) {
@@ -176,6 +189,7 @@ public final class SqlMemory {
       synchronized (SqlMemory.this) {
         reserved -= bytes;
         total -= bytes;
+        assert reserved >= 0 && total >= reserved : reserved + " reserved of " + total;
         if (reserved == 0) {
           holders.remove(this);
         }

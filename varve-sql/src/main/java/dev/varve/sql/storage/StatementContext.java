@@ -136,6 +136,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     generatedId = lastInsertId;
     startsClock = transaction.now == null;
     schema = transaction.schemaOver(view.schema);
+    transaction.interrupts.contexts++;
   }
 
   /// Creates a context that sees what another one sees.
@@ -150,6 +151,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     generatedId = lastInsertId;
     startsClock = false;
     this.schema = schema;
+    transaction.interrupts.contexts++;
   }
 
   /// Returns the transaction.
@@ -513,6 +515,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
 
   @Override
   public void charge(long bytes) {
+    assert !closed : "charged to a closed statement";
     transaction.memory.charge(bytes);
     charged += bytes;
   }
@@ -741,6 +744,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   }
 
   public RowCursor cursor(Table table, Entries entries, int[] columns) {
+    assert !closed : "opened a cursor in a closed statement";
     observe(table.space());
     RowCursor cursor =
         new RowCursor(
@@ -883,6 +887,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   public void close() {
     if (!closed) {
       closed = true;
+      transaction.interrupts.contexts--;
       transaction.memory.charge(-charged);
       transaction.addReaders(reading ? -1 : 0);
       while (!cursors.isEmpty()) {

@@ -5,6 +5,9 @@ public interface LockOwner {
   /// Throws if the running statement was cancelled or has timed out.
   void check();
 
+  /// Reports a step to the test that injects faults, if any, and returns false if it is denied.
+  boolean passes(FaultPoint point);
+
   /// Returns what other sessions see of this one.
   Activity activity();
 

@@ -36,6 +36,7 @@ public final class ModeLock {
 
     /// Gives up the grant.
     public void release() {
+      assert !released : "released a lock twice";
       released = true;
       synchronized (ModeLock.this) {
         holds.remove(this);
@@ -83,6 +84,7 @@ public final class ModeLock {
         notifyAll();
       }
     }
+    assert conflicts(holds, request).isEmpty() : "granted " + mode + " despite a conflict";
     holds.add(request);
     return request;
   }

@@ -202,14 +202,25 @@ public abstract class SharedSpace {
     return grant(node, needed);
   }
 
-  private static WriteSet.Node grant(WriteSet.Node node, int needed) {
+  private WriteSet.Node grant(WriteSet.Node node, int needed) {
     if (needed != 0) {
+      assert Thread.holdsLock(this) && isGrantable(node, needed) : "granted conflicting locks";
       node.set.owner.locked(node);
       node.earlierLocks = (short) (node.earlierLocks << WriteSet.LOCK_BITS | node.locks);
       node.locks = (byte) (node.locks | needed);
       node.set.owner.observe(node.key);
     }
     return node;
+  }
+
+  private boolean isGrantable(WriteSet.Node node, int locks) {
+    for (WriteSet other : writers) {
+      WriteSet.Node rival = other == node.set ? null : other.find(node.key);
+      if (rival != null && (rival.locks & WriteSet.conflicts(locks)) != 0) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private List<LockOwner> exclusiveHolder() {
@@ -259,6 +270,7 @@ public abstract class SharedSpace {
 
   synchronized void leave(WriteSet own) {
     leaving(own);
+    assert writers.contains(own) : "left a space twice";
     writers.remove(own);
     if (exclusive == own.owner) {
       exclusive = null;

@@ -101,6 +101,7 @@ public abstract class Transaction {
   public final WriteSet writes(SharedSpace state) {
     WriteSet writes = sets.get(state.space);
     if (writes == null) {
+      assert !left : "joined a space after the transaction's end";
       writes = state.join(this);
       sets = sets.isEmpty() ? new HashMap<>() : sets;
       sets.put(state.space, writes);
@@ -123,6 +124,7 @@ public abstract class Transaction {
 
   /// Sets the value of a key; null deletes it.
   public final void write(WriteSet.Node locked, byte @Nullable [] value, int rowDelta) {
+    assert !left && locked.set.owner == this : "wrote outside the key's transaction";
     long cost = cost(locked, value);
     makeSpace(cost);
     WriteSet set = locked.set;
@@ -247,6 +249,7 @@ public abstract class Transaction {
     Spill target = spill == null ? newSpill() : spill;
     spill = target;
     List<WriteSet> staged = sets.values().stream().filter(set -> !set.space.isCatalog()).toList();
+    assert staged.stream().allMatch(WriteSet::isValid);
     target.stage(staged, written, firstWrite, onlyRemoves());
     keptWrites = new ArrayList<>(keptWrites);
     written.stream().filter(node -> node.set.space.isCatalog()).forEach(keptWrites::add);
@@ -322,6 +325,7 @@ public abstract class Transaction {
         continue;
       }
       WriteSet.Version version = requireNonNull(node.version);
+      assert version.position() == writeCount() : "undid writes out of order";
       node.set.rowDelta -= version.rowDelta();
       node.version = version.older();
       long cost = cost(node, version.value());
@@ -351,6 +355,7 @@ public abstract class Transaction {
   }
 
   void locked(WriteSet.Node node) {
+    assert !left : "locked a key after the transaction's end";
     locked.add(node);
   }
 
@@ -402,6 +407,7 @@ public abstract class Transaction {
 
   /// Charges memory. It may wait, so the caller must hold no monitor.
   public final void charge(long bytes) {
+    assert (bytes <= 0 && bytes <= credit) || passes(FaultPoint.CHARGE);
     if (bytes > credit) {
       long more = Math.max(bytes - credit, RESERVATION_STEP);
       reserve(more);
@@ -409,6 +415,11 @@ public abstract class Transaction {
       credit += more;
     }
     credit -= bytes;
+  }
+
+  /// See [LockOwner#passes].
+  public final boolean passes(FaultPoint point) {
+    return session.passes(point);
   }
 
   /// Notes memory of a node, which the next [#charge] pays for.
@@ -440,6 +451,7 @@ public abstract class Transaction {
       batch.reserve(batchBytes());
     }
     for (WriteSet writes : sets.values()) {
+      assert writes.isValid();
       WriteSet.Node last = null;
       for (WriteSet.Node node = writes.first(); node != null; node = node.next) {
         if (node.version != null) {
@@ -497,6 +509,7 @@ public abstract class Transaction {
 
   /// Releases all key locks and the memory.
   protected final void leave() {
+    assert !left : "ended a transaction twice";
     left = true;
     if (!sets.isEmpty()) {
       sets.forEach((_, writes) -> writes.space.leave(writes));

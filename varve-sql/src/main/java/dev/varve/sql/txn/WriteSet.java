@@ -304,6 +304,26 @@ public final class WriteSet {
     return changes + (packed == null ? 0 : packed.count());
   }
 
+  /// Asserts the order of the keys and of each key's versions. It takes linear time.
+  boolean isValid() {
+    Node before = head;
+    for (Node node = first(); node != null; node = node.next) {
+      assert node.previous == before && !node.isSpilled() : "a node is linked wrongly";
+      assert before == head || isBefore(before, node.key) : "keys are out of order";
+      for (Version each = node.version; each != null; each = each.older()) {
+        Version older = each.older();
+        assert each.position() < owner.writeCount() : "an undone write is still visible";
+        assert older == null
+                || (older.position() < each.position() && older.statement() <= each.statement())
+            : "versions are out of order";
+      }
+      before = node;
+    }
+    assert tails[0] == before : "the last node is not the tail";
+    assert packed == null || packed.count() > 0 : "packed writes are empty";
+    return true;
+  }
+
   /// Returns the locks that exclude any of the given ones.
   static int conflicts(int locks) {
     return ((locks & WRITE) != 0 ? WRITE | SHARE : 0)

@@ -112,6 +112,7 @@ public final class ColumnVector {
 
   /// Stores a value of this vector's type.
   public void set(int row, @Nullable Object value) {
+    assert !isEncoded() : "stored a value in an encoded vector";
     nulls[row] = value == null;
     hasNulls |= value == null;
     switch (layout) {
@@ -119,6 +120,35 @@ public final class ColumnVector {
       case DOUBLE -> doubles[row] = value == null ? 0 : (Double) value;
       case OBJECT -> objects[row] = value;
     }
+  }
+
+  /// Describes the first broken invariant of a vector with this many rows, or returns null.
+  public @Nullable String findDefect(int rows) {
+    if (rows > capacity()) {
+      return rows + " rows exceed the capacity of " + capacity();
+    }
+    if (isEncoded()
+        && (layout != SqlType.Layout.OBJECT || (dictionary != null && unboxedScale >= 0))) {
+      return "the encoding does not fit the layout " + layout;
+    }
+    for (int row = 0; row < rows; row++) {
+      if (nulls[row] && !hasNulls) {
+        return "row " + row + " is null, but hasNulls is false";
+      }
+      if (!nulls[row] && !hasValue(row)) {
+        return "row " + row + " is not null, but has no value";
+      }
+    }
+    return null;
+  }
+
+  private boolean hasValue(int row) {
+    if (dictionary != null) {
+      return codes[row] >= 0 && codes[row] < dictionary.size();
+    }
+    return unboxedScale >= 0
+        ? longs[row] != Decimals.UNBOXED_NAN
+        : layout != SqlType.Layout.OBJECT || objects[row] != null;
   }
 
   /// Marks every row as not null.

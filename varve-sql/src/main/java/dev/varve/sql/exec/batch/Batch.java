@@ -49,6 +49,16 @@ public final class Batch {
         tuning.reaches(Threshold.BATCH_ROWS, rows) ? tuning.get(Threshold.BATCH_ROWS) : rows);
   }
 
+  /// Returns whether the first `count` row numbers ascend and are below `size`.
+  public static boolean isSelection(int[] rows, int count, int size) {
+    for (int i = 0; i < count; i++) {
+      if (rows[i] <= (i == 0 ? -1 : rows[i - 1]) || rows[i] >= size) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /// Returns `array` if it has `length` elements, or else a new array.
   public static int[] fit(int[] array, int length) {
     return array.length >= length

@@ -7,6 +7,7 @@ import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
+import dev.varve.sql.txn.FaultPoint;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.HashSet;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,7 @@ public final class Workspace {
   /// What each operator may use when the budget is exhausted.
   private static final long MINIMUM_BYTES = 512 << 10;
 
+  private static final boolean INJECTS_FAULTS = Workspace.class.desiredAssertionStatus();
   private static final long STEP_BYTES = 64 << 10;
   private static final long HEAP_LIMIT = Runtime.getRuntime().maxMemory() / 3;
   private static final long OPERATOR_LIMIT = Math.min(HEAP_LIMIT / 3 * 2, 2L << 30);
@@ -37,6 +40,7 @@ public final class Workspace {
   private final Supplier<Store> store;
   private final Runnable cancellation;
   private BiPredicate<MemoryReservation, Long> attempt = MemoryReservation::tryReserve;
+  private BooleanSupplier mayGrow = () -> true;
   private final Set<SpillFile> files = new HashSet<>();
   private @Nullable MemoryReservation reservation;
   private long reserved;
@@ -47,6 +51,9 @@ public final class Workspace {
     this(tuning, context, () -> context.get().store(), () -> context.get().checkCancelled());
     attempt =
         (held, bytes) -> context.get().transaction().memory().shared().tryReserve(held, bytes);
+    if (INJECTS_FAULTS) {
+      mayGrow = () -> context.get().transaction().passes(FaultPoint.GROWTH);
+    }
   }
 
   /// Creates a workspace that outlives its statement, and so can only store rows.
@@ -77,6 +84,9 @@ public final class Workspace {
 
     /// Records the structure's size, and returns false if it must stop growing.
     public boolean resize(long bytes) {
+      if (INJECTS_FAULTS && !mayGrow.getAsBoolean()) {
+        return false;
+      }
       return !tuning.reaches(Threshold.SPILL_BYTES, bytes) && grow(bytes);
     }
 
@@ -144,6 +154,7 @@ public final class Workspace {
   private void charge(long bytes) {
     HEAP_USED.addAndGet(bytes);
     reserved += bytes;
+    assert reserved >= 0 : "released " + -reserved + " bytes too many";
     peakBytes = Math.max(peakBytes, reserved);
   }
 

@@ -210,7 +210,11 @@ public abstract class Evaluator {
   /// Stores the rows for which the value is true in `selected`, which may be `rows`, and counts
   /// them.
   public final int select(Batch batch, int[] rows, int count, int[] selected) {
-    return select(true, batch, rows, count, selected);
+    assert Batch.isSelection(rows, count, batch.size) : "invalid selection for " + source;
+    int found = select(true, batch, rows, count, selected);
+    assert found <= count && Batch.isSelection(selected, found, batch.size)
+        : "invalid selection from " + source;
+    return found;
   }
 
   /// Likewise selects the rows whose value is `wanted`.

@@ -60,6 +60,9 @@ public final class OperatorBuilder {
   /// The join filters whose scans have not been built yet, from the outermost join inwards.
   private final List<JoinFilter.Target> prefilters = new ArrayList<>(0);
 
+  private final CheckedOperator.@Nullable Plan checks =
+      CheckedOperator.ENABLED ? new CheckedOperator.Plan() : null;
+
   /// Whether the operators being built see rows that are hidden from the reader.
   private boolean hidden;
 
@@ -74,6 +77,15 @@ public final class OperatorBuilder {
   /// Returns the operators built so far that read other shards.
   public List<Gather> gathers() {
     return gathers;
+  }
+
+  /// Asserts that no operator built so far is open.
+  public boolean isClosed() {
+    return checks == null || checks.isClosed();
+  }
+
+  private Operator checked(Operator operator) {
+    return checks == null ? operator : checks.check(operator);
   }
 
   /// Returns a compiler for batches with these columns.
@@ -137,10 +149,11 @@ public final class OperatorBuilder {
                     !(v instanceof Var)
                         && v.type().layout() == SqlType.Layout.OBJECT
                         && !v.type().isNumeric());
-    Operator input = OneByOne.before(environment, values, node.operator);
-    return wide
-        ? new Pipes.WideProject(environment, input, compiled)
-        : new Pipes.Project(input, compiled);
+    Operator input = checked(OneByOne.before(environment, values, node.operator));
+    return checked(
+        wide
+            ? new Pipes.WideProject(environment, input, compiled)
+            : new Pipes.Project(input, compiled));
   }
 
   /// Returns an operator that yields at least those of the needed columns that the plan has.
@@ -269,12 +282,13 @@ public final class OperatorBuilder {
         JoinFilter.Target target = prefilters.remove(i);
         rows =
             new Prefilter(
-                rows,
+                checked(rows),
                 target.filter(),
                 node.layout.indexOf(target.column()),
                 measurement == null ? null : measurement.dropped);
       }
     }
+    rows = checked(rows);
     return rows == node.operator ? node : new Node(rows, node.layout);
   }
 
@@ -343,7 +357,8 @@ public final class OperatorBuilder {
       }
       List<Var> kept = among(layout, later);
       Evaluator condition = compiler(layout).compile(Scalars.join(Op.AND, stages.get(i)));
-      rows = new ParallelRows(environment, new Filter(rows, condition, positions(kept, layout)));
+      rows = checked(new Filter(checked(rows), condition, positions(kept, layout)));
+      rows = new ParallelRows(environment, rows);
       layout = kept;
     }
     return new Node(rows, layout);
@@ -428,7 +443,10 @@ public final class OperatorBuilder {
         limited && !sort.keys().isEmpty() && environment.tuning.allows(Shortcut.TOP_ROWS)
             ? new TopCandidates(input.operator, order.first())
             : null;
-    Operator rows = candidates == null ? input.operator : new ParallelRows(environment, candidates);
+    Operator rows =
+        candidates == null
+            ? input.operator
+            : checked(new ParallelRows(environment, checked(candidates)));
     return new Node(new Pipes.Sort(workspace, rows, order, candidates), input.layout);
   }
 
