@@ -12,6 +12,7 @@ import dev.varve.sql.type.Values;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Parses a session's commands, and limits the memory of their syntax trees and plans.
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class Commands {
   private static final int BY_TEXT_COUNT = 128;
   private static final int BY_TEXT_LENGTH = 4096;
+
+  /// A session without memory must be able to parse what frees some, such as `ROLLBACK TO name`.
+  private static final int ALWAYS_PARSED_LENGTH = 100;
 
   final PreparedStatements named;
   private final Session monitor;
@@ -97,8 +101,9 @@ final class Commands {
       interrupts.enter(new Cancellation(0));
     }
     try {
-      charge(Values.size(sql));
-      return Parser.parse(sql, this::charge);
+      LongConsumer meter = bytes -> charge(bytes, sql.length() <= ALWAYS_PARSED_LENGTH);
+      meter.accept(Values.size(sql));
+      return Parser.parse(sql, meter);
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
       releaseCurrent();
       throw Failures.translate(e).in(sql);
@@ -109,11 +114,16 @@ final class Commands {
     }
   }
 
-  private void charge(long bytes) {
-    if (!closed) { // A command that outlives its session can still be parsed again.
-      memory.charge(bytes);
-      currentBytes += bytes;
+  private void charge(long bytes, boolean always) {
+    if (closed) {
+      return; // A command that outlives its session can still be parsed again.
     }
+    if (always) {
+      memory.overdraw(bytes);
+    } else {
+      memory.charge(bytes);
+    }
+    currentBytes += bytes;
   }
 
   /// Caches a command that was parsed or planned, if it fits. A long one must have run before,

@@ -326,8 +326,7 @@ public final class Session implements AutoCloseable {
             return FixedResult.count(0);
           }
           // Once the changes are made, nothing may keep the caller from reading what they return.
-          SqlResult result =
-              start(plan, context, values, command.changesRows ? null : cancellation);
+          SqlResult result = start(plan, context, values, plan.writes() ? null : cancellation);
           lastInsertId = context.generatedId();
           return result;
         });
@@ -355,6 +354,9 @@ public final class Session implements AutoCloseable {
       StatementContext context,
       @Nullable Object[] values,
       @Nullable Cancellation cancellation) {
+    if (plan.returnsRows()) {
+      context.charge(RESULT_BYTES); // Nothing would close the rows if this failed later.
+    }
     CurrentRow current = plan.currentRow();
     Result rows =
         plan.execute(context, current == null ? values : cursors.locate(current, context, values));
@@ -363,7 +365,6 @@ public final class Session implements AutoCloseable {
         return FixedResult.count(rows.updateCount());
       }
     }
-    context.charge(RESULT_BYTES);
     StreamingResult result = new StreamingResult(this, plan.columns(), rows, context, cancellation);
     results.add(result);
     try {
@@ -483,6 +484,7 @@ public final class Session implements AutoCloseable {
   /// Commits the open transaction, if any. The transaction ends even if this fails.
   public synchronized void commit() {
     requireOpen();
+    interrupts.forgetCancelled();
     transactions.commit();
   }
 

@@ -80,7 +80,9 @@ final class StreamingResult implements SqlResult {
       }
       Object[] row = null;
       try {
-        session.interrupts.check();
+        if (cancellation != null) {
+          session.interrupts.check();
+        }
         row = exhausted ? null : exported(rows.next());
         exhausted = row == null;
         return row;

@@ -115,6 +115,13 @@ public final class Interrupts implements LockOwner {
     current.cancel();
   }
 
+  /// Keeps the cancellation of an execution that has returned from stopping later work.
+  public void forgetCancelled() {
+    if (!working && current.isCancelled()) {
+      current = new Cancellation(0);
+    }
+  }
+
   /// Returns the session's settings.
   public Settings settings() {
     return settings;

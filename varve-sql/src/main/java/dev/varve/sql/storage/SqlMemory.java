@@ -101,6 +101,16 @@ public final class SqlMemory {
       used += bytes;
     }
 
+    /// Adds a few bytes without waiting or failing. The next [#charge] reserves them.
+    public void overdraw(long bytes) {
+      used += bytes;
+    }
+
+    /// Returns the bytes that are charged.
+    public long used() {
+      return used;
+    }
+
     /// Asserts that the account is empty. Only assertions call this.
     boolean close() {
       closed = true;

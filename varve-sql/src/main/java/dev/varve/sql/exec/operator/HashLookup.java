@@ -71,6 +71,12 @@ final class HashLookup extends Operator.Pipe {
   }
 
   @Override
+  public void close() {
+    keyed.close();
+    super.close();
+  }
+
+  @Override
   public @Nullable Batch next() {
     if (matches == null) {
       return input.next();
