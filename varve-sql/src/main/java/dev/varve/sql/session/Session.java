@@ -326,7 +326,8 @@ public final class Session implements AutoCloseable {
             return FixedResult.count(0);
           }
           // Once the changes are made, nothing may keep the caller from reading what they return.
-          SqlResult result = start(plan, context, values, plan.writes() ? null : cancellation);
+          SqlResult result =
+              start(plan, context, values, plan.writes() ? Cancellation.never() : cancellation);
           lastInsertId = context.generatedId();
           return result;
         });

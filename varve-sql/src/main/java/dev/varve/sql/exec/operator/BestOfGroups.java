@@ -46,7 +46,9 @@ final class BestOfGroups extends Operator.Pipe {
     KeyTable groups = new KeyTable(types.subList(0, keyCount));
     Batch best = new Batch(types);
     long bytes = 0;
-    for (Batch batch; (best.size == 0 || memory.resize(bytes + groups.bytes())) && (batch = input.next()) != null; ) {
+    for (Batch batch;
+        (best.size == 0 || memory.resize(bytes + groups.bytes()))
+            && (batch = input.next()) != null; ) {
       numbers = Batch.fit(numbers, batch.size);
       groups.find(batch, numbers, true);
       for (int row = 0; row < batch.size; row++) {
