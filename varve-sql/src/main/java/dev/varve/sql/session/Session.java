@@ -354,7 +354,7 @@ public final class Session implements AutoCloseable {
       Prepared plan,
       StatementContext context,
       @Nullable Object[] values,
-      @Nullable Cancellation cancellation) {
+      Cancellation cancellation) {
     if (plan.returnsRows()) {
       context.charge(RESULT_BYTES); // Nothing would close the rows if this failed later.
     }

@@ -17,9 +17,7 @@ final class StreamingResult implements SqlResult {
   private final List<ResultColumn> columns;
   private final Result rows;
   private final StatementContext context;
-
-  /// Null if nothing can interrupt the reading.
-  private final @Nullable Cancellation cancellation;
+  private final Cancellation cancellation;
 
   private @Nullable Object @Nullable [] first;
   private boolean exports;
@@ -31,7 +29,7 @@ final class StreamingResult implements SqlResult {
       List<ResultColumn> columns,
       Result rows,
       StatementContext context,
-      @Nullable Cancellation cancellation) {
+      Cancellation cancellation) {
     this.session = session;
     this.columns = columns;
     this.rows = rows;
@@ -75,14 +73,11 @@ final class StreamingResult implements SqlResult {
       }
       boolean outside = !session.routines.runner.isRunning();
       if (outside) {
-        session.interrupts.enter(
-            cancellation != null ? cancellation : new Cancellation(Long.MAX_VALUE));
+        session.interrupts.enter(cancellation);
       }
       Object[] row = null;
       try {
-        if (cancellation != null) {
-          session.interrupts.check();
-        }
+        session.interrupts.check();
         row = exhausted ? null : exported(rows.next());
         exhausted = row == null;
         return row;

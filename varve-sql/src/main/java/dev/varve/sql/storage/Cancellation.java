@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 public final class Cancellation {
   private volatile boolean cancelled;
   private final long timeoutNanos;
+  boolean ignoresCancel;
   private boolean countsWaits;
   private long began;
   long spentNanos;
@@ -16,6 +17,13 @@ public final class Cancellation {
   /// Allows this much time; 0 means the session's `statement_timeout`.
   public Cancellation(long timeoutMillis) {
     timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+  }
+
+  /// Creates one that neither [#cancel] nor a timeout ends.
+  public static Cancellation never() {
+    Cancellation never = new Cancellation(Long.MAX_VALUE);
+    never.ignoresCancel = true;
+    return never;
   }
 
   /// Makes the execution fail with SQLSTATE 57014.
@@ -35,7 +43,7 @@ public final class Cancellation {
   }
 
   boolean isCancelled() {
-    return cancelled;
+    return cancelled && !ignoresCancel;
   }
 
   long timeoutNanos() {

@@ -117,7 +117,7 @@ public final class Interrupts implements LockOwner {
 
   /// Keeps the cancellation of an execution that has returned from stopping later work.
   public void forgetCancelled() {
-    if (!working && current.isCancelled()) {
+    if (!working && (current.isCancelled() || current.ignoresCancel)) {
       current = new Cancellation(0);
     }
   }
