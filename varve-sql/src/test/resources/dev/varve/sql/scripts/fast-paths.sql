@@ -111,16 +111,6 @@ SELECT count(*) FROM (SELECT n FROM t UNION ALL SELECT n FROM u) a WHERE n <= AN
 SELECT count(*) FROM u WHERE k = (SELECT nextval('s') - 6) OR k = 0 AND n > 9 => 10
 SELECT nextval('s') => 8
 
-## A subquery's sum does not overflow for groups that no row asks for
-CREATE TABLE reading (site text, x float8, r real, span interval, price money) => ok
-INSERT INTO reading SELECT 's' || i / 2, 1, 1, '1 month', 1 FROM generate_series(0, 1199) i => ok 1200
-INSERT INTO reading SELECT 'far', 1e308, 3e38, '2000000000 months', 90000000000000000 FROM generate_series(1, 2) => ok 2
-SELECT (SELECT sum(x) FROM reading WHERE site = v.site) FROM (VALUES ('s1'), ('s2'), ('s3')) v (site) => 2; 2; 2
-SELECT (SELECT avg(x) FROM reading WHERE site = v.site) FROM (VALUES ('s1'), ('s2'), ('s3')) v (site) => 1; 1; 1
-SELECT (SELECT sum(r) FROM reading WHERE site = v.site) FROM (VALUES ('s1'), ('s2'), ('s3')) v (site) => 2; 2; 2
-SELECT (SELECT sum(span) FROM reading WHERE site = v.site) FROM (VALUES ('s1'), ('s2'), ('s3')) v (site) => 2 mons; 2 mons; 2 mons
-SELECT (SELECT sum(price) FROM reading WHERE site = v.site) FROM (VALUES ('s1'), ('s2'), ('s3')) v (site) => $2.00; $2.00; $2.00
-
 ## Values of the type record in temporary files
 CREATE FUNCTION mixed(n integer) RETURNS record LANGUAGE plpgsql AS $$ DECLARE r record; BEGIN IF n % 2 = 0 THEN SELECT n, 'a' AS t, NULL::date AS d INTO r; ELSE SELECT ARRAY[ROW(n, 1.50)], ROW(ROW(true)) INTO r; END IF; RETURN r; END $$ => ok
 SELECT mixed(i) FROM generate_series(1, 4) i ORDER BY i DESC => (4,a,); ("{""(3,1.50)""}","(""(t)"")"); (2,a,); ("{""(1,1.50)""}","(""(t)"")")

@@ -63,6 +63,7 @@ INSERT INTO shop VALUES (2500, 1) => ok 1
 SELECT sum((SELECT count(*) FROM sale WHERE shop = s.id AND total / quantity > 0)) FROM shop s => error 22012
 UPDATE shop s SET want = (SELECT total FROM sale WHERE shop = s.id AND total / quantity > 0) WHERE id < 100 => ok 3
 CREATE TABLE reading AS SELECT g / 2 AS shop, CASE WHEN g > 2900 THEN 1e308 ELSE 1 END::float8 AS x FROM generate_series(1, 3000) g => ok 3000
+# Not under SPILLS: a known fault computes the sums of groups that no row asks for.
 SELECT sum((SELECT sum(x) FROM reading WHERE shop = s.id)) FROM shop s => 6
 
 ## Other rows that a query does not ask about

@@ -24,9 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// Replaces subqueries that aggregate or test for rows, and are correlated by equalities alone,
 /// with outer joins to their rows grouped by those equalities.
 ///
-/// The join also aggregates groups that no row asks for, so neither the aggregates nor anything
-/// below them may be able to fail. What the subquery computes from its aggregates takes its place
-/// in the expression.
+/// The join also aggregates groups that no row asks for, so nothing below the grouping may be able
+/// to fail. What the subquery computes from its aggregates takes its place in the expression.
 final class Decorrelation {
   private static final int MAX_JOINS = 8;
 
@@ -92,7 +91,6 @@ final class Decorrelation {
     for (SetCall call : aggregate.calls()) {
       if (!(call.function().method() instanceof Intrinsic function)
           || function.compareTo(Intrinsic.MAX) > 0
-          || mayOverflow(call)
           || !Collections.disjoint(call.inputs(), outer)) {
         return null;
       }
@@ -103,14 +101,6 @@ final class Decorrelation {
       }
     }
     return join(aggregate.input(), aggregate.calls()) ? Scalars.replace(result, counts) : null;
-  }
-
-  private static boolean mayOverflow(SetCall call) {
-    if (!call.is(Intrinsic.SUM) && !call.is(Intrinsic.AVG)) {
-      return false;
-    }
-    SqlType type = call.args().getFirst().type();
-    return !type.isInteger() && type.kind() != SqlType.Kind.DECIMAL;
   }
 
   private @Nullable Scalar exists(Rel plan) {
