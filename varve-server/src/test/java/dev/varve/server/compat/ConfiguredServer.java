@@ -44,7 +44,7 @@ final class ConfiguredServer implements ScriptPlayer.Target, AutoCloseable {
 
   /// Other commands that leave no state in memory, or one that the player restores.
   private static final String STATELESS =
-      "select|hello|ping|echo|function|fcall|fcall_ro|unwatch|object|memory|xinfo|xgroup";
+      "select|hello|ping|echo|function|unwatch|object|memory|xinfo|xgroup";
 
   private final Configuration configuration;
   private final Path backups;
@@ -55,8 +55,10 @@ final class ConfiguredServer implements ScriptPlayer.Target, AutoCloseable {
 
   private TestServer server;
 
-  /// The connections with an open transaction or an unread reply.
-  private final Set<String> occupied = new HashSet<>();
+  private final Set<String> inTransaction = new HashSet<>();
+
+  /// The connection of each reply that has not been read.
+  private final List<String> unread = new ArrayList<>();
 
   /// Whether the section has run a command whose effect a restart would lose.
   private boolean pinned;
@@ -177,14 +179,19 @@ final class ConfiguredServer implements ScriptPlayer.Target, AutoCloseable {
 
   private boolean isDurableAfter(Step step, List<Step> section) {
     pinned &= step != section.getFirst();
-    if (step.name().matches("multi|watch") || !step.marker().hasReply()) {
-      occupied.add(step.connection());
-    } else if (step.name().matches("exec|discard|\\.\\.\\.")) {
-      occupied.remove(step.connection());
+    if (!step.marker().hasReply()) {
+      unread.add(step.connection());
+    }
+    if (step.name().equals("...")) {
+      unread.remove(step.connection());
+    } else if (step.name().matches("multi|watch")) {
+      inTransaction.add(step.connection());
+    } else if (step.name().matches("exec|discard")) {
+      inTransaction.remove(step.connection());
     } else if (!WRITES.containsKey(step.name()) && !step.name().matches(STATELESS)) {
       pinned = true;
     }
-    return !pinned && occupied.isEmpty();
+    return !pinned && inTransaction.isEmpty() && unread.isEmpty();
   }
 
   private void restart() {
