@@ -29,7 +29,7 @@ final class ArchitectureTest {
           ROOT + ".site",
           ROOT);
   private static final String OUTSIDE =
-      "(?!dev.varve).*|dev.varve(|.kv|.fs|.sql.storage|.sql.session|.server.*)";
+      "(?!dev.varve).*|dev.varve(|.kv|.fs|.sql.storage|.sql.storage.remote|.sql.session|.server.*)";
   private static final Pattern TEST_CODE = Pattern.compile(".*(/test-classes/|-tests[.]jar).*");
   private static final Logger LOG = Logger.getLogger("com.tngtech");
 

@@ -7,6 +7,7 @@ import dev.varve.Varve;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
+import dev.varve.sql.tuning.Tuning;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,7 +23,7 @@ class EntrySorterTest {
   @ValueSource(ints = {0, 5, 500, 4500})
   void returns_every_entry_in_order(int count) {
     try (Store store = Varve.inMemory(StoreOptions.defaults().withMemory(ByteSize.ofMebibytes(4)));
-        EntrySorter sorter = new EntrySorter(store)) {
+        EntrySorter sorter = new EntrySorter(store, Tuning.STANDARD)) {
       List<Integer> numbers = new ArrayList<>(IntStream.range(0, count).boxed().toList());
       Collections.shuffle(numbers, new Random(1));
       numbers.forEach(n -> sorter.add(bytes(n, 8000), bytes(-n, 4)));
