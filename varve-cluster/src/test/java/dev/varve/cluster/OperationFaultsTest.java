@@ -17,6 +17,7 @@ import dev.varve.kv.StoreOptions;
 import dev.varve.server.client.RespClient;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
+import dev.varve.server.command.Args;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -141,6 +143,74 @@ final class OperationFaultsTest {
           () -> "writes do not resume: " + cluster.node(0).failure(),
           () -> Nodes.call(cluster.port(0), "SET", "k", value).equals("OK"));
     }
+  }
+
+  private static void startWithTwoShards(TestCluster cluster) {
+    cluster.add(0, false);
+    cluster.awaitHealthy(1);
+    cluster.rebalance("SHARDS 2");
+    assertEquals("OK", cluster.call(0, "MSET a 1 b 2 {b}kept 3"));
+    assertEquals("3", cluster.call(0, "DBSIZE"));
+  }
+
+  private static void fillDisk(TestCluster cluster) {
+    ShortDisk.leave(cluster.path(0), 200 << 20);
+    awaitView(cluster, 0, each -> each.self() && !each.problem().isEmpty());
+  }
+
+  @Test
+  void a_full_node_finishes_decided_transactions_and_deletes_across_shards() {
+    try (TestCluster cluster = new TestCluster(root, Tuning.DEFAULTS)) {
+      startWithTwoShards(cluster);
+      cluster.onStep =
+          step -> {
+            if (step.equals("finishing")) {
+              fillDisk(cluster);
+            }
+          };
+      assertEquals("OK", cluster.call(0, "MSET a 4 b 5"));
+      assertEquals("[4, 5]", cluster.call(0, "MGET a b"));
+      cluster.onStep = _ -> {};
+
+      assertTrue(cluster.call(0, "MSET a 6 b 7").startsWith("-NOSPACE"));
+      assertEquals("2", cluster.call(0, "DEL a b"));
+      assertEquals("OK", cluster.call(0, "FLUSHALL"));
+      assertEquals("0", cluster.call(0, "DBSIZE"));
+    }
+  }
+
+  /// A backup's cut ends as this read does. The read waits for the locks of a deletion, which then
+  /// holds the shards' thread until a write has queued up too.
+  @Test
+  void a_read_of_whole_shards_is_repeated_after_it_shared_a_rejected_batch() {
+    try (TestCluster cluster = new TestCluster(root, Tuning.DEFAULTS)) {
+      startWithTwoShards(cluster);
+      fillDisk(cluster);
+
+      try (RespClient reader = Nodes.connect(cluster.port(0));
+          RespClient writer = Nodes.connect(cluster.port(0))) {
+        reader.call("PING");
+        writer.call("PING");
+        cluster.onStep =
+            step -> {
+              if (step.equals("all-prepared")) {
+                sendAndPause(reader, "SCAN", "0");
+              } else if (step.equals("deciding")) {
+                sendAndPause(writer, "SET", "{b}new", "4");
+              }
+            };
+        once(cluster.port(0), "DEL", "a", "b");
+        assertTrue(Nodes.text(writer.read()).startsWith("-NOSPACE"));
+        String keys = Nodes.text(reader.read());
+        assertTrue(keys.contains("{b}kept"), keys);
+      }
+    }
+  }
+
+  private static void sendAndPause(RespClient client, String... command) {
+    client.send(Args.of(command));
+    client.flush();
+    LockSupport.parkNanos(300_000_000);
   }
 
   private static String noise(Random random, int length) {

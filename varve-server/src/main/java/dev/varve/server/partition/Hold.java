@@ -28,6 +28,9 @@ final class Hold {
   /// Whether the intent is written, so that only the home's decision can end the transaction.
   boolean prepared;
 
+  /// Whether a step has had a command that can add data.
+  boolean addsData;
+
   boolean resolving;
   Effects effects = Effects.NONE;
 

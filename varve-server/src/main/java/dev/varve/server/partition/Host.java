@@ -38,6 +38,11 @@ public interface Host {
   /// @throws dev.varve.server.reply.CommandException if the shard is too full for it
   void admit(Partition partition, Args args);
 
+  /// Returns whether a command can add data, so that a full disk rejects it.
+  default boolean canAddData(Args args) {
+    return true;
+  }
+
   /// Reports that a shard has given up slots.
   void slotsMoved();
 }

@@ -169,6 +169,36 @@ final class Participant {
   }
 
   private void proceed(Hold hold, Step step, CompletableFuture<byte[]> response) {
+    hold.addsData |= step.operations().stream().anyMatch(this::canAddData);
+    if (hold.addsData) {
+      run(hold, step, response);
+    } else {
+      evenIfFull(() -> run(hold, step, response));
+    }
+  }
+
+  private boolean canAddData(Operation operation) {
+    return switch (operation.kind()) {
+      case COMMAND, QUIET_COMMAND -> partition.host.canAddData(operation.args());
+      case STAMP, CHECK, FLUSH, EVENT -> false;
+    };
+  }
+
+  /// Runs work whose writes may use the reserve of a full disk.
+  private void evenIfFull(Runnable work) {
+    var _ =
+        partition
+            .shard()
+            .view()
+            .removing(
+                true,
+                () -> {
+                  work.run();
+                  return true;
+                });
+  }
+
+  private void run(Hold hold, Step step, CompletableFuture<byte[]> response) {
     Packet out = Request.done();
     try {
       out.list(
@@ -195,7 +225,11 @@ final class Participant {
       response.complete(out.toBytes());
       return;
     }
-    partition.respond(response, out);
+    if (step.end() == Step.End.RELEASE) {
+      partition.respondToRead(response, out);
+    } else {
+      partition.respond(response, out);
+    }
     if (!hold.prepared) {
       drop(hold);
     }
@@ -246,8 +280,9 @@ final class Participant {
     if (hold.prepared) {
       partition.host.sharding().reached("finishing");
       if (committed) {
+        // Rejecting this would only keep the keys locked: the outcome is decided.
         partition.databases().begin(hold.millis);
-        hold.applyTo(partition.databases());
+        evenIfFull(() -> hold.applyTo(partition.databases()));
       }
       table.delete(key(INTENT, id));
       partition.afterCommit("finished");

@@ -318,6 +318,17 @@ public final class Partition {
     shard.afterCommit(responder(response, result));
   }
 
+  /// Like [#respond], for a request that wrote nothing. Another command's write can fail the batch,
+  /// as on a full disk, and the request can then be repeated.
+  void respondToRead(CompletableFuture<byte[]> response, Packet result) {
+    shard.afterCommit(
+        failure ->
+            response.complete(
+                failure == null
+                    ? result.toBytes()
+                    : Request.retry(String.valueOf(failure.cause().getMessage()))));
+  }
+
   private Shard.Completion responder(CompletableFuture<byte[]> response, Packet result) {
     return failure ->
         response.complete(

@@ -7,6 +7,7 @@ import dev.varve.server.cluster.Cluster;
 import dev.varve.server.cluster.Sharding;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Command;
+import dev.varve.server.command.Flag;
 import dev.varve.server.command.Handler;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
@@ -225,6 +226,12 @@ public final class Partitions implements Host {
     Command<?> command = requireNonNull(service.commands.find(args)).command();
     capacity(partition).check(command);
     service.lookups.observe(partition.databases(), command, true);
+  }
+
+  @Override
+  public boolean canAddData(Args args) {
+    var entry = service.commands.find(args);
+    return entry == null || entry.command().has(Flag.DENYOOM);
   }
 
   @Override

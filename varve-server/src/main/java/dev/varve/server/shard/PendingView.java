@@ -176,6 +176,11 @@ public final class PendingView implements View {
         case UndoAction(Runnable action) -> action.run();
       }
     }
+    if (bytes == 0) {
+      // An empty batch stays open, and its undone puts must not fail a later deletion.
+      puts = 0;
+      removalPuts = 0;
+    }
   }
 
   private void undo(UndoWrite undo) {
