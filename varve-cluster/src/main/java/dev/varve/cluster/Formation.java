@@ -12,6 +12,7 @@ import dev.varve.server.reply.CommandException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Maintains the cluster's [Charter], and keeps clients out of a new cluster until it has formed.
@@ -53,18 +54,36 @@ final class Formation implements Gate {
       return;
     }
     Charter charter = first.data().charter();
-    if (charter == null) {
-      if (peers.members().stream().allMatch(node -> peers.supports(node, Identity.SUPPORTED))) {
-        Charter created = Charter.create(1);
-        save(
-            term,
-            created,
-            "Every node supports cluster version %s. The cluster's id is %s"
-                .formatted(created.version(), created.id()));
-      }
-    } else if (charter.awaitedVoters() > 0 && voters >= charter.awaitedVoters() && !isRestoring()) {
+    Charter raised = raise(charter, this::allSupport);
+    if (raised != null) {
+      save(
+          term,
+          raised,
+          "Every node supports cluster version %s. The cluster's id is %s"
+              .formatted(raised.version(), raised.id()));
+    } else if (charter != null
+        && charter.awaitedVoters() > 0
+        && voters >= charter.awaitedVoters()
+        && !isRestoring()) {
       save(term, new Charter(charter.version(), charter.id(), 0), "The cluster has formed");
     }
+  }
+
+  private boolean allSupport(int version) {
+    return peers.members().stream().allMatch(node -> peers.supports(node, version));
+  }
+
+  /// Returns the charter with the highest version that all nodes support, or null if it has that.
+  static @Nullable Charter raise(@Nullable Charter charter, IntPredicate allSupport) {
+    int current = charter == null ? 1 : charter.version();
+    for (int version = Identity.SUPPORTED; version > current; version--) {
+      if (allSupport.test(version)) {
+        return charter == null
+            ? new Charter(version, UUID.randomUUID(), 0)
+            : new Charter(version, charter.id(), charter.awaitedVoters());
+      }
+    }
+    return null;
   }
 
   private void save(long term, Charter charter, String event) {

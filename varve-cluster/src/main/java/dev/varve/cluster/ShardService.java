@@ -94,7 +94,12 @@ final class ShardService implements Sharding {
 
   @Override
   public boolean isUpgraded() {
-    return status.formation().version() >= 2;
+    return version() >= 2;
+  }
+
+  @Override
+  public int version() {
+    return status.formation().version();
   }
 
   @Override

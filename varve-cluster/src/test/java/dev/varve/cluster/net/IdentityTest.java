@@ -49,8 +49,8 @@ final class IdentityTest {
   void a_node_must_support_the_cluster_version() {
     assertNull(node(null, 1).check(Hello.UNNAMED, true));
     assertRefused(node(EAST, 1), Hello.UNNAMED, "too old for cluster version 2");
-    assertNull(node(EAST, 1).check(new Hello(3, 2, EAST, List.of(1)), true));
-    assertRefused(node(EAST, 1), new Hello(3, 3, EAST, List.of(1)), "upgrade this node");
+    assertNull(node(EAST, 1).check(new Hello(4, 2, EAST, List.of(1)), true));
+    assertRefused(node(EAST, 1), new Hello(4, 4, EAST, List.of(1)), "upgrade this node");
   }
 
   @Test

@@ -17,6 +17,11 @@ public interface Sharding {
   /// Returns whether the cluster version is at least 2, so that every node runs 0.2.0 or later.
   boolean isUpgraded();
 
+  /// Returns the cluster version in force.
+  default int version() {
+    return isUpgraded() ? 2 : 1;
+  }
+
   /// Returns the last known owner of a slot. Only the shard itself knows for certain.
   int shardOf(int slot);
 

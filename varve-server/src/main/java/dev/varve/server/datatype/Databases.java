@@ -95,6 +95,11 @@ public final class Databases {
     storage.upgradeAllowed = condition;
   }
 
+  /// Allows data that release 0.2.0 cannot read only while `condition` holds.
+  public void useLatestFormatOnlyIf(BooleanSupplier condition) {
+    storage.latestAllowed = condition;
+  }
+
   /// Lowers the limits on the bytes of one sorted set's journal, and of all.
   public void limitJournals(long setBytes, long totalBytes) {
     storage.journals.limit(setBytes, totalBytes);

@@ -59,9 +59,12 @@ public final class Entry {
     return parts.id() == 0;
   }
 
-  /// Returns the stored bytes before compression. Reads the whole value.
+  /// Returns the stored bytes before compression. Reads the whole value, unless it is in blocks.
   public long storedBytes() {
     long[] total = {(long) storedKey.length + record.length};
+    if (type == Type.STRING && !isInline() && !Blocks.of(this).split()) {
+      return total[0] + Blocks.of(this).storedBytes();
+    }
     parts.forEach((partKey, value) -> total[0] += (long) partKey.length + value.length);
     return total[0];
   }
@@ -79,9 +82,12 @@ public final class Entry {
 
   /// Replaces a value of any type with a string that expires at `time`, or never for 0.
   public void setString(byte[] value, long time) {
-    reset();
+    int reused = type == Type.STRING ? Blocks.reusable(this, value.length) : 0;
+    if (reused == 0) {
+      reset();
+    }
     expiresAt = time;
-    save(Type.STRING, value);
+    save(Type.STRING, reused == 0 ? value : Blocks.write(this, value, reused));
   }
 
   /// Sets the expiry time of an existing key, or deletes the key if that time has come.
@@ -280,8 +286,11 @@ public final class Entry {
     }
     parts.flush();
     type = newType;
+    // This also converts a long string that an earlier release stored in its record.
+    boolean moves = type == Type.STRING && isInline() && Blocks.suit(db.storage(), body.length);
+    byte[] saved = moves ? Blocks.write(this, body, 0) : body;
     Header header = new Header(type, expiresAt, fields, parts.id(), parts.lastNumber());
-    byte[] updated = header.encode(body);
+    byte[] updated = header.encode(saved);
     // Changing an element of a large value often leaves the record as it is.
     if (isInline()
         || !header.equals(stored)
@@ -308,6 +317,10 @@ public final class Entry {
     Header header = replacement.length == 0 ? Header.ABSENT : Header.of(replacement);
     if (header.type() == Type.ZSET && replacement[header.length()] == SortedTree.JOURNAL_TAG) {
       db.storage().upgrade();
+    } else if (header.type() == Type.STRING
+        && header.id() != 0
+        && Blocks.isBody(replacement.length - header.length())) {
+      db.storage().upgradeToLatest();
     }
     db.changed(key, stored, header);
     db.notifyChanged(key);

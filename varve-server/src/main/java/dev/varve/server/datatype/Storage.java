@@ -24,7 +24,10 @@ final class Storage {
 
   /// Adds expiring fields, the count of stored bytes and the journals of sorted sets. Data gets it
   /// with their first use.
-  private static final long LATEST_VERSION = 2;
+  private static final long SECOND_VERSION = 2;
+
+  /// Adds strings in blocks. Data gets it with their first use.
+  private static final long LATEST_VERSION = 3;
 
   private static final byte[] HEADER_KEY = {'h'};
   private static final long DELETED_VALUE = 0;
@@ -40,6 +43,7 @@ final class Storage {
   final Usage usage = new Usage(this);
 
   BooleanSupplier upgradeAllowed = () -> true;
+  BooleanSupplier latestAllowed = () -> true;
   private long version;
   private long lastId;
   private long queueHead;
@@ -80,7 +84,7 @@ final class Storage {
   }
 
   boolean isUpgraded() {
-    return version == LATEST_VERSION;
+    return version >= SECOND_VERSION;
   }
 
   boolean mayUpgrade() {
@@ -90,6 +94,17 @@ final class Storage {
   /// Makes earlier releases refuse the data, which they would misread.
   void upgrade() {
     if (!isUpgraded()) {
+      version = SECOND_VERSION;
+      saveHeader();
+    }
+  }
+
+  boolean mayUseLatest() {
+    return version == LATEST_VERSION || latestAllowed.getAsBoolean();
+  }
+
+  void upgradeToLatest() {
+    if (version != LATEST_VERSION) {
       version = LATEST_VERSION;
       saveHeader();
     }

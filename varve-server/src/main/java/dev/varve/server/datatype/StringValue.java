@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A string or bitmap. A missing key reads as empty.
 ///
-/// A long string is split into chunks when part of it is first changed. Later changes rewrite one
-/// chunk, and chunks that were never written take no space.
+/// A long string is stored in [Blocks]. A partial write splits the blocks that it touches into
+/// chunks. Later changes rewrite one chunk, and chunks that were never written take no space.
 public final class StringValue {
   public static final int BYTES_MAX = 512 << 20;
 
@@ -17,6 +17,11 @@ public final class StringValue {
 
   private final Entry entry;
   private boolean written;
+
+  /// The block that was read last, since a command often reads it again.
+  private byte @Nullable [] block;
+
+  private int blockIndex = -1;
 
   /// @throws CommandException if the key has another type
   public StringValue(Entry entry) {
@@ -42,11 +47,13 @@ public final class StringValue {
     if (!exists()) {
       return Reply.NULL;
     }
-    if (!entry.isInline()) {
+    if (!entry.isInline() && Blocks.of(entry).covered() < length()) {
       return Reply.bulk(bytes());
     }
     entry.allowance().chargeLoaded(length());
-    return new Reply.Bulk(entry.record(), entry.bodyOffset(), length());
+    return entry.isInline()
+        ? new Reply.Bulk(entry.record(), entry.bodyOffset(), length())
+        : Reply.bulk(read(0, length()));
   }
 
   /// Returns a copy of the string, charged to the command's allowance.
@@ -60,10 +67,15 @@ public final class StringValue {
     byte[] bytes = new byte[count];
     int end = Math.min(from + count, length());
     if (!entry.isInline()) {
-      for (int at = from; at < end; at += span(at, end)) {
-        byte[] chunk = chunkAt(at);
-        if (chunk != null) {
-          System.arraycopy(chunk, at % CHUNK, bytes, at - from, span(at, end));
+      Blocks blocks = Blocks.of(entry);
+      for (int at = from; at < end; at += span(at, end, Blocks.BYTES)) {
+        int size = span(at, end, Blocks.BYTES);
+        loadBlock(blocks, at / Blocks.BYTES);
+        int start = at % Blocks.BYTES;
+        if (block == null) {
+          readChunks(at, at + size, bytes, at - from);
+        } else if (start < block.length) {
+          System.arraycopy(block, start, bytes, at - from, Math.min(size, block.length - start));
         }
       }
     } else if (from < end) {
@@ -72,8 +84,25 @@ public final class StringValue {
     return bytes;
   }
 
+  private void loadBlock(Blocks blocks, int index) {
+    if (index != blockIndex) {
+      block = blocks.get(entry.parts(), index);
+      blockIndex = index;
+    }
+  }
+
+  private void readChunks(int from, int end, byte[] target, int offset) {
+    for (int at = from; at < end; at += span(at, end, CHUNK)) {
+      byte[] chunk = chunkAt(at);
+      if (chunk != null) {
+        System.arraycopy(chunk, at % CHUNK, target, offset + at - from, span(at, end, CHUNK));
+      }
+    }
+  }
+
   /// Replaces the string and keeps its expiry.
   public void set(byte[] value) {
+    blockIndex = -1;
     entry.setString(value, entry.expiresAt());
   }
 
@@ -90,13 +119,30 @@ public final class StringValue {
       set(value);
       return;
     }
+    int covered = 0;
     if (entry.isInline()) {
       byte[] old = read(0, length());
       entry.parts().newNumber();
       writeChunks(0, old);
+    } else {
+      Blocks blocks = Blocks.of(entry);
+      covered = blocks.covered();
+      splitBlocks(blocks, (int) offset, (int) offset + data.length);
     }
     writeChunks((int) offset, data);
-    entry.save(Type.STRING, Bytes.ofLongs(length));
+    entry.save(Type.STRING, new Blocks(length, covered, true).encode());
+  }
+
+  private void splitBlocks(Blocks blocks, int from, int end) {
+    for (int at = from; at < end; at += span(at, end, Blocks.BYTES)) {
+      int index = at / Blocks.BYTES;
+      loadBlock(blocks, index);
+      if (block != null) {
+        Blocks.delete(entry.parts(), index);
+        writeChunks(index * Blocks.BYTES, block);
+        block = null;
+      }
+    }
   }
 
   /// Returns whether [#write] was called on this object.
@@ -106,10 +152,10 @@ public final class StringValue {
 
   private void writeChunks(int from, byte[] data) {
     int end = from + data.length;
-    for (int at = from; at < end; at += span(at, end)) {
-      byte[] old = span(at, end) == CHUNK ? null : chunkAt(at);
+    for (int at = from; at < end; at += span(at, end, CHUNK)) {
+      byte[] old = span(at, end, CHUNK) == CHUNK ? null : chunkAt(at);
       byte[] chunk = old == null ? new byte[CHUNK] : old.clone();
-      System.arraycopy(data, at - from, chunk, at % CHUNK, span(at, end));
+      System.arraycopy(data, at - from, chunk, at % CHUNK, span(at, end, CHUNK));
       entry.parts().put(at / CHUNK, Bytes.EMPTY, chunk);
     }
   }
@@ -120,9 +166,9 @@ public final class StringValue {
     return chunk;
   }
 
-  /// Returns how many of the bytes from `at` to `end` lie in the same chunk as `at`.
-  private static int span(int at, int end) {
-    return Math.min(end - at, CHUNK - at % CHUNK);
+  /// Returns how many of the bytes from `at` to `end` lie in the same chunk or block as `at`.
+  private static int span(int at, int end, int unit) {
+    return Math.min(end - at, unit - at % unit);
   }
 
   /// See [Entry#announce].

@@ -86,6 +86,7 @@ public final class Partition {
         new Transfer(this, Math.min(store.options().memory().bytes() / 128, readBytesMax / 8));
     databases.reserve(key -> !isAvailable(key));
     databases.upgradeOnlyIf(host.sharding()::isUpgraded);
+    databases.useLatestFormatOnlyIf(() -> host.sharding().version() >= 3);
     // Transactions across shards roll back their trial runs, which makes a journal be replayed.
     databases.limitJournals(256 << 10, 2 << 20);
   }

@@ -14,6 +14,8 @@ public enum Shortcut {
   RECENT_MEMBER,
   /// A large value's record is not written if it has not changed.
   UNCHANGED_RECORD,
+  /// A long string overwrites the blocks of the one that it replaces.
+  REUSED_BLOCKS,
   /// A busy sorted set logs its changes in a journal.
   JOURNAL
 }

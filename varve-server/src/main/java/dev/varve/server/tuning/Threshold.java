@@ -13,7 +13,7 @@ public enum Threshold {
   INLINE_MEMBER_BYTES(2048, 0),
   /// The members of a larger map that are read by index, and not by a scan of their names.
   INDEXED_MEMBERS(128, 0),
-  /// The bytes of a string that a partial write leaves in its key's record. A HyperLogLog fits.
+  /// The bytes of a string that its key's record holds. A HyperLogLog fits.
   INLINE_STRING_BYTES(12_304, 0),
 
   /// The items of a sorted set that gets no journal.

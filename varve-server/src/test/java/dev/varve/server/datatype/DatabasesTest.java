@@ -265,7 +265,7 @@ class DatabasesTest {
   @Test
   void newer_format_is_rejected() {
     shard.run("set a b");
-    shard.tables.get("state").get(new byte[] {'h'})[7] = 3;
+    shard.tables.get("state").get(new byte[] {'h'})[7] = 4;
     assertThrows(UsageException.class, () -> new Databases(shard, shard, 1));
   }
 

@@ -35,6 +35,7 @@ public final class MemoryShard implements View, Context, KeyListener {
   final Set<String> changedKeys = new HashSet<>();
   long now = 1_000_000;
   long reads;
+  long readBytes;
   long writes;
   long writtenBytes;
   long scans;
@@ -143,7 +144,9 @@ public final class MemoryShard implements View, Context, KeyListener {
     @Override
     public byte[] get(byte[] key) {
       reads++;
-      return map.get(key);
+      byte[] value = map.get(key);
+      readBytes += value == null ? 0 : value.length;
+      return value;
     }
 
     @Override
@@ -189,6 +192,7 @@ public final class MemoryShard implements View, Context, KeyListener {
 
         @Override
         public byte[] value() {
+          readBytes += at.getValue().length;
           return at.getValue();
         }
 

@@ -313,7 +313,9 @@ final class StringCommands {
 
   private static Reply increment(Context context, Args args, long increment) {
     StringValue string = open(context, args);
-    long old = string.exists() ? Numbers.parseLong(string.bytes(), Numbers.NOT_INTEGER) : 0;
+    // No integer has 32 characters, so a longer string is rejected without reading it all.
+    byte[] text = string.read(0, Math.min(string.length(), 32));
+    long old = string.exists() ? Numbers.parseLong(text, Numbers.NOT_INTEGER) : 0;
     long sum = Increments.add(old, increment);
     string.set(Numbers.bytes(sum));
     string.announce("incrby");
