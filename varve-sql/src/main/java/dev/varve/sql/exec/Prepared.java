@@ -5,6 +5,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.function.Variables;
 import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.CalledRoutines;
 import dev.varve.sql.plan.ColumnUses;
@@ -15,10 +16,12 @@ import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Write;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.plan.distribute.Distributor;
+import dev.varve.sql.plan.optimize.Folding;
 import dev.varve.sql.plan.optimize.Optimizer;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.StatementContext;
@@ -33,10 +36,12 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +55,9 @@ public final class Prepared {
   private static final int DRIFT = 3;
 
   private static final int BASE_BYTES = 2048;
+
+  /// The most plans for given values that a statement keeps.
+  private static final int MAX_VARIANTS = 16;
 
   /// Runs an insert within the statement that created it.
   public interface RowInserter {
@@ -66,6 +74,14 @@ public final class Prepared {
   }
 
   private record Size(Table table, long rows) {}
+
+  /// The plans for the results of a statement's tests of parameters, and what is needed to make
+  /// more.
+  private record Variants(
+      Statement statement,
+      Supplier<Binder> binders,
+      ValueTests tests,
+      LinkedHashMap<List<@Nullable Boolean>, Prepared> plans) {}
 
   private final long bytes;
   private final int statistics;
@@ -95,15 +111,26 @@ public final class Prepared {
   private final ColumnUses columnUses;
   private final List<Integer> routines;
   private final List<Integer> views;
+  private final @Nullable Variants variants;
   private @Nullable Execution reusable;
 
-  private Prepared(Statement statement, StatementContext context, Binder binder, boolean runs) {
+  /// @param known null for the general plan, which fits any values
+  private Prepared(
+      Statement statement,
+      StatementContext context,
+      Supplier<Binder> binders,
+      boolean runs,
+      Folding.@Nullable Tests known) {
+    Binder binder = binders.get();
+    ValueTests tests = new ValueTests();
     schema = context.schema();
     tuning = context.tuning();
     reader = reader(context);
     statistics = TableStatistics.version(context);
     explain = statement instanceof Statement.Explain e ? e : null;
-    Optimizer optimizer = new Optimizer(context, binder.functions());
+    Optimizer optimizer =
+        new Optimizer(
+            context, binder.functions(), known != null ? known : tests.collecting(context));
     Statement inner =
         statement instanceof Statement.Declare declare
             ? declare.query()
@@ -159,7 +186,23 @@ public final class Prepared {
       optimizer.tableRows().forEach((table, rows) -> sizes.add(new Size(table, rows)));
     }
     tables = Rels.concat(optimizer.tableRows().keySet(), distributed);
-    reusable = explain == null ? instantiate() : null;
+    variants =
+        tests.isEmpty() || readsFiles || !distributed.isEmpty() || readsOneKey(command)
+            ? null
+            : new Variants(statement, binders, tests, new LinkedHashMap<>(4, 0.75f, true));
+    reusable = explain == null && variants == null ? instantiate() : null;
+  }
+
+  /// Returns whether a plan reads only one row by its key, so that no other plan can be better.
+  private static boolean readsOneKey(Command command) {
+    Rel rel = command.source();
+    while (rel instanceof Rel.Unary step && Scalars.subqueries(Rels.expressions(rel)).isEmpty()) {
+      rel = step.input();
+    }
+    return rel instanceof Rel.Scan scan
+        && scan.access() instanceof Access.Lookup
+        && command.nested().isEmpty()
+        && Scalars.subqueries(Rels.concat(command.expressions(), Rels.expressions(scan))).isEmpty();
   }
 
   /// Plans a statement for parameters of the given types. [SqlType#NULL] stands for an unknown
@@ -185,13 +228,22 @@ public final class Prepared {
       FunctionRegistry functions,
       List<SqlType> parameterTypes,
       boolean runs) {
+    Schema schema = context.schema();
+    String reader = reader(context);
+    Variables variables = context.variables();
+    Supplier<Binder> binders =
+        () -> new Binder(schema, functions, parameterTypes, reader).seeing(variables);
+    return plan(statement, context, binders, runs, null);
+  }
+
+  private static Prepared plan(
+      Statement statement,
+      StatementContext context,
+      Supplier<Binder> binders,
+      boolean runs,
+      Folding.@Nullable Tests known) {
     try {
-      return new Prepared(
-          statement,
-          context,
-          new Binder(context.schema(), functions, parameterTypes, reader(context))
-              .seeing(context.variables()),
-          runs);
+      return new Prepared(statement, context, binders, runs, known);
     } catch (StackOverflowError _) {
       // The limits on nesting apply one by one; views can combine them, and a thread's stack may be
       // small.
@@ -256,10 +308,14 @@ public final class Prepared {
       Entry materialized, StatementContext context, FunctionRegistry functions) {
     String sql = Objects.requireNonNull(materialized.source()).sql();
     functions.requirePlugins(sql);
-    Binder binder =
-        new Binder(context.schema(), functions, List.of(), materialized.grants().owner());
-    binder.enter(materialized);
-    return new Prepared(Parser.parse(sql).statement(), context, binder, true);
+    Schema schema = context.schema();
+    Supplier<Binder> binders =
+        () -> {
+          Binder binder = new Binder(schema, functions, List.of(), materialized.grants().owner());
+          binder.enter(materialized);
+          return binder;
+        };
+    return plan(Parser.parse(sql).statement(), context, binders, true, null);
   }
 
   /// The reader decides which views are barriers.
@@ -285,7 +341,7 @@ public final class Prepared {
 
   /// Returns the estimated size of the plan.
   public long bytes() {
-    return bytes;
+    return variants == null ? bytes : bytes * (1 + variants.plans.size());
   }
 
   /// Returns the columns of the result.
@@ -368,15 +424,32 @@ public final class Prepared {
               + Names.quote(unpopulated.name())
               + " has not been populated; run REFRESH MATERIALIZED VIEW");
     }
+    Prepared plan = variants == null ? this : variant(variants, context, parameters);
     if (explain != null) {
-      return new Explanation(explain, command, estimates).run(context, parameters);
+      return new Explanation(explain, plan.command, plan.estimates).run(context, parameters);
     }
-    return idle().run(context, parameters);
+    return plan.idle().run(context, parameters);
+  }
+
+  private static Prepared variant(
+      Variants all, StatementContext context, @Nullable Object[] parameters) {
+    List<@Nullable Boolean> results = all.tests.results(context, parameters);
+    Prepared plan = all.plans.get(results);
+    if (plan == null) {
+      plan = plan(all.statement, context, all.binders, true, all.tests.given(results, context));
+      all.plans.put(results, plan);
+      if (all.plans.size() > MAX_VARIANTS) {
+        all.plans.pollFirstEntry();
+      }
+    }
+    return plan;
   }
 
   /// Takes the snapshots on shards that a later [#execute] in this context will read.
   public void declareShards(StatementContext context, @Nullable Object[] parameters) {
-    idle().declareShards(context, parameters);
+    if (variants == null) {
+      idle().declareShards(context, parameters);
+    }
   }
 
   private Execution idle() {

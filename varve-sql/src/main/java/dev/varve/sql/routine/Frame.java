@@ -63,7 +63,8 @@ final class Frame {
     return new Embedded.Scope() {
       @Override
       public Variables names(Map<Integer, SqlType> assumed) {
-        return new Visible(body, sql.names(), types, declared, assumed, transitionTables());
+        // A plan may bind its statement again, after a record has changed its type.
+        return new Visible(body, sql.names(), types.clone(), declared, assumed, transitionTables());
       }
 
       @Override

@@ -10,6 +10,10 @@ public enum Shortcut {
   HASH_LOOKUP,
   /// `IN` and `EXISTS` become joins.
   UNNESTING,
+  /// A condition loses the branches that constants decide.
+  CONSTANT_FOLDING,
+  /// A statement has a plan for each outcome of its tests of parameters.
+  VALUE_PLANS,
   /// `min` and `max` read one end of an index.
   INDEXED_EXTREMES,
   /// A window of which only the first rows are wanted skips the others.

@@ -34,10 +34,55 @@ class PlanCostTest {
     db.close();
   }
 
-  private static void assertReads(String expected, long most, String sql) {
-    assertEquals(expected, db.text(sql), sql);
+  private static void assertReads(String expected, long most, String sql, Object... parameters) {
+    assertEquals(expected, db.text(sql, parameters), sql);
     assertTrue(
-        db.rowsRead(sql) <= most, () -> String.join("\n", db.rows("EXPLAIN ANALYZE " + sql)));
+        db.rowsRead(sql, parameters) <= most,
+        () -> String.join("\n", db.rows("EXPLAIN ANALYZE " + sql, parameters)));
+  }
+
+  @Test
+  void an_optional_filter_uses_its_index() {
+    for (String filter :
+        List.of(
+            "$1 IS NULL OR k = $1",
+            "k = $1 OR $1 < 0 OR $1 IS NULL",
+            "k = coalesce($1, k)",
+            "k = CASE WHEN $1 IS NULL THEN k ELSE $1 END",
+            "CASE WHEN $1 > 0 THEN k = $1 ELSE true END",
+            "NOT ($1 IS NOT NULL AND k <> $1)",
+            "$1 IS NULL OR id IN (SELECT id FROM t WHERE k = $1)")) {
+      String sql = "SELECT count(*) FROM t WHERE " + filter;
+      assertReads("10", 20, sql, 7L);
+      assertEquals("20000", db.text(sql, new Object[] {null}), sql);
+      assertReads("9", 20, sql.replace("count(*)", "min(k)"), 9L);
+      assertReads("10", 20, sql.replace("$1", "7"));
+    }
+    assertReads("10", 20, "SELECT count(*) FROM t WHERE k IS NOT DISTINCT FROM $1", 7L);
+    assertReads(
+        "10",
+        30,
+        "SELECT count(*) FROM t a JOIN t b ON $1 < 0 OR b.id = a.id WHERE $1 < 0 OR a.k = $1",
+        7L);
+  }
+
+  @Test
+  void a_lookup_by_key_keeps_its_general_plan() {
+    String plan = db.text("EXPLAIN SELECT g FROM t WHERE id = $1 AND ($1 < 0 OR k = $1)", 7L);
+    assertTrue(plan.contains("$1 < 0"), plan);
+  }
+
+  @Test
+  void more_outcomes_than_plans_give_the_right_rows() {
+    String sql =
+        IntStream.rangeClosed(1, 5)
+            .mapToObj(i -> " AND ($%d OR id <> %d)".formatted(i, i))
+            .collect(Collectors.joining("", "SELECT sum(1 << id) / 2 FROM t WHERE id < 6", ""));
+    for (int run = 1; run < 100; run++) {
+      int bits = run % 31 + 1;
+      Object[] flags = IntStream.range(0, 5).mapToObj(i -> (bits >> i & 1) == 1).toArray();
+      assertEquals(bits, Double.parseDouble(db.text(sql, flags)));
+    }
   }
 
   @Test

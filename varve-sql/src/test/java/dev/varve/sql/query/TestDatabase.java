@@ -61,9 +61,9 @@ final class TestDatabase implements AutoCloseable {
   }
 
   /// Runs a query, and returns the number of rows that its scans yield.
-  long rowsRead(String sql) {
+  long rowsRead(String sql, Object... parameters) {
     long read = 0;
-    for (String line : rows("EXPLAIN ANALYZE " + sql)) {
+    for (String line : rows("EXPLAIN ANALYZE " + sql, parameters)) {
       Matcher scan = Pattern.compile("(Scan|Lookup) on .*actual rows=(\\d+)").matcher(line);
       read += scan.find() ? Long.parseLong(scan.group(2)) : 0;
     }

@@ -68,6 +68,9 @@ SELECT name FROM p WHERE id = 2 => p2
 SELECT count(*), sum(id) FROM c WHERE k >= 0 => 40|820
 SELECT sum(id), min(note) FROM c WHERE k = 1 => 287|n0
 SELECT count(*) FROM c WHERE id > 3 AND x > 2 => 27
+SELECT name FROM p WHERE 1 = 0 OR id = 2 => p2
+PREPARE optional(integer) AS SELECT count(*) FROM c WHERE $1 IS NULL OR k = $1 => ok
+EXECUTE optional(1) => 14
 SELECT min(id), max(id) FROM c => 1|40
 SELECT k, max(x) FROM c GROUP BY k ORDER BY k => 0|10; 1|10; 2|10
 SELECT id FROM (SELECT id, row_number() OVER (PARTITION BY p ORDER BY id DESC) n FROM c) s WHERE n = 1 ORDER BY id => 36; 37; 38; 39; 40

@@ -107,7 +107,7 @@ final class FirstsPlanner {
     }
     Rel base = filtered;
     for (; base instanceof Rel.Filter filter; base = filter.input()) {
-      conditions.addAll(0, filter.conditions());
+      conditions.addAll(0, optimizer.simplify(filter.conditions()));
     }
     conditions.addAll(pushed);
     if (group.isEmpty()

@@ -83,7 +83,7 @@ final class JoinOrder {
     switch (rel) {
       case Rel.Join join when join.type() == JoinType.INNER && inputs < Long.SIZE -> {
         inputs++;
-        conditions.addAll(Conditions.simplify(join.conditions()));
+        conditions.addAll(optimizer.simplify(join.conditions()));
         flatten(join.left());
         flatten(join.right());
       }
@@ -96,7 +96,7 @@ final class JoinOrder {
       case Rel.Filter filter
           when Scalars.subqueries(filter.conditions()).isEmpty()
               && filter.conditions().stream().noneMatch(Scalars::isVolatile) -> {
-        conditions.addAll(0, Conditions.simplify(filter.conditions()));
+        conditions.addAll(0, optimizer.simplify(filter.conditions()));
         flatten(filter.input());
       }
       case Rel.CommonScan scan when scan.table().canInline() ->

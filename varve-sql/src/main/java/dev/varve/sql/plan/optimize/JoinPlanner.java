@@ -37,7 +37,7 @@ final class JoinPlanner {
     estimates.gatherBelow(join);
     JoinType type = join.type();
     Set<Var> rightColumns = Rels.columns(join.right());
-    List<Scalar> on = Conditions.simplify(join.conditions());
+    List<Scalar> on = optimizer.simplify(join.conditions());
     if (type == JoinType.INNER
         || (type == JoinType.LEFT
             && filters.stream().anyMatch(f -> Conditions.rejectsNulls(f, rightColumns)))) {

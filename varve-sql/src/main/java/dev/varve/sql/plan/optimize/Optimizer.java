@@ -44,6 +44,7 @@ public final class Optimizer {
   private final StatementContext context;
   private final Estimates estimates;
   private final JoinPlanner joins;
+  private final Folding folding;
   private final IdentityHashMap<Rel, Candidate> pinned = new IdentityHashMap<>(2);
 
   /// Whether the operators being planned can run many times in one statement.
@@ -57,7 +58,13 @@ public final class Optimizer {
 
   /// Creates an optimizer for one statement.
   public Optimizer(StatementContext context, FunctionRegistry functions) {
+    this(context, functions, Folding.Tests.UNKNOWN);
+  }
+
+  /// Creates an optimizer that folds the tests whose results are known.
+  public Optimizer(StatementContext context, FunctionRegistry functions, Folding.Tests tests) {
     this.context = context;
+    folding = new Folding(tests);
     estimates = new Estimates(context, new ComputedIndexes(context, functions));
     joins = new JoinPlanner(this, estimates);
   }
@@ -328,8 +335,13 @@ public final class Optimizer {
         direct.rows() * estimates.selectivity(keys.rest()));
   }
 
+  /// Folds and simplifies the conditions of a filter or a join.
+  List<Scalar> simplify(List<Scalar> conditions) {
+    return Conditions.simplify(folding.apply(conditions));
+  }
+
   private Candidate filter(Rel.Filter filter, List<Scalar> filters, Goal goal) {
-    List<Scalar> conditions = Conditions.simplify(filter.conditions());
+    List<Scalar> conditions = simplify(filter.conditions());
     List<Scalar> last = Conditions.take(conditions, Scalars::isVolatile);
     conditions.replaceAll(condition -> KeyLists.asSubquery(condition, estimates.tuning));
     List<Scalar> pushed = new ArrayList<>();
