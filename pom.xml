@@ -53,6 +53,8 @@
     <varve.lint>all,-missing-explicit-ctor,-processing,-requires-automatic,-exports,-module</varve.lint>
     <!-- The last Error Prone flag for main code; the launcher uses it to skip the checks. -->
     <varve.checks>-XepDisableWarningsInGeneratedCode</varve.checks>
+    <!-- The JIT level of javac. With Error Prone, level 4 pays off from about 50,000 lines. -->
+    <varve.javacLevel>1</varve.javacLevel>
     <!-- The JUnit tag expression that selects tests; the soak and acceptance profiles change it. -->
     <varve.tags>!soak &amp; !acceptance</varve.tags>
     <!-- The number of test JVMs in modules that others wait for. Many of their tests only wait. -->
@@ -297,7 +299,7 @@
               <!-- Texts are put together by plain code: the JVM would make a class for each at its first use. -->
               <arg>-XDstringConcat=inline</arg>
               <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:CheckOptionalEmptiness=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:ReferenceEquality:OFF -Xep:ArrayRecordComponent:OFF ${varve.checks}</arg>
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-XX:TieredStopAtLevel=${varve.javacLevel}</arg>
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-Xms320m</arg>
               <arg>-J-Xmn256m</arg>
@@ -339,7 +341,7 @@
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                   <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-.* -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:ReferenceEquality:OFF -Xep:ArrayRecordComponent:OFF</arg>
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
+                  <arg>-J-XX:TieredStopAtLevel=${varve.javacLevel}</arg>
                   <arg>-J-XX:+UseSerialGC</arg>
                   <arg>-J-Xms320m</arg>
                   <arg>-J-Xmn256m</arg>

@@ -12,6 +12,10 @@
   <name>Varve core</name>
   <description>The embedded store. It has no runtime dependency.</description>
 
+  <properties>
+    <varve.javacLevel>4</varve.javacLevel>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
