@@ -161,12 +161,13 @@ public final class Prepared {
             "WHERE CURRENT OF cannot be used with a distributed table");
       }
       bound =
-          new Distributor(
-                  context,
-                  binder,
-                  optimizer::estimate,
-                  Execution.hasSideEffects(bound, schema.catalog()))
-              .distribute(bound);
+          Distributor.distribute(
+              bound,
+              context,
+              binder,
+              optimizer::estimate,
+              Execution.hasSideEffects(bound, schema.catalog()),
+              each -> StatementTriggers.mayFire(each.change(), schema.catalog()));
     }
     command = optimizer.optimize(bound);
     currentRow = binder.currentRow();

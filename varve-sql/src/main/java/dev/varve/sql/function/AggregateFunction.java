@@ -54,7 +54,11 @@ public record AggregateFunction(Form form, Method method) implements ScalarFunct
     LEAD,
     FIRST_VALUE,
     LAST_VALUE,
-    NTH_VALUE
+    NTH_VALUE,
+    /// Like [#SUM], but null for a group that overflows. Only the optimizer calls it.
+    SUM_OR_NULL,
+    /// Likewise for [#AVG].
+    AVG_OR_NULL
   }
 
   /// A function with a state for each group.

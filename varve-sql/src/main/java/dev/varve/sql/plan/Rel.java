@@ -62,6 +62,7 @@ public sealed interface Rel {
   /// @param inputs rows that the coordinator sends along
   /// @param change if not null, the shards apply it to the fragment's rows
   /// @param writes whether the statement changes or locks rows of the fragment
+  /// @param changesSettings whether the statement may change a setting while it reads the rows
   record Gather(
       Rel fragment,
       List<Scalar> operands,
@@ -69,6 +70,7 @@ public sealed interface Rel {
       Route route,
       @Nullable RemoteChange change,
       boolean writes,
+      boolean changesSettings,
       FunctionRegistry functions)
       implements Rel {}
 

@@ -126,6 +126,15 @@ public final class Arithmetic {
     return result;
   }
 
+  /// Returns the error for a sum of floats, decimals or intervals that exceeds its type.
+  public static SqlException overflow(SqlType type) {
+    return switch (type.kind()) {
+      case DECIMAL -> Decimals.overflow();
+      case INTERVAL -> DateTimes.outOfRange("interval");
+      default -> Casts.outOfRange(type);
+    };
+  }
+
   /// Evaluates unary minus.
   public static Object negate(Object value, SqlType type) {
     return switch (value) {

@@ -130,6 +130,34 @@ CREATE TRIGGER remember BEFORE INSERT ON log FOR EACH ROW EXECUTE FUNCTION remem
 INSERT INTO log SELECT n, current_setting('app.n') FROM t RETURNING *, tenant() => 1|3|10; 2|10|20; 3|20|30
 INSERT INTO log VALUES (4, tenant()), (5, tenant()) RETURNING * => 4|30; 5|40
 
+## Conditions that observe effects, in any order of the rows
+CREATE SEQUENCE s => ok
+CREATE TABLE t (n int PRIMARY KEY, state text, at timestamptz) => ok
+INSERT INTO t SELECT g, 'new', '2024-01-01 00:00Z' FROM generate_series(1, 30) g => ok 30
+SELECT nextval('s') => 1
+SELECT count(nextval('s')) FROM t WHERE currval('s') < 5 => 4
+SELECT count(*) FROM t WHERE nextval('s') > 0 AND currval('s') % 2 = 0 => 15
+SET app.state = 'new' => ok
+SELECT set_config('app.state', 'done', false) FROM t WHERE state = current_setting('app.state') => done
+SET app.state = 'new' => ok
+SELECT set_config('app.state', 'done', false) FROM t WHERE current_setting('app.state') = state OR n < 0 => done
+SET app.state = 'new' => ok
+SELECT set_config('app.state', 'done', false) FROM (SELECT state FROM t UNION ALL SELECT state FROM t) q WHERE state = current_setting('app.state') => done
+SET app.state = 'new' => ok
+SELECT count(set_config('app.state', 'done', false)) FROM t WHERE state = (SELECT current_setting('app.state')) => 30
+CREATE FUNCTION wanted() RETURNS text STABLE LANGUAGE plpgsql AS 'BEGIN RETURN current_setting(''app.state''); END' => ok
+CREATE FUNCTION finish() RETURNS text LANGUAGE plpgsql AS 'BEGIN RETURN set_config(''app.state'', ''done'', false); END' => ok
+SET app.state = 'new' => ok
+SELECT finish() FROM t WHERE state = wanted() => done
+SET app.state = 'new' => ok
+UPDATE t SET state = upper(finish()) WHERE state = wanted() => ok 1
+CREATE TABLE log (n int) => ok
+CREATE FUNCTION logged() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM finish(); RETURN NEW; END' => ok
+CREATE TRIGGER logged BEFORE INSERT ON log FOR EACH ROW EXECUTE FUNCTION logged() => ok
+SET app.state = 'new' => ok
+INSERT INTO log SELECT n FROM t WHERE state = wanted() => ok 1
+SELECT set_config('timezone', 'Asia/Tokyo', true), at::text, to_char(at, 'HH24') FROM t WHERE n <= 2 => Asia/Tokyo|2024-01-01 09:00:00+09|09; Asia/Tokyo|2024-01-01 09:00:00+09|09
+
 ## Random numbers after a seed
 CREATE TABLE t AS SELECT g AS n FROM generate_series(1, 20) g => ok 20
 SELECT setseed(0.25) => ''

@@ -63,15 +63,37 @@ INSERT INTO shop VALUES (2500, 1) => ok 1
 SELECT sum((SELECT count(*) FROM sale WHERE shop = s.id AND total / quantity > 0)) FROM shop s => error 22012
 UPDATE shop s SET want = (SELECT total FROM sale WHERE shop = s.id AND total / quantity > 0) WHERE id < 100 => ok 3
 CREATE TABLE reading AS SELECT g / 2 AS shop, CASE WHEN g > 2900 THEN 1e308 ELSE 1 END::float8 AS x FROM generate_series(1, 3000) g => ok 3000
-# Not under SPILLS: a known fault computes the sums of groups that no row asks for.
 SELECT sum((SELECT sum(x) FROM reading WHERE shop = s.id)) FROM shop s => 6
+
+## Sums that overflow in groups that nothing refers to
+CREATE TABLE site AS SELECT g AS id FROM generate_series(1, 40) g => ok 40
+CREATE TABLE reading (site int, x float8, span interval, price money, amount numeric) => ok
+INSERT INTO reading SELECT g / 2, 1, '1 month', 1, 1.5 FROM generate_series(4, 1200) g => ok 1197
+INSERT INTO reading VALUES (1, NULL, NULL, NULL, NULL) => ok 1
+INSERT INTO reading SELECT -1, 1e308 + g * 1e300, '2000000000 months', 90000000000000000, 9e131071 FROM generate_series(1, 3) g => ok 3
+ANALYZE => ok
+SELECT sum((SELECT sum(x) FROM reading WHERE site = s.id)), sum((SELECT avg(x) FROM reading WHERE site = s.id)) FROM site s => 78|39
+SELECT sum((SELECT sum(span) FROM reading WHERE site = s.id)), sum((SELECT avg(span) FROM reading WHERE site = s.id)) FROM site s => 6 years 6 mons|3 years 3 mons
+SELECT sum((SELECT sum(amount) FROM reading WHERE site = s.id)), sum((SELECT sum(price) FROM reading WHERE site = s.id)) FROM site s => 117.0|$78.00
+SELECT sum((SELECT sum(DISTINCT x) + sum(x ORDER BY x) + count(x) FROM reading WHERE site = s.id)) FROM site s => 195
+SELECT count(*) FROM site s WHERE (SELECT sum(x) FILTER (WHERE x > 1) FROM reading WHERE site = s.id) IS NULL => 40
+INSERT INTO site VALUES (-1), (99999) => ok 2
+SELECT count(*) FROM site s WHERE id > 0 AND (SELECT sum(x) FROM reading WHERE site = s.id) = 2 => 39
+SELECT count((SELECT sum(x) FROM reading WHERE site = s.id)) FROM site s => error 22003
+SELECT count((SELECT avg(x) FROM reading WHERE site = s.id)) FROM site s => error 22003
+SELECT count((SELECT sum(DISTINCT x) FROM reading WHERE site = s.id)) FROM site s => error 22003
+SELECT count((SELECT sum(span) FROM reading WHERE site = s.id)) FROM site s => error 22008
+SELECT count((SELECT sum(amount) FROM reading WHERE site = s.id)) FROM site s => error 22003
 
 ## Other rows that a query does not ask about
 CREATE TABLE t (n int, d int) => ok
 INSERT INTO t SELECT g, CASE g WHEN 9 THEN 0 ELSE 1 END FROM generate_series(1, 40) g => ok 40
-# Not under DISTRIBUTED: a known fault evaluates the condition for the row that EXCEPT removes.
 SELECT * FROM (SELECT d FROM t EXCEPT SELECT 0) q WHERE 1 / d > 0 => 1
 SELECT count(*) FROM (SELECT d FROM t EXCEPT ALL SELECT 0) q WHERE 1 / d > 0 => 39
+SELECT d FROM (SELECT d FROM t EXCEPT SELECT d FROM t WHERE n = 9) q JOIN (VALUES (1)) v (x) ON 1 / d = x => 1
+SELECT x, d FROM (VALUES (1)) v (x) LEFT JOIN (SELECT d FROM t EXCEPT SELECT 0) q ON 1 / d > 0 => 1|1
+SELECT * FROM (SELECT n FROM t EXCEPT SELECT 9) q WHERE 40 / (n - 9) = 40 => 10
+SELECT count(*) FROM (SELECT * FROM t WHERE n + 1 <> 10) q WHERE 1 / d > 0 => 39
 SELECT sum(r) FROM (SELECT n / d r, n + 1 m FROM t) q WHERE m <> 10 => 811
 # From here not under DISTRIBUTED: the results depend on the order in which rows are read.
 SELECT n FROM t WHERE n / d > 6 LIMIT 1 => 7

@@ -48,9 +48,8 @@ public abstract class Accumulator {
     Intrinsic function = (Intrinsic) call.function().method();
     return switch (function) {
       case COUNT -> new Accumulators.Count(args);
-      case SUM, AVG ->
-          new Sum(
-              args, call.args().getFirst().type(), call.result().type(), function == Intrinsic.AVG);
+      case SUM, AVG, SUM_OR_NULL, AVG_OR_NULL ->
+          new Sum(args, call.args().getFirst().type(), call.result().type(), function);
       case MIN -> new Accumulators.Extreme(args, call.result().type(), -1);
       case MAX -> new Accumulators.Extreme(args, call.result().type(), 1);
       case VAR_SAMP, VAR_POP, STDDEV_SAMP, STDDEV_POP -> new Accumulators.Variance(args, function);

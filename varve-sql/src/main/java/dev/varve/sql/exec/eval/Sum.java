@@ -1,13 +1,16 @@
 package dev.varve.sql.exec.eval;
 
 import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.function.AggregateFunction.Intrinsic;
 import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Decimals;
+import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.math.BigDecimal;
 import java.util.Arrays;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /// `sum` and `avg`. An exact sum of unboxed values stays in a `long`, and carries its overflow into
@@ -19,6 +22,10 @@ final class Sum extends Accumulator {
   private final SqlType input;
   private final SqlType output;
   private final boolean average;
+
+  /// The groups whose result is null after an overflow, or null if an overflow is an error.
+  private final @Nullable BitSet overflowed;
+
   private long[] longs = {};
   private double[] doubles = {};
 
@@ -30,11 +37,12 @@ final class Sum extends Accumulator {
 
   private long[] boxedCounts = {};
 
-  Sum(int[] args, SqlType input, SqlType output, boolean average) {
+  Sum(int[] args, SqlType input, SqlType output, Intrinsic function) {
     super(args);
     this.input = input;
     this.output = output;
-    this.average = average;
+    average = function == Intrinsic.AVG || function == Intrinsic.AVG_OR_NULL;
+    overflowed = function == Intrinsic.SUM || function == Intrinsic.AVG ? null : new BitSet(0);
     scale = input.layout() == SqlType.Layout.LONG ? input.scale() : -1;
   }
 
@@ -83,10 +91,34 @@ final class Sum extends Accumulator {
       int group = groups[rows[i]];
       double value = values[rows[i]];
       double sum = sums[group] + value;
-      sums[group] =
-          Math.abs(sum) <= Double.MAX_VALUE ? sum : Arithmetic.doubles('+', sums[group], value);
+      if (Math.abs(sum) <= Double.MAX_VALUE) {
+        sums[group] = sum;
+      } else {
+        addDouble(group, value);
+      }
       own[group]++;
     }
+  }
+
+  private void addDouble(int group, double value) {
+    try {
+      doubles[group] = Arithmetic.doubles('+', doubles[group], value);
+    } catch (SqlException e) {
+      overflow(group, e);
+      // Later values then add without another exception.
+      doubles[group] = Double.NaN;
+    }
+  }
+
+  private void overflow(int group, SqlException error) {
+    if (overflowed == null || !Evaluator.isDataError(error)) {
+      throw error;
+    }
+    overflowed.set(group);
+  }
+
+  private boolean hasOverflowed(int group) {
+    return overflowed != null && overflowed.get(group);
   }
 
   private void addLongs(long[] values, int[] rows, int count, int[] groups) {
@@ -164,7 +196,7 @@ final class Sum extends Accumulator {
   void accept(Batch batch, int row, int group) {
     ColumnVector column = batch.columns[args[0]];
     if (column.layout == SqlType.Layout.DOUBLE) {
-      doubles[group] = Arithmetic.doubles('+', doubles[group], column.doubles[row]);
+      addDouble(group, column.doubles[row]);
     } else if (fitsLongs(column)) {
       addUnboxed(group, column.longs[row]);
     } else {
@@ -195,12 +227,16 @@ final class Sum extends Accumulator {
       boxedCounts = new long[counts.length];
     }
     Object sum = boxed[group];
-    boxed[group] =
-        sum == null
-            ? value
-            : sum instanceof BigDecimal decimal
-                ? Decimals.apply('+', decimal, (BigDecimal) value)
-                : Arithmetic.apply('+', sum, value, output);
+    try {
+      boxed[group] =
+          sum == null || hasOverflowed(group)
+              ? value
+              : sum instanceof BigDecimal decimal
+                  ? Decimals.apply('+', decimal, (BigDecimal) value)
+                  : Arithmetic.apply('+', sum, value, output);
+    } catch (SqlException e) {
+      overflow(group, e);
+    }
     boxedCounts[group] += rows;
   }
 
@@ -216,8 +252,11 @@ final class Sum extends Accumulator {
   @Override
   void combine(int into, Accumulator other, int from) {
     Sum later = (Sum) other;
+    if (overflowed != null && later.hasOverflowed(from)) {
+      overflowed.set(into);
+    }
     if (input.isFloat()) {
-      doubles[into] = Arithmetic.doubles('+', doubles[into], later.doubles[from]);
+      addDouble(into, later.doubles[from]);
       return;
     }
     long unboxed = later.unboxedCount(from);
@@ -236,6 +275,9 @@ final class Sum extends Accumulator {
   @Override
   public void clear(int group) {
     super.clear(group);
+    if (overflowed != null) {
+      overflowed.clear(group);
+    }
     if (input.isFloat()) {
       doubles[group] = 0;
     } else {
@@ -249,10 +291,15 @@ final class Sum extends Accumulator {
 
   @Override
   public @Nullable Object result(int group) {
-    if (counts[group] == 0) {
+    if (counts[group] == 0 || hasOverflowed(group)) {
       return null;
     }
-    return average ? Arithmetic.apply('/', total(group), counts[group], output) : total(group);
+    try {
+      return average ? Arithmetic.apply('/', total(group), counts[group], output) : total(group);
+    } catch (SqlException e) {
+      overflow(group, e);
+      return null;
+    }
   }
 
   @Override

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -46,6 +47,7 @@ public final class Distributor {
 
   final Binder binder;
   final FunctionRegistry functions;
+  final boolean changesSettings;
   private final StatementContext context;
   private final boolean hasSideEffects;
   private final ToDoubleFunction<Rel> estimator;
@@ -61,16 +63,13 @@ public final class Distributor {
   /// The columns that hold their rows' distribution values, wherever those rows are by now.
   final Set<Var> keys = new HashSet<>();
 
-  /// Creates the planner of one statement.
-  ///
-  /// @param estimator returns the number of rows of a logical plan
-  /// @param hasSideEffects whether the statement changes what its own expressions observe, which
-  ///   only the coordinator can then evaluate
-  public Distributor(
+  private Distributor(
       StatementContext context,
       Binder binder,
       ToDoubleFunction<Rel> estimator,
-      boolean hasSideEffects) {
+      boolean hasSideEffects,
+      boolean changesSettings) {
+    this.changesSettings = changesSettings;
     this.hasSideEffects = hasSideEffects;
     this.context = context;
     this.binder = binder;
@@ -78,9 +77,22 @@ public final class Distributor {
     functions = binder.functions();
   }
 
-  /// Rewrites a command.
-  public Command distribute(Command command) {
-    return distribute(command, true);
+  /// Rewrites a statement.
+  ///
+  /// @param estimator returns the number of rows of a logical plan
+  /// @param hasSideEffects whether the statement changes what its own expressions observe, which
+  ///   only the coordinator can then evaluate
+  /// @param firesTriggers whether a command may fire triggers
+  public static Command distribute(
+      Command command,
+      StatementContext context,
+      Binder binder,
+      ToDoubleFunction<Rel> estimator,
+      boolean hasSideEffects,
+      Predicate<Command> firesTriggers) {
+    boolean changesSettings = hasSideEffects && SideEffects.changesSettings(command, firesTriggers);
+    return new Distributor(context, binder, estimator, hasSideEffects, changesSettings)
+        .distribute(command, true);
   }
 
   /// @param whole whether the command is the statement, and not a change in its `WITH`
@@ -370,11 +382,15 @@ public final class Distributor {
     inheritKeys(compute.columns(), List.of(compute.values()));
     Map<Var, Scalar> shipped = new LinkedHashMap<>();
     Map<Var, Scalar> kept = new LinkedHashMap<>();
+    boolean maySetZone = changesSettings && SideEffects.changesSettings(compute.values());
     for (int i = 0; i < compute.columns().size(); i++) {
       Var column = compute.columns().get(i);
       Scalar value = compute.values().get(i);
       Effect effect = hasSideEffects ? Effect.of(value) : Effect.NONE;
-      boolean followsEffects = effect == Effect.OBSERVES || effect == Effect.CHANGES;
+      boolean followsEffects =
+          effect == Effect.OBSERVES
+              || effect == Effect.CHANGES
+              || (maySetZone && SideEffects.usesZone(value));
       List<Scalar> one =
           input instanceof Placed.Central || followsEffects
               ? null
@@ -425,6 +441,7 @@ public final class Distributor {
         rows.route(),
         change,
         hasRowKeys(rows.plan()),
+        changesSettings,
         functions);
   }
 
@@ -549,6 +566,7 @@ public final class Distributor {
     conditions.removeIf(
         condition ->
             gather.change() == null
+                && !(gather.changesSettings() && SideEffects.observes(condition))
                 && !Scalars.any(
                     condition,
                     part ->
@@ -567,6 +585,7 @@ public final class Distributor {
         Routes.filtered(gather.route(), shipped, Rels.columns(fragment)),
         null,
         gather.writes(),
+        gather.changesSettings(),
         functions);
   }
 }

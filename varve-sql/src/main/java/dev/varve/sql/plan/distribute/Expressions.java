@@ -28,6 +28,12 @@ final class Expressions {
 
   /// Returns the expressions as a shard evaluates them, or null if it cannot evaluate all.
   @Nullable List<Scalar> ship(List<Scalar> values) {
+    return planner.changesSettings && values.stream().anyMatch(SideEffects::observes)
+        ? null
+        : shipAll(values);
+  }
+
+  private @Nullable List<Scalar> shipAll(List<Scalar> values) {
     int before = inputs.size();
     List<Scalar> shipped = new ArrayList<>();
     for (Scalar value : values) {
@@ -60,13 +66,13 @@ final class Expressions {
     if (route == null && value instanceof Scalar.Call call && !call.function().stable()) {
       return null;
     }
-    List<Scalar> args = value.args().isEmpty() ? List.of() : ship(value.args());
+    List<Scalar> args = value.args().isEmpty() ? List.of() : shipAll(value.args());
     return args == null ? null : withArgs(value, args);
   }
 
   private @Nullable Scalar subquery(Subquery query) {
     Placed inner = planner.placeOnce(query.logical());
-    List<Scalar> args = ship(query.args());
+    List<Scalar> args = shipAll(query.args());
     if (args == null || query.kind() == Subquery.Kind.ROW) {
       return null;
     }

@@ -26,7 +26,7 @@ record Joins(Distributor planner) {
   Placed inner(Rel tree) {
     List<Rel> leaves = new ArrayList<>();
     List<Scalar> conditions = new ArrayList<>();
-    flatten(tree, leaves, conditions);
+    flatten(tree, true, leaves, conditions);
     Set<Var> all = Rels.columns(tree);
     List<Placed> parts = new ArrayList<>();
     for (Rel leaf : leaves) {
@@ -45,16 +45,16 @@ record Joins(Distributor planner) {
     return parts.getFirst();
   }
 
-  private static void flatten(Rel rel, List<Rel> leaves, List<Scalar> conditions) {
+  /// Lists an input's conditions before those above it, which may fail on the rows that they drop.
+  private static void flatten(Rel rel, boolean top, List<Rel> leaves, List<Scalar> conditions) {
     if (rel instanceof Rel.Filter filter
-        && ((leaves.isEmpty() && conditions.isEmpty())
-            || filter.conditions().stream().noneMatch(Scalars::isVolatile))) {
+        && (top || filter.conditions().stream().noneMatch(Scalars::isVolatile))) {
+      flatten(filter.input(), false, leaves, conditions);
       filter.conditions().forEach(condition -> conditions.addAll(Scalars.split(Op.AND, condition)));
-      flatten(filter.input(), leaves, conditions);
     } else if (rel instanceof Rel.Join join && join.type() == JoinType.INNER) {
+      flatten(join.left(), false, leaves, conditions);
+      flatten(join.right(), false, leaves, conditions);
       join.conditions().forEach(condition -> conditions.addAll(Scalars.split(Op.AND, condition)));
-      flatten(join.left(), leaves, conditions);
-      flatten(join.right(), leaves, conditions);
     } else {
       leaves.add(rel);
     }

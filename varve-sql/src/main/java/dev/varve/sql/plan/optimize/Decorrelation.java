@@ -2,6 +2,7 @@ package dev.varve.sql.plan.optimize;
 
 import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.function.AggregateFunction.Intrinsic;
+import dev.varve.sql.function.BoundFunction;
 import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
@@ -11,6 +12,7 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SetCall;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// with outer joins to their rows grouped by those equalities.
 ///
 /// The join also aggregates groups that no row asks for, so nothing below the grouping may be able
-/// to fail. What the subquery computes from its aggregates takes its place in the expression.
+/// to fail, and a sum reports its overflow only when a row reads it. What the subquery computes
+/// from its aggregates takes its place in the expression.
 final class Decorrelation {
   private static final int MAX_JOINS = 8;
 
@@ -87,7 +90,8 @@ final class Decorrelation {
     if (!(plan instanceof Rel.Aggregate aggregate) || !aggregate.keys().isEmpty()) {
       return null;
     }
-    Map<Scalar, Scalar> counts = new HashMap<>();
+    Map<Scalar, Scalar> results = new HashMap<>();
+    List<SetCall> calls = new ArrayList<>();
     for (SetCall call : aggregate.calls()) {
       if (!(call.function().method() instanceof Intrinsic function)
           || function.compareTo(Intrinsic.MAX) > 0
@@ -95,12 +99,56 @@ final class Decorrelation {
         return null;
       }
       if (function == Intrinsic.COUNT) {
-        counts.put(
+        results.put(
             call.result(),
             new Scalar.Apply(Op.COALESCE, List.of(call.result(), Scalars.ZERO), SqlType.BIGINT));
       }
+      if (mayOverflow(call)) {
+        results.put(call.result(), deferOverflow(call, calls));
+      } else {
+        calls.add(call);
+      }
     }
-    return join(aggregate.input(), aggregate.calls()) ? Scalars.replace(result, counts) : null;
+    return join(aggregate.input(), calls) ? Scalars.replace(result, results) : null;
+  }
+
+  private static boolean mayOverflow(SetCall call) {
+    if (!call.is(Intrinsic.SUM) && !call.is(Intrinsic.AVG)) {
+      return false;
+    }
+    SqlType type = call.args().getFirst().type();
+    return !type.isInteger() && !(type.kind() == SqlType.Kind.DECIMAL && type.precision() > 0);
+  }
+
+  /// Adds the calls that replace a sum or average, and returns its value. A group that has values
+  /// but no result has overflowed.
+  private static Scalar deferOverflow(SetCall call, List<SetCall> calls) {
+    AggregateFunction.Form form = call.function().form();
+    Intrinsic lenient = call.is(Intrinsic.SUM) ? Intrinsic.SUM_OR_NULL : Intrinsic.AVG_OR_NULL;
+    calls.add(
+        new SetCall(
+            call.result(),
+            new AggregateFunction(form, lenient),
+            call.args(),
+            call.marked(),
+            call.distinct(),
+            call.order()));
+    Var summed = call.args().getFirst();
+    Var count = new Var("count(" + summed + ")", SqlType.BIGINT);
+    calls.add(new SetCall(count, form, Intrinsic.COUNT, List.of(summed)));
+    SqlType type = call.result().type();
+    BoundFunction check =
+        BoundFunction.of(
+            type,
+            List.of(SqlType.BIGINT),
+            arguments -> {
+              if (arguments.integer(0) > 0) {
+                throw Arithmetic.overflow(type);
+              }
+              return null;
+            });
+    Scalar failure = new Scalar.Call("overflow", check, List.of(count));
+    return new Scalar.Apply(Op.COALESCE, List.of(call.result(), failure), type);
   }
 
   private @Nullable Scalar exists(Rel plan) {

@@ -266,7 +266,14 @@ public final class Optimizer {
             .toList();
     Rel planned =
         new Rel.Gather(
-            r.fragment(), r.operands(), inputs, r.route(), r.change(), r.writes(), r.functions());
+            r.fragment(),
+            r.operands(),
+            inputs,
+            r.route(),
+            r.change(),
+            r.writes(),
+            r.changesSettings(),
+            r.functions());
     double rows = Distributor.estimate(r);
     return estimates.filter(
         estimates.candidate(planned, rows, ROUND_TRIP_COST + rows, false), rest);
