@@ -136,7 +136,16 @@ public final class StreamValue {
   }
 
   public void removeOldest(long count) {
-    messages.pages().remove(0, count);
+    removeRange(0, count);
+  }
+
+  /// Trims a range of indexes, which excludes its end. That does not count as a deletion.
+  public void removeRange(long from, long to) {
+    messages.pages().remove(from, to);
+  }
+
+  public StreamId idAt(long index) {
+    return messages.idAt(index);
   }
 
   /// Returns whether an entry at or after `id` may have been deleted from inside the stream.

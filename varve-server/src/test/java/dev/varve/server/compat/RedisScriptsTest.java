@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Plays the Redis scripts on Varve. With `-Dvarve.record=true` it first records their replies from
-/// Valkey. See `docs/internals/scripts.md`.
+/// Valkey, or those of `redis8*` from Redis 8. See `docs/internals/scripts.md`.
 class RedisScriptsTest {
   private static final Path SCRIPTS = Path.of("src/test/resources/dev/varve/server/scripts");
   private static final Path DIFFERENCES = Path.of("../docs/server/redis-compatibility.md");
@@ -46,9 +46,13 @@ class RedisScriptsTest {
   @MethodSource("chosenNames")
   void replies_match_the_script(String name, @TempDir Path directory) throws Exception {
     if (Boolean.getBoolean("varve.record")) {
-      try (ReferenceRedis valkey = ReferenceRedis.start(directory, "valkey-server", "9")) {
-        valkey.client().close();
-        List<String> lines = ScriptPlayer.record(read(name), valkey.port());
+      try (ReferenceRedis reference =
+          name.startsWith("redis8")
+              ? ReferenceRedis.start(
+                  directory, System.getProperty("varve.redis8", "redis-server"), "8")
+              : ReferenceRedis.start(directory, "valkey-server", "9")) {
+        reference.client().close();
+        List<String> lines = ScriptPlayer.record(read(name), reference.port());
         Files.writeString(SCRIPTS.resolve(name), String.join("\n", lines) + "\n");
       }
     }

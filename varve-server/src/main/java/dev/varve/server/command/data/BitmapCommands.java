@@ -18,6 +18,7 @@ import dev.varve.server.tuning.Threshold;
 import dev.varve.server.tuning.Tuning;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Locale;
 import java.util.function.IntBinaryOperator;
 
 /// Bitmap commands. Bit 0 is the most significant bit of a string's first byte.
@@ -56,7 +57,7 @@ final class BitmapCommands {
         "Finds the first set or clear bit.",
         BitmapCommands::position);
     table.add(
-        "bitop AND|OR|XOR|NOT destination key [key ...]",
+        "bitop AND|OR|XOR|NOT|DIFF|DIFF1|ANDOR|ONE destination key [key ...]",
         -4,
         "write denyoom",
         Keys.at(2, WRITE).and(Keys.range(3, -1, 1, READ)),
@@ -188,16 +189,26 @@ final class BitmapCommands {
   }
 
   private static Reply combine(Context context, Args args) {
-    IntBinaryOperator operator =
-        switch (args.word(1)) {
-          case "and" -> (a, b) -> a & b;
-          case "or" -> (a, b) -> a | b;
-          case "xor" -> (a, b) -> a ^ b;
-          case "not" -> (a, b) -> ~b;
+    String name = args.word(1);
+    // DIFF, DIFF1 and ANDOR combine the first source with the union of the others.
+    IntBinaryOperator withFirst =
+        switch (name) {
+          case "and", "andor" -> (first, rest) -> first & rest;
+          case "or" -> (first, rest) -> first | rest;
+          case "xor", "one" -> (first, rest) -> first ^ rest;
+          case "not" -> (first, rest) -> ~first;
+          case "diff" -> (first, rest) -> first & ~rest;
+          case "diff1" -> (first, rest) -> ~first & rest;
           default -> throw syntax();
         };
-    if (args.is(1, "not") && args.size() != 4) {
+    boolean unites = name.startsWith("diff") || name.equals("andor");
+    if (name.equals("not") && args.size() != 4) {
       throw error("BITOP NOT must be called with a single source key.");
+    } else if (unites && args.size() < 5) {
+      throw error(
+          "BITOP "
+              + name.toUpperCase(Locale.ROOT)
+              + " must be called with at least two source keys.");
     }
     Database db = context.db();
     int length =
@@ -205,14 +216,23 @@ final class BitmapCommands {
             .mapToInt(key -> new StringValue(db.entry(key)).length())
             .max()
             .orElse(0);
-    db.allowance().charge(2L * length);
+    db.allowance().charge((name.equals("one") ? 3L : 2L) * length);
+    // ONE is XOR without the bits that occur repeatedly.
+    byte[] repeated = new byte[name.equals("one") ? length : 0];
     byte[] result = new byte[length];
-    Arrays.fill(result, (byte) (args.is(1, "and") ? -1 : 0));
-    for (byte[] key : args.from(3)) {
-      byte[] source = new StringValue(db.entry(key)).read(0, length);
-      for (int i = 0; i < length; i++) {
-        result[i] = (byte) operator.applyAsInt(result[i], source[i]);
+    Arrays.fill(result, (byte) (name.equals("and") ? -1 : 0));
+    for (int at = args.size() - 1; at >= 3; at--) {
+      byte[] source = new StringValue(db.entry(args.get(at))).read(0, length);
+      for (int i = 0; i < repeated.length; i++) {
+        repeated[i] |= (byte) (source[i] & result[i]);
       }
+      IntBinaryOperator operator = unites && at > 3 ? (a, b) -> a | b : withFirst;
+      for (int i = 0; i < length; i++) {
+        result[i] = (byte) operator.applyAsInt(source[i], result[i]);
+      }
+    }
+    for (int i = 0; i < repeated.length; i++) {
+      result[i] &= (byte) ~repeated[i];
     }
     if (length == 0) {
       KeyCommands.delete(db.entry(args.get(2)));

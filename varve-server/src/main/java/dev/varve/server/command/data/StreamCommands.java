@@ -26,14 +26,18 @@ final class StreamCommands {
     String streams = " STREAMS key [key ...] id [id ...]";
     Keys read = Keys.foundBy(StreamRead::findKeys);
     table.add(
-        "xadd key [NOMKSTREAM] [" + trim + "] *|id field value [field value ...]",
+        "xadd key [NOMKSTREAM] "
+            + StreamDeletion.POLICIES
+            + " ["
+            + trim
+            + "] *|id field value [field value ...]",
         -5,
         "write denyoom fast",
         WRITES,
         "Appends an entry.",
         StreamCommands::add);
     table.add(
-        "xtrim key " + trim,
+        "xtrim key " + trim + " " + StreamDeletion.POLICIES,
         -4,
         "write",
         WRITES,
@@ -53,6 +57,20 @@ final class StreamCommands {
         WRITES,
         "Removes entries.",
         StreamCommands::remove);
+    table.add(
+        "xdelex key " + StreamDeletion.POLICIES + " IDS count id [id ...]",
+        -5,
+        "write fast",
+        WRITES,
+        "Removes entries, with regard to the groups that refer to them.",
+        StreamDeletion::delete);
+    table.add(
+        "xackdel key group " + StreamDeletion.POLICIES + " IDS count id [id ...]",
+        -6,
+        "write fast",
+        WRITES,
+        "Acknowledges pending entries and removes them.",
+        StreamDeletion::acknowledge);
     table.add(
         "xrange key start end [COUNT count]",
         -4,

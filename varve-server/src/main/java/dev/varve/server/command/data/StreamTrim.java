@@ -4,6 +4,7 @@ import static dev.varve.server.reply.CommandException.error;
 
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Context;
+import dev.varve.server.command.data.StreamDeletion.Policy;
 import dev.varve.server.datatype.StreamId;
 import dev.varve.server.datatype.StreamValue;
 import org.jspecify.annotations.Nullable;
@@ -17,12 +18,17 @@ final class StreamTrim {
   private @Nullable StreamId minId;
   private boolean approximate;
   private long limit = -1;
+  private @Nullable Policy policy;
 
   /// Parses options from `start` on and returns the position of the first other argument.
   int parse(Args args, int start) {
     int at = start;
-    while (at + 1 < args.size()) {
-      if (args.is(at, "limit")) {
+    while (at < args.size()) {
+      if (policy == null && Policy.at(args, at) != null) {
+        policy = Policy.at(args, at++);
+      } else if (at + 1 == args.size()) {
+        break;
+      } else if (args.is(at, "limit")) {
         limit = notNegative(args.integer(at + 1), "LIMIT");
         at += 2;
       } else if (args.is(at, "maxlen") || args.is(at, "minid")) {
@@ -81,6 +87,10 @@ final class StreamTrim {
     long count = minId != null ? stream.countBefore(minId) : Math.max(0, stream.size() - maxLength);
     if (approximate && limit != 0) {
       count = Math.min(count, limit < 0 ? DEFAULT_UNITS * unit : limit);
+    }
+    if (count > 0 && policy != null && policy != Policy.KEEPREF) {
+      long candidates = minId != null ? stream.countBefore(minId) : stream.size();
+      return new StreamDeletion(stream, policy).trim(candidates, count);
     }
     if (approximate && count < stream.size()) {
       count -= count % unit;

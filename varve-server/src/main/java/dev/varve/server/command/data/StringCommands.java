@@ -22,7 +22,6 @@ import dev.varve.server.datatype.StringValue;
 import dev.varve.server.datatype.Type;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -36,7 +35,7 @@ final class StringCommands {
     table.add(
         "get key", 2, "readonly fast", READS, "Returns a string.", (c, a) -> open(c, a).reply());
     table.add(
-        "set key value [NX|XX|IFEQ value] [GET] " + WriteOptions.EXPIRY + "KEEPTTL]",
+        "set key value [NX|XX|" + Comparison.SYNTAX + "] [GET] " + WriteOptions.EXPIRY + "KEEPTTL]",
         -3,
         "write denyoom",
         new Keys(1, 1, 1, false, StringCommands::findSetKey),
@@ -84,6 +83,25 @@ final class StringCommands {
         UPDATES,
         "Deletes a string if it has the given value.",
         StringCommands::deleteIfEqual);
+    table.add(
+        "delex key [" + Comparison.SYNTAX + "]",
+        -2,
+        "write fast",
+        new Keys(
+            1,
+            1,
+            1,
+            false,
+            (a, found) -> found.add(new Keys.Use(1, a.size() > 2 ? READ_WRITE : WRITE))),
+        "Deletes a key, or a string if the condition holds.",
+        StringCommands::deleteIf);
+    table.add(
+        "digest key",
+        2,
+        "readonly fast",
+        READS,
+        "Returns a string's XXH3 hash.",
+        StringCommands::digest);
     table.add(
         "getex key " + WriteOptions.EXPIRY + "PERSIST]",
         -2,
@@ -187,7 +205,7 @@ final class StringCommands {
   private static void findSetKey(Args args, List<Keys.Use> found) {
     boolean reads = false;
     for (int i = 3; i < args.size(); i++) {
-      reads |= args.is(i, "get") || args.is(i, "ifeq");
+      reads |= args.is(i, "get") || Comparison.KEYWORDS.contains(args.word(i));
     }
     found.add(new Keys.Use(1, reads ? READ_WRITE : WRITE));
   }
@@ -198,8 +216,9 @@ final class StringCommands {
     long time = options.time(1, db.now());
     Entry entry = db.entry(args.get(1));
     Reply old = options.returnsOld() ? new StringValue(entry).reply() : Reply.NULL;
-    byte[] expected = options.expected();
-    if (!options.allowsKey(entry.exists()) || (expected != null && !holds(entry, expected))) {
+    Comparison comparison = options.comparison();
+    if (!options.allowsKey(entry.exists())
+        || (comparison != null && !comparison.holds(new StringValue(entry)))) {
       return old;
     }
     store(entry, args.get(2), time, options.keepsTime());
@@ -214,16 +233,32 @@ final class StringCommands {
     }
   }
 
-  private static boolean holds(Entry entry, byte[] value) {
-    StringValue string = new StringValue(entry);
-    return string.exists()
-        && string.length() == value.length
-        && Arrays.equals(string.read(0, value.length), value);
-  }
-
   private static Reply deleteIfEqual(Context context, Args args) {
     Entry entry = context.db().entry(args.get(1));
-    return Reply.of(holds(entry, args.get(2)) && KeyCommands.delete(entry));
+    return Reply.of(
+        new Comparison("ifeq", args.get(2)).holds(new StringValue(entry))
+            && KeyCommands.delete(entry));
+  }
+
+  private static Reply deleteIf(Context context, Args args) {
+    if (args.size() != 2 && args.size() != 4) {
+      throw CommandException.arity("delex");
+    }
+    Entry entry = context.db().entry(args.get(1));
+    if (args.size() == 2 || !entry.exists()) {
+      return Reply.of(KeyCommands.delete(entry));
+    } else if (entry.type() != Type.STRING) {
+      throw error("Key should be of string type if conditions are specified");
+    } else if (!Comparison.KEYWORDS.contains(args.word(2))) {
+      throw error("Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE");
+    }
+    Comparison comparison = new Comparison(args.word(2), args.get(3));
+    return Reply.of(comparison.holds(new StringValue(entry)) && KeyCommands.delete(entry));
+  }
+
+  private static Reply digest(Context context, Args args) {
+    StringValue string = open(context, args);
+    return string.exists() ? Reply.bulk(Comparison.digest(string)) : Reply.NULL;
   }
 
   private static void findCountedKeys(Args args, List<Keys.Use> found) {

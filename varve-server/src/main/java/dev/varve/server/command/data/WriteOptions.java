@@ -13,7 +13,8 @@ final class WriteOptions {
   static final String EXPIRY = "[EX seconds|PX millis|EXAT time|PXAT time-millis|";
 
   // The options that each command has besides the expiry times.
-  static final Set<String> SET = Set.of("nx", "xx", "ifeq", "get", "keepttl");
+  static final Set<String> SET =
+      Set.of("nx", "xx", "ifeq", "ifne", "ifdeq", "ifdne", "get", "keepttl");
   static final Set<String> MSETEX = Set.of("nx", "xx", "keepttl");
   static final Set<String> HSETEX = Set.of("nx", "xx", "fnx", "fxx", "keepttl");
   static final Set<String> GETEX = Set.of("persist");
@@ -35,7 +36,7 @@ final class WriteOptions {
       switch (word) {
         case "nx", "xx" -> condition = choose(condition, word, allowed);
         case "fnx", "fxx" -> fieldCondition = choose(fieldCondition, word, allowed);
-        case "ifeq" -> {
+        case "ifeq", "ifne", "ifdeq", "ifdne" -> {
           condition = choose(condition, word, allowed && expectedAt == 0 && i + 1 < end);
           expectedAt = ++i;
         }
@@ -73,9 +74,8 @@ final class WriteOptions {
     return !fieldCondition.equals(exists ? "fnx" : "fxx");
   }
 
-  /// Returns the value that `IFEQ` requires, or null.
-  byte @Nullable [] expected() {
-    return expectedAt == 0 ? null : args.get(expectedAt);
+  @Nullable Comparison comparison() {
+    return expectedAt == 0 ? null : new Comparison(condition, args.get(expectedAt));
   }
 
   boolean keepsTime() {
