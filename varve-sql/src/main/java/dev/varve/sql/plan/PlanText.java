@@ -109,10 +109,14 @@ public final class PlanText {
       case Rel.Compute r -> "Compute " + list(r.values(), ", ");
       case Rel.Aggregate r ->
           (r.calls().isEmpty() ? "Distinct" : "Aggregate " + list(Rels.results(r.calls()), ", "))
-              + (r.keys().isEmpty() ? "" : " by " + list(r.keys(), ", "));
-      case Rel.Window r -> "Window " + list(Rels.results(r.calls()), ", ");
+              + (r.keys().isEmpty() ? "" : " by " + list(r.keys(), ", "))
+              + presorted(r.presorted());
+      case Rel.Window r ->
+          "Window "
+              + list(Rels.results(r.calls()), ", ")
+              + (r.cutoff() == null ? "" : " up to " + of(r.cutoff().last()));
       case Rel.Sort r ->
-          "Sort by " + r.keys().stream().map(SortKey::toString).collect(Collectors.joining(", "));
+          "Sort by " + order(r.keys()) + presorted(r.keys().subList(0, r.presorted()));
       case Rel.Limit r ->
           "Limit "
               + of(r.count())
@@ -128,6 +132,14 @@ public final class PlanText {
       case Rel.GapFill r -> "Gap Fill on " + r.bucket();
       case Rel.Recursive r -> "Recursive Union " + r.iteration();
     };
+  }
+
+  private static String order(List<SortKey> keys) {
+    return keys.stream().map(SortKey::toString).collect(Collectors.joining(", "));
+  }
+
+  private static String presorted(List<SortKey> keys) {
+    return keys.isEmpty() ? "" : " [presorted by " + order(keys) + "]";
   }
 
   private static String on(List<Scalar> left, List<Scalar> right, List<Scalar> more) {

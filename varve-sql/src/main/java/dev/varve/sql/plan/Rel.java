@@ -115,10 +115,27 @@ public sealed interface Rel {
   record Compute(Rel input, List<Var> columns, List<Scalar> values) implements Unary {}
 
   /// Returns one row for each group, or exactly one row if there are no keys.
-  record Aggregate(Rel input, List<Var> keys, List<SetCall> calls) implements Unary {}
+  ///
+  /// @param presorted an order by some of the keys that the input has, and that the groups keep
+  record Aggregate(Rel input, List<Var> keys, List<SetCall> calls, List<SortKey> presorted)
+      implements Unary {
+    /// Creates a grouping of rows in any order.
+    public Aggregate(Rel input, List<Var> keys, List<SetCall> calls) {
+      this(input, keys, calls, List.of());
+    }
+  }
 
   /// Adds window functions to an input that is sorted by partition and order.
-  record Window(Rel input, WindowSpec spec, List<SetCall> calls) implements Unary {}
+  record Window(Rel input, WindowSpec spec, List<SetCall> calls, @Nullable Cutoff cutoff)
+      implements Unary {
+    /// Creates a window that returns all rows.
+    public Window(Rel input, WindowSpec spec, List<SetCall> calls) {
+      this(input, spec, calls, null);
+    }
+  }
+
+  /// Lets a window end once a rank exceeds `last`, because a filter above drops all further rows.
+  record Cutoff(Var rank, Scalar last) {}
 
   /// A window with its frame.
   record WindowSpec(
@@ -170,7 +187,14 @@ public sealed interface Rel {
   record BestOfGroups(Rel input, List<Var> keys, List<SortKey> order) implements Unary {}
 
   /// Sorts. Directly below a [Limit] it keeps only the first rows.
-  record Sort(Rel input, List<SortKey> keys) implements Unary {}
+  ///
+  /// @param presorted the number of leading keys by which the input is sorted already
+  record Sort(Rel input, List<SortKey> keys, int presorted) implements Unary {
+    /// Creates a sort of rows in any order.
+    public Sort(Rel input, List<SortKey> keys) {
+      this(input, keys, 0);
+    }
+  }
 
   /// Skips `offset` rows and returns `count` rows. A null value means no restriction.
   record Limit(Rel input, Scalar count, Scalar offset) implements Unary {}

@@ -18,6 +18,12 @@ public enum Shortcut {
   INDEXED_EXTREMES,
   /// A window of which only the first rows are wanted skips the others.
   FIRSTS_OF_GROUPS,
+  /// A sort below a limit reads an index in the order of its leading keys.
+  INCREMENTAL_SORT,
+  /// A grouping below a limit reads an index in the order of some keys.
+  ORDERED_GROUPING,
+  /// A window of which only the first rows are read takes its order from an index.
+  ORDERED_WINDOW,
   /// A sort below a limit drops rows early.
   TOP_ROWS,
   /// A scan of the column store reads some columns only for the rows that pass.

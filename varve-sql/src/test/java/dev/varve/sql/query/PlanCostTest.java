@@ -67,6 +67,94 @@ class PlanCostTest {
   }
 
   @Test
+  void a_sort_by_an_indexed_column_and_others_reads_its_first_groups() {
+    assertReads("9 | 8 | 7", 100, "SELECT id FROM t ORDER BY k, g DESC LIMIT 3");
+    assertReads("19990 | 19991", 100, "SELECT id FROM t ORDER BY k DESC, id + 0 LIMIT 2 OFFSET 1");
+    // A tenth of the table is in the first group, so a scan is cheaper than the index.
+    String plan = db.text("EXPLAIN SELECT id FROM t ORDER BY g, k + 0 LIMIT 3");
+    assertTrue(plan.contains("Table Scan"), plan);
+  }
+
+  @Test
+  void a_limit_ends_a_grouping() {
+    assertReads("0,9 | 1,10", 100, "SELECT k, count(*) FROM t GROUP BY k ORDER BY k LIMIT 2");
+    assertReads("0,9 | 1,10", 100, "SELECT k, count(*) FROM t GROUP BY k LIMIT 2");
+    assertReads("2000 | 1999", 100, "SELECT DISTINCT k FROM t ORDER BY k DESC LIMIT 2");
+    assertReads("0,1 | 0,2", 100, "SELECT DISTINCT k, g FROM t ORDER BY k, g LIMIT 2");
+    assertReads(
+        "1,10",
+        200,
+        "SELECT k, count(DISTINCT g) FROM t GROUP BY k HAVING count(*) > 9 ORDER BY k LIMIT 1");
+    for (String join : List.of("JOIN", "LEFT JOIN")) {
+      String page = "SELECT a.id, a.g, count(b.id) FROM t a " + join + " t b ON b.k = a.id";
+      assertReads("3,3,10 | 4,4,10", 300, page + " GROUP BY a.id ORDER BY a.id LIMIT 2 OFFSET 2");
+      assertReads("9,9,10", 500, page + " GROUP BY a.id ORDER BY a.k, a.g DESC LIMIT 1");
+    }
+  }
+
+  @Test
+  void a_limit_or_a_bound_on_a_rank_ends_a_window() {
+    assertReads(
+        "1,1 | 2,3", 100, "SELECT id, sum(id) OVER (ORDER BY id) FROM t ORDER BY id LIMIT 2");
+    assertReads(
+        "20000,1 | 19999,10",
+        200,
+        "SELECT id, count(*) OVER (PARTITION BY k) FROM t ORDER BY k DESC, id DESC LIMIT 2");
+    assertReads(
+        "2000,0 | 1999,9",
+        200,
+        "SELECT DISTINCT ON (k) k, g FROM t ORDER BY k DESC, g DESC LIMIT 2");
+    assertReads(
+        "19",
+        100,
+        "SELECT count(*) FROM (SELECT FROM t ORDER BY k FETCH FIRST 10 ROWS WITH TIES) s");
+    assertReads(
+        "3 | 4",
+        100,
+        "SELECT id FROM (SELECT id, row_number() OVER (ORDER BY id) n FROM t) s"
+            + " WHERE n BETWEEN 3 AND $1",
+        4L);
+  }
+
+  /// `OFFSET 0` hides the order of the indexes.
+  @Test
+  void streams_agree_with_their_plain_form() {
+    Random random = new Random(52);
+    db.run(
+        """
+        SELECT setseed(0.52);
+        CREATE TABLE s AS SELECT i id, nullif((random() * 900)::int, 5) a, (random() * 3)::int b,
+          round((random() * 700)::int::numeric, i % 3) n FROM generate_series(1, 3000) i;
+        ALTER TABLE s ADD PRIMARY KEY (id); CREATE INDEX ON s (a); CREATE INDEX ON s (n DESC, b)
+        """);
+    int streamed = 0;
+    for (int round = 0; round < 12; round++) {
+      for (String sql :
+          List.of(
+              "SELECT id FROM @ x WHERE b <> 1 ORDER BY #, b DESC, id",
+              "SELECT count(*), sum(id), count(DISTINCT b) FROM @ x GROUP BY ? ORDER BY #",
+              "SELECT min(id), array_agg(id ORDER BY id) FROM @ x GROUP BY ?, b ORDER BY #, 1",
+              "SELECT DISTINCT ON (?) id FROM @ x ORDER BY #, b, id DESC",
+              "SELECT id, sum(b) OVER (PARTITION BY ? ORDER BY id), lag(id) OVER (PARTITION BY ?"
+                  + " ORDER BY id ROWS 1 PRECEDING) FROM @ x ORDER BY #, id",
+              "SELECT id, r FROM (SELECT id, dense_rank() OVER (ORDER BY #) r FROM @ x) y WHERE r <"
+                  + " 9 ORDER BY id",
+              "SELECT count(y.id) FROM @ x LEFT JOIN s y ON y.a = x.id GROUP BY x.? ORDER BY"
+                  + " x.#")) {
+        String key = random.nextBoolean() ? "a" : "n";
+        String query =
+            sql.replace("?", key).replace("#", key + (random.nextBoolean() ? " DESC" : ""))
+                + " LIMIT %d OFFSET %d".formatted(1 + random.nextInt(12), random.nextInt(8));
+        String indexed = query.replace("@", "s");
+        assertEquals(
+            db.rows(query.replace("@", "(SELECT * FROM s OFFSET 0)")), db.rows(indexed), indexed);
+        streamed += db.rowsRead(indexed) < 1000 ? 1 : 0;
+      }
+    }
+    assertTrue(streamed > 60, "streamed " + streamed);
+  }
+
+  @Test
   void a_lookup_by_key_keeps_its_general_plan() {
     String plan = db.text("EXPLAIN SELECT g FROM t WHERE id = $1 AND ($1 < 0 OR k = $1)", 7L);
     assertTrue(plan.contains("$1 < 0"), plan);

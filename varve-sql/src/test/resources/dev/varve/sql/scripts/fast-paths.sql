@@ -138,3 +138,11 @@ CREATE TRIGGER tally BEFORE INSERT ON log FOR EACH ROW EXECUTE FUNCTION tally() 
 SET app.n = '' => ok
 INSERT INTO log SELECT n, current_setting('app.n') FROM t => ok 6
 SELECT length(seen) FROM log ORDER BY 1 => 0; 1; 2; 3; 4; 5
+
+## A limit ends a sort, a grouping and a window in index order
+CREATE TABLE t (id integer PRIMARY KEY, k integer) => ok
+INSERT INTO t SELECT i, i / 2 FROM generate_series(1, 1200) i => ok 1200
+CREATE INDEX ON t (k) => ok
+SELECT id FROM t ORDER BY k, -id LIMIT 3 => 1; 3; 2
+SELECT k, count(*) FROM t GROUP BY k ORDER BY k LIMIT 2 => 0|1; 1|2
+SELECT k FROM t ORDER BY k FETCH FIRST 2 ROWS WITH TIES => 0; 1; 1

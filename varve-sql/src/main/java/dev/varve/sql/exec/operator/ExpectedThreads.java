@@ -48,8 +48,9 @@ public final class ExpectedThreads {
       case Rel.Compute compute -> arePortable(compute.values(), input) && divides(compute, rest);
       case Rel.Barrier barrier -> divides(barrier, rest);
       case Rel.Aggregate aggregate ->
-          aggregate.calls().stream().allMatch(HashAggregate::isOrderFree);
-      case Rel.Sort _ -> limited;
+          aggregate.presorted().isEmpty()
+              && aggregate.calls().stream().allMatch(HashAggregate::isOrderFree);
+      case Rel.Sort sort -> limited && sort.presorted() == 0;
       case Rel.HashJoin _ -> true;
       default -> false;
     };

@@ -39,6 +39,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.LongFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -426,28 +427,38 @@ public final class OperatorBuilder {
         calls.stream()
             .map(call -> call.inputs().stream().mapToInt(inputs::lastIndexOf).toArray())
             .toList();
+    Operator input = select(aggregate.input(), inputs);
+    UnaryOperator<Operator> group =
+        rows -> new HashAggregate(environment, rows, aggregate.keys().size(), calls, arguments);
+    List<Var> layout = Rels.concat(aggregate.keys(), Rels.results(calls));
+    if (aggregate.presorted().isEmpty()) {
+      return new Node(group.apply(input), layout);
+    }
+    // The keys lead both layouts. A hash table keeps no order, so each chunk's groups are sorted.
+    RowOrder order = RowOrder.of(aggregate.presorted(), layout);
     return new Node(
-        new HashAggregate(
-            environment,
-            select(aggregate.input(), inputs),
-            aggregate.keys().size(),
-            calls,
-            arguments),
-        Rels.concat(aggregate.keys(), Rels.results(calls)));
+        Incremental.of(input, order, rows -> sorted(checked(group.apply(rows)), order, false)),
+        layout);
   }
 
   private Node sort(Rel.Sort sort, Set<Var> needed, boolean limited) {
     Node input = narrow(sort.input(), plus(needed, SortKey.columns(sort.keys())));
     RowOrder order = RowOrder.of(sort.keys(), input.layout);
-    TopCandidates candidates =
-        limited && !sort.keys().isEmpty() && environment.tuning.allows(Shortcut.TOP_ROWS)
-            ? new TopCandidates(input.operator, order.first())
-            : null;
+    boolean top = limited && !sort.keys().isEmpty() && environment.tuning.allows(Shortcut.TOP_ROWS);
+    if (sort.presorted() == 0) {
+      return new Node(sorted(input.operator, order, top), input.layout);
+    }
+    RowOrder presorted = RowOrder.of(sort.keys().subList(0, sort.presorted()), input.layout);
+    return new Node(
+        Incremental.of(input.operator, presorted, rows -> sorted(rows, order, top)), input.layout);
+  }
+
+  /// @param top whether only the expected number of rows is read
+  private Operator sorted(Operator input, RowOrder order, boolean top) {
+    TopCandidates candidates = top ? new TopCandidates(input, order.first()) : null;
     Operator rows =
-        candidates == null
-            ? input.operator
-            : checked(new ParallelRows(environment, checked(candidates)));
-    return new Node(new Pipes.Sort(workspace, rows, order, candidates), input.layout);
+        candidates == null ? input : checked(new ParallelRows(environment, checked(candidates)));
+    return new Pipes.Sort(workspace, rows, order, candidates);
   }
 
   private Node limit(Rel.Limit limit, Set<Var> needed) {
@@ -469,8 +480,13 @@ public final class OperatorBuilder {
             Stream.of(spec.start(), spec.end())
                 .map(bound -> Objects.requireNonNullElse(bound.offset(), Scalars.ZERO))
                 .toList());
+    // The filter above raises the bound's error, if a row reaches it.
+    Evaluator last =
+        compiler(List.of())
+            .compile(window.cutoff() == null ? Scalars.NULL : window.cutoff().last())
+            .orNull();
     return new Node(
-        new Window(workspace, input.operator, input.layout, window, offsets),
+        new Window(workspace, input.operator, input.layout, window, offsets, last),
         Rels.concat(input.layout, Rels.results(window.calls())));
   }
 

@@ -28,12 +28,21 @@ final class Window extends Operator.Pipe {
   private final List<WindowFunction> functions = new ArrayList<>();
   private @Nullable WindowFrame frame;
 
+  /// The position of the cutoff's rank in the output, or -1, and the last rank that is wanted.
+  private final int rank;
+
+  private final Evaluator last;
+  private long lastRank;
+  private boolean ended;
+  private int batchRows;
+
   Window(
       Workspace workspace,
       Operator input,
       List<Var> layout,
       Rel.Window window,
-      Evaluator[] offsets) {
+      Evaluator[] offsets,
+      Evaluator last) {
     super(
         input,
         Rels.concat(
@@ -44,11 +53,20 @@ final class Window extends Operator.Pipe {
     spec = window.spec();
     calls = window.calls();
     out = new Batch(types);
+    this.last = last;
+    rank =
+        window.cutoff() == null
+            ? -1
+            : layout.size() + Rels.results(calls).indexOf(window.cutoff().rank());
   }
 
   @Override
   public void open(long expectedRows) {
-    super.open(expectedRows);
+    lastRank = last.value() instanceof Long bound ? bound : ALL_ROWS;
+    long expected = Math.min(expectedRows, Math.max(1, lastRank));
+    ended = false;
+    batchRows = expected == ALL_ROWS ? Batch.MAX_ROWS : firstBatch(expected);
+    super.open(expected);
     WindowRows rows =
         new WindowRows(
             workspace,
@@ -76,7 +94,7 @@ final class Window extends Operator.Pipe {
     PagedRows pages = position.rows.pages();
     out.clear();
     for (long bytes = 0;
-        out.size < Batch.MAX_ROWS && bytes < Batch.TARGET_BYTES && position.advance();
+        !ended && out.size < batchRows && bytes < Batch.TARGET_BYTES && position.advance();
         out.size++) {
       out.reserve(1);
       PagedRows.Page page = pages.page(position.current);
@@ -88,7 +106,9 @@ final class Window extends Operator.Pipe {
         out.columns[layout.size() + i].set(out.size, functions.get(i).value());
       }
       bytes += out.bytes(out.size, out.size + 1);
+      ended = rank >= 0 && out.columns[rank].longs[out.size] > lastRank;
     }
+    batchRows = nextBatch(batchRows);
     if (out.size == 0) {
       return null;
     }

@@ -204,10 +204,26 @@ final class Estimates {
     return type.kind() == SqlType.Kind.DATE || type.kind() == SqlType.Kind.TIMESTAMP;
   }
 
-  /// Evaluates casts, sums and products of literals. Returns null for anything else.
+  /// Returns the value of a constant integer expression, or else a guess.
+  double number(Scalar value, double otherwise) {
+    try {
+      return evaluate(value) instanceof Long number ? number.doubleValue() : otherwise;
+    } catch (SqlException _) {
+      return otherwise;
+    }
+  }
+
+  /// Evaluates casts, sums, products and `COALESCE` of literals. Returns null for anything else.
   private @Nullable Object evaluate(Scalar value) {
     if (!(value instanceof Scalar.Apply(Op op, List<Scalar> args, SqlType type))) {
       return value instanceof Scalar.Constant literal ? literal.value() : null;
+    }
+    if (op == Op.COALESCE) {
+      return args.stream()
+          .filter(arg -> !(arg instanceof Scalar.Constant literal && literal.value() == null))
+          .findFirst()
+          .map(this::evaluate)
+          .orElse(null);
     }
     Object first = args.isEmpty() || type.domain() != null ? null : evaluate(args.getFirst());
     if (first == null) {

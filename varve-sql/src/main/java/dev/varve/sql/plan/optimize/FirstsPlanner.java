@@ -58,12 +58,16 @@ final class FirstsPlanner {
   /// Plans the input of a window that [#keepsFirsts].
   ///
   /// @param pushed the filters on the partition columns
+  /// @param all the plan for all rows of the input
   static Candidate ofWindow(
-      Optimizer optimizer, Estimates estimates, Rel.Window window, List<Scalar> pushed) {
+      Optimizer optimizer,
+      Estimates estimates,
+      Rel.Window window,
+      List<Scalar> pushed,
+      Candidate all) {
     List<Var> group = window.spec().partition();
     List<SortKey> order =
         window.spec().order().stream().filter(key -> !group.contains(key.column())).toList();
-    Candidate all = optimizer.plan(window.input(), pushed, Goal.NONE);
     Candidate few =
         order.size() > 1
             ? null

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// order travel down; candidates with estimates come back up.
 public final class Optimizer {
   private static final double UNKNOWN_ROWS = 1000;
-  private static final double UNKNOWN_LIMIT = 100;
+  static final double UNKNOWN_LIMIT = 100;
   private static final double ROUND_TRIP_COST = 500;
   private static final int MAX_UNNESTED = 32;
 
@@ -45,6 +45,7 @@ public final class Optimizer {
   private final Estimates estimates;
   private final JoinPlanner joins;
   private final Folding folding;
+  private final StreamPlanner streams;
   private final IdentityHashMap<Rel, Candidate> pinned = new IdentityHashMap<>(2);
 
   /// Whether the operators being planned can run many times in one statement.
@@ -67,6 +68,7 @@ public final class Optimizer {
     folding = new Folding(tests);
     estimates = new Estimates(context, new ComputedIndexes(context, functions));
     joins = new JoinPlanner(this, estimates);
+    streams = new StreamPlanner(this, estimates);
   }
 
   /// Optimizes a command and all its subqueries.
@@ -189,8 +191,8 @@ public final class Optimizer {
           case Rel.Compute r -> compute(r, filters, goal);
           case Rel.Join r -> joins.plan(r, filters, goal);
           case Rel.LoopJoin r -> lateral(r, filters, goal);
-          case Rel.Aggregate r -> aggregate(r, filters);
-          case Rel.Window r -> window(r, filters);
+          case Rel.Aggregate r -> aggregate(r, filters, goal);
+          case Rel.Window r -> window(r, filters, goal);
           case Rel.Sort r -> sort(r, filters, goal);
           case Rel.Limit r -> estimates.filter(limit(r), filters);
           case Rel.Union r -> new UnionPlanner(this, estimates, r).plan(filters, goal);
@@ -436,7 +438,7 @@ public final class Optimizer {
         joins.loop(join.type(), left, right, left.rows() * right.rows()), after);
   }
 
-  private Candidate aggregate(Rel.Aggregate aggregate, List<Scalar> filters) {
+  private Candidate aggregate(Rel.Aggregate aggregate, List<Scalar> filters, Goal goal) {
     List<Scalar> after = new ArrayList<>(filters);
     List<Scalar> before =
         Preconditions.takeOnGroups(
@@ -444,18 +446,19 @@ public final class Optimizer {
             Rels.concat(aggregate.keys(), Rels.results(aggregate.calls())),
             aggregate.keys(),
             f -> !aggregate.keys().isEmpty() && !Scalars.isCorrelated(f));
-    Candidate input =
-        Goal.NONE.cheaper(plan(aggregate.input(), before, Goal.NONE), extremes(aggregate));
+    Candidate all = plan(aggregate.input(), before, Goal.NONE);
+    Candidate input = Goal.NONE.cheaper(all, extremes(aggregate));
     input = Goal.NONE.cheaper(input, FirstsPlanner.ofAggregate(this, estimates, aggregate, before));
     double groups = 1;
     for (Var key : aggregate.keys()) {
       groups *= Math.max(estimates.distinct(key), key.table() == null ? input.rows() / 10 : 1);
     }
     Rel plan = new Rel.Aggregate(input.plan(), aggregate.keys(), aggregate.calls());
-    return estimates.filter(
+    Candidate hashed =
         estimates.candidate(
-            plan, Math.min(groups, input.rows()), input.cost() + input.rows(), false),
-        after);
+            plan, Math.min(groups, input.rows()), input.cost() + input.rows(), false);
+    return streams.aggregate(
+        aggregate, before, after, goal, estimates.filter(hashed, after), all.rows());
   }
 
   /// For nothing but `min` and `max` of indexed columns, plans an input of one row for each.
@@ -505,19 +508,21 @@ public final class Optimizer {
         false);
   }
 
-  private Candidate window(Rel.Window window, List<Scalar> filters) {
+  private Candidate window(Rel.Window window, List<Scalar> filters, Goal goal) {
     List<Scalar> after = new ArrayList<>(filters);
     List<Scalar> before =
         Preconditions.takeOnGroups(
             after, Rels.columns(window), window.spec().partition(), _ -> true);
+    Candidate all = plan(window.input(), before, Goal.NONE);
     Candidate input =
         FirstsPlanner.keepsFirsts(window, after)
                 && estimates.tuning.allows(Shortcut.FIRSTS_OF_GROUPS)
-            ? FirstsPlanner.ofWindow(this, estimates, window, before)
-            : plan(window.input(), before, Goal.NONE);
+            ? FirstsPlanner.ofWindow(this, estimates, window, before, all)
+            : all;
     Rel plan = new Rel.Window(input.plan(), window.spec(), window.calls());
-    return estimates.filter(
-        estimates.candidate(plan, input.rows(), input.cost() + input.rows(), false), after);
+    Candidate general = estimates.candidate(plan, input.rows(), input.cost() + input.rows(), false);
+    return streams.window(
+        window, before, after, goal, estimates.filter(general, after), all.rows());
   }
 
   private Candidate sort(Rel.Sort sort, List<Scalar> filters, Goal outer) {
@@ -526,6 +531,7 @@ public final class Optimizer {
     Candidate input =
         new NearestPlanner(estimates, goal)
             .improve(plan(sort.input(), filters, goal), sort.input(), filters);
+    input = streams.sort(sort.input(), filters, goal, input);
     return estimates.candidate(
         input.ordered() ? input.plan() : new Rel.Sort(input.plan(), sort.keys()),
         input.rows(),
