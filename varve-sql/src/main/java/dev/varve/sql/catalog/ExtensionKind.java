@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// also be used without `CREATE EXTENSION`.
 public enum ExtensionKind {
   CITEXT("citext", "1.8", "text that ignores case", "citext"),
+  HSTORE("hstore", "1.8", "maps from text to text", "hstore"),
   PG_TRGM("pg_trgm", "1.6", "similarity of texts by their trigrams"),
   PGCRYPTO("pgcrypto", "1.4", "digests and random bytes"),
   /// Always installed. It has an entry only to hold a comment.
@@ -56,9 +57,25 @@ public enum ExtensionKind {
     return Stream.of(values()).filter(kind -> name.matches(kind.members())).findAny().orElse(null);
   }
 
+  /// Returns whether the extension's names were free in release 0.2, so that a database can have
+  /// its own objects with those names.
+  public boolean isRecent() {
+    return this == HSTORE;
+  }
+
+  /// Returns whether users' functions come before the built-in ones with this name.
+  public static boolean yieldsFunction(String name) {
+    ExtensionKind kind = owning(name);
+    return kind != null && kind.isRecent();
+  }
+
   private String members() {
     return switch (this) {
       case CITEXT -> "citext_\\w+";
+      case HSTORE ->
+          "(\\w+_)?hstore(_\\w+)?|hs_(concat|contains|contained)|[as](keys|vals)|each|delete|fetchval"
+              + "|slice(_array)?|exist|isexists|exists_(any|all)|(is)?defined|tconvert"
+              + "|populate_record";
       case PG_TRGM ->
           "(strict_word_|word_)?similarity|show_trgm|(show|set)_limit|gi(n|st)_trgm_ops";
       case PGCRYPTO -> "digest|hmac|crypt|gen_salt|gen_random_bytes";
@@ -82,6 +99,11 @@ public enum ExtensionKind {
   /// Returns the name in SQL.
   public String sqlName() {
     return sqlName;
+  }
+
+  /// Returns the names of the types.
+  public Set<String> types() {
+    return types;
   }
 
   /// Returns the version whose behaviour Varve has.

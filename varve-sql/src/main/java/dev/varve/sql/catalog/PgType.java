@@ -101,7 +101,7 @@ public record PgType(int oid, String typeName, int length, SqlType type) {
       return "range_";
     }
     return typeName.matches(
-            "jsonb?|jsonpath|date|time.*|interval|numeric|uuid|record|point|inet|cidr|(var)?bit|macaddr|pg_.*|vector|void|trigger|.*range")
+            "jsonb?|jsonpath|date|time.*|interval|numeric|uuid|record|point|inet|cidr|(var)?bit|macaddr|pg_.*|vector|hstore|ltree|lquery|void|trigger|.*range")
         ? typeName + "_"
         : typeName;
   }

@@ -151,16 +151,20 @@ public final class UserTypes {
 
   /// Returns the entry that a type's name means, or null if it is built in or unknown. PostgreSQL's
   /// types come first. Varve's further aliases, such as `string`, and the types of extensions yield
-  /// to a user's type but not to a table.
+  /// to a user's type. Only those of recent extensions also yield to a table.
   public static @Nullable Entry findEntry(Schema schema, TypeName name) {
     SqlType builtIn = name.schema() == null ? Types.find(name.name()) : null;
+    ExtensionKind extension = builtIn == null ? null : ExtensionKind.of(builtIn);
     if (builtIn != null
-        && ExtensionKind.of(builtIn) == null
+        && extension == null
         && (KEYWORDS.contains(name.name())
             || builtIn.definition().identity().name().equals(name.name()))) {
       return null;
     }
     Entry entry = schema.findOccupant(true, new Name(name.schema(), name.name(), name.position()));
+    if (extension != null && extension.isRecent()) {
+      return entry;
+    }
     return builtIn != null && entry != null && !entry.kind().isDeclaredType() ? null : entry;
   }
 

@@ -3,6 +3,7 @@ package dev.varve.sql.ddl;
 import static dev.varve.sql.ddl.DdlContext.error;
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Domain;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.ExtensionKind;
@@ -20,6 +21,7 @@ import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +47,17 @@ record Extensions(DdlContext ddl) {
     }
     Privileges.requireOnDatabase(ddl.statement(), Privilege.CREATE);
     requireVersion(kind, create.version());
-    install(kind, home(name, create.schema()));
+    int home = home(name, create.schema());
+    requireFreeNames(kind, home);
+    install(kind, home);
+  }
+
+  private void requireFreeNames(ExtensionKind kind, int namespace) {
+    for (String type : kind.isRecent() ? kind.types() : Set.<String>of()) {
+      if (ddl.schema().catalog().find(new Catalog.Key(namespace, true, type)) != null) {
+        throw error(SqlState.DUPLICATE_OBJECT, "type", new Name(type, -1), "already exists");
+      }
+    }
   }
 
   private Entry install(ExtensionKind kind, int namespace) {

@@ -36,8 +36,8 @@ final class IndexMethods {
   /// The operator classes that an ordered index serves, by method. None changes what it finds.
   private static final Map<String, String> ORDERED_CLASSES =
       Map.of(
-          "btree", TYPES + "(_pattern)?_ops",
-          "hash", TYPES + "(_pattern)?_ops",
+          "btree", TYPES + "(_pattern)?_ops|btree_hstore_ops",
+          "hash", TYPES + "(_pattern)?_ops|hash_hstore_ops",
           "brin", TYPES + "_(minmax|minmax_multi|bloom|inclusion)_ops",
           "gist", "(inet|range)_ops",
           "spgist", "(inet|range|text)_ops");

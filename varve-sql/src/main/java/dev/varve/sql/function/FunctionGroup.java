@@ -44,6 +44,7 @@ enum FunctionGroup {
   RANGE,
   LIST_TEXT,
   SHAPE_OVERLAP,
+  HSTORE,
   GENERAL;
 
   /// Declares the group's functions, and returns them by name.
@@ -90,6 +91,7 @@ enum FunctionGroup {
       case RANGE -> RangeFunctions.addTo(table);
       case LIST_TEXT -> ListTextFunctions.addTo(table);
       case SHAPE_OVERLAP -> ShapeFunctions.addOverlap(table);
+      case HSTORE -> HstoreFunctions.addTo(table);
       case GENERAL -> table.addGeneral();
     }
     return table.table;

@@ -15,6 +15,8 @@ import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import dev.varve.sql.type.geometry.GeoJson;
 import dev.varve.sql.type.geometry.Geometry;
+import dev.varve.sql.type.hstore.Hstore;
+import dev.varve.sql.type.hstore.HstoreText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +56,7 @@ final class JsonWriter {
       case Json _, float[] _ -> out.append(Values.toText(value));
       case ArrayValue array -> dimension(array, 0, 0, separator);
       case RowValue row -> row(row, separator);
+      case Hstore pairs -> out.append(HstoreText.json(pairs, false, context));
       case Geometry shape when !shape.isPlain() -> out.append(GeoJson.cast(shape));
       default -> {
         String text = scalarText(value, type);

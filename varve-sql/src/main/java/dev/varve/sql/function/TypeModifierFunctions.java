@@ -2,6 +2,7 @@ package dev.varve.sql.function;
 
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 
+import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.catalog.Table;
@@ -123,6 +124,7 @@ final class TypeModifierFunctions {
       return "ARRAY";
     }
     return a.integer(0) >= Oids.FIRST
+            || (type != null && !ExtensionKind.schemaOf(a.context().schema(), type).isSystem())
         ? "USER-DEFINED"
         : new CatalogNames(a.context().schema()).typeName(a.integer(0), -2);
   }

@@ -12,6 +12,8 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.hstore.Hstore;
+import dev.varve.sql.type.hstore.HstoreType;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -188,6 +190,7 @@ final class JdbcValues {
       case "byte[]" -> binary(value);
       case "float[]" -> ((float[]) Casts.convert(value, SqlType.VECTOR)).clone();
       case "java.time.Duration" -> duration((Interval) Casts.convert(value, SqlType.INTERVAL));
+      case "java.util.Map" -> ((Hstore) Casts.convert(value, HstoreType.HSTORE)).toMap();
       case "java.io.InputStream" -> new ByteArrayInputStream(binary(value));
       case "java.io.Reader" -> new StringReader(output(value, type, session));
       case "java.sql.Blob" -> new BytesBlob(binary(value));

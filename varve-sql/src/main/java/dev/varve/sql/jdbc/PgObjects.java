@@ -6,6 +6,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Types;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,7 @@ final class PgObjects {
           case UUID -> null;
           case INTERVAL -> INTERVAL;
           case POINT -> POINT;
-          default -> OBJECT;
+          default -> otherwise == Map.class ? null : OBJECT;
         };
     return Objects.requireNonNullElse(found, otherwise);
   }

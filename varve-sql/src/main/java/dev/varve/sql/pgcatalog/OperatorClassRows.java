@@ -42,7 +42,9 @@ final class OperatorClassRows {
     for (SqlType type : TYPES) {
       String name = type.definition().identity().name().replaceFirst("^any", "");
       for (String method : List.of("btree", "hash")) {
-        all.add(new OperatorClass(method, name + "_ops", type, true));
+        boolean prefixed = name.equals("hstore");
+        all.add(
+            new OperatorClass(method, (prefixed ? method + "_" : "") + name + "_ops", type, true));
         if (type.isString()) {
           all.add(new OperatorClass(method, name + "_pattern_ops", type, false));
         }

@@ -1,5 +1,7 @@
 package dev.varve.sql.pgcatalog;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.Domain;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
@@ -13,6 +15,7 @@ import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.catalog.SystemRow;
 import dev.varve.sql.catalog.TypeRoutines;
 import dev.varve.sql.catalog.UserTypes;
+import dev.varve.sql.syntax.TypeName;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.EnumType;
 import dev.varve.sql.type.EnumValue;
@@ -79,10 +82,22 @@ final class TypeRows {
 
   private static void ofExtensions(Rows rows) {
     for (PgType pg : OF_EXTENSIONS) {
-      if (rows.accepts("oid", (long) pg.oid()) && rows.accepts("typname", pg.typeName())) {
+      if (rows.accepts("oid", (long) pg.oid())
+          && rows.accepts("typname", pg.typeName())
+          && !isHidden(rows, pg)) {
         builtIn(rows, pg, ExtensionKind.schemaOf(rows.schema(), pg.type()));
       }
     }
+  }
+
+  /// Drivers look types up by name. Until its extension is installed, a type must not hide a
+  /// user's.
+  private static boolean isHidden(Rows rows, PgType pg) {
+    ExtensionKind kind = requireNonNull(ExtensionKind.of(pg.type()));
+    String name = (pg.type().isArray() ? pg.type().element() : pg.type()).name();
+    return kind.isRecent()
+        && kind.find(rows.schema()) == null
+        && UserTypes.findEntry(rows.schema(), new TypeName(name, List.of(), 0)) != null;
   }
 
   private static void builtIn(Rows rows, PgType pg, Namespace schema) {

@@ -41,8 +41,8 @@ final class ExprParser {
   private static final Set<String> OPERATORS =
       Tokens.words(
           "|| <-> <=> <#> -> ->> & | # #> #>> #- << >> <<= >>= && ~ ~* !~ !~* ~~ ~~* !~~ !~~* @> <@"
-              + " @@ @? ^@ ~<~ ~<=~ ~>~ ~>=~ &< &> -|-"
-              + " %> %>> <% <%> <+> <~> <<% <<-> <<<-> <->> <->>> @@@");
+              + " @@ @? ^@ ~<~ ~<=~ ~>~ ~>=~ &< &> -|- %> %>> <% <%> <+> <~> <<% <<-> <<<-> <->>"
+              + " <->>> @@@ #= #<# #<=# #># #>=# ? ?| ?&");
 
   private final Tokens in;
   private boolean inDefault;
@@ -276,7 +276,7 @@ final class ExprParser {
     if (in.at("-") || in.at("+") || in.at("~")) {
       return operation(in.next().text(), at, expression(CAST));
     }
-    if (in.at("@") || in.at("!!") || in.at("|/") || in.at("||/")) {
+    if (in.at("@") || in.at("!!") || in.at("|/") || in.at("||/") || in.at("%%") || in.at("%#")) {
       return operation(in.next().text(), at, expression(SUM));
     }
     if (in.accept("~~")) {

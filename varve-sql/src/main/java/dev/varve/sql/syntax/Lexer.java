@@ -10,13 +10,13 @@ import java.util.regex.Pattern;
 final class Lexer {
   /// No symbol follows one with which it starts.
   private static final String[] LONG_SYMBOLS =
-      ("!! %>> %> <%> <% <+> <~> <<% <<-> <<<-> <->>> <->> @@@ !~~* !~~ !~* !~ != #>> #> #- && ->>"
-              + " -> :: := <-> <=> <#> <<= << <= <> <@ => >>= >> >= @> @@ @? ^@ ||/ || |/ ~~* ~~ ~*"
-              + " ~<=~ ~>=~ ~<~ ~>~ &< &> -|- ..")
+      ("!! %>> %> <%> <% <+> <~> <<% <<-> <<<-> <->>> <->> @@@ !~~* !~~ !~* !~ != #>=# #># #>> #>"
+              + " #- && ->> -> :: := <-> <=> <#> <<= << <= <> <@ => >>= >> >= @> @@ @? ^@ ||/ || |/"
+              + " ~~* ~~ ~* ~<=~ ~>=~ ~<~ ~>~ &< &> -|- .. %% %# #= #<=# #<#")
           .split(" ", -1);
 
   private static final Pattern QUALIFIED =
-      Pattern.compile(" ?\\((?:\\w{1,63}\\.)?([-+*/<>=~!|@#%^&]{1,5})\\)");
+      Pattern.compile(" ?\\((?:\\w{1,63}\\.)?([-+*/<>=~!|@#%^&?]{1,5})\\)");
 
   private final String sql;
   private int at;

@@ -67,12 +67,21 @@ record JsonbTerms(boolean withKeys) implements TermClass {
             case NUMBER -> value.number().stripTrailingZeros().toString();
             default -> value.toString();
           };
-      out.accept(ByteBuffer.allocate(1 + Long.BYTES).put(PATH).putLong(hash(path, text)).array());
+      out.accept(scalar(path, text));
     }
     boolean object = value.shape() == JsonValue.Shape.OBJECT;
     for (int i = 0; i < value.size(); i++) {
       paths(value.value(i), object ? hash(path, value.key(i).string()) : path, out);
     }
+  }
+
+  private static byte[] scalar(long path, String text) {
+    return ByteBuffer.allocate(1 + Long.BYTES).put(PATH).putLong(hash(path, text)).array();
+  }
+
+  /// Returns the term of a string in an outermost object.
+  static byte[] pair(String key, String value) {
+    return scalar(hash(OFFSET, key), '"' + value);
   }
 
   /// Hashes the text and then the byte 0xff, which UTF-8 does not contain.
@@ -84,7 +93,7 @@ record JsonbTerms(boolean withKeys) implements TermClass {
     return (hash ^ 0xff) * PRIME;
   }
 
-  private static byte[] key(String name) {
+  static byte[] key(String name) {
     byte[] bytes = name.getBytes(UTF_8);
     return ByteBuffer.allocate(1 + bytes.length).put(KEY).put(bytes).array();
   }

@@ -15,6 +15,7 @@ public final class TermClasses {
       List.of(
           // One on each line.
           new ArrayTerms(),
+          new HstoreTerms(),
           new JsonbTerms(true),
           new JsonbTerms(false),
           new LexemeTerms(),

@@ -2,6 +2,7 @@ package dev.varve.sql.type;
 
 import dev.varve.sql.type.SqlType.Kind;
 import dev.varve.sql.type.geometry.GeometryType;
+import dev.varve.sql.type.hstore.HstoreType;
 import dev.varve.sql.type.jsonpath.JsonPathType;
 import dev.varve.sql.type.textsearch.LanguageType;
 import dev.varve.sql.type.textsearch.TsQueryType;
@@ -26,6 +27,7 @@ public final class Types {
           CitextType.CITEXT,
           GeometryType.GEOMETRY,
           HalfVectorType.HALFVEC,
+          HstoreType.HSTORE,
           InetType.INET,
           MacAddressType.MACADDR,
           MoneyType.MONEY,

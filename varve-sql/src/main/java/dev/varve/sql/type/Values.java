@@ -1,5 +1,6 @@
 package dev.varve.sql.type;
 
+import dev.varve.sql.type.hstore.Hstore;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.time.OffsetTime;
 import java.time.Period;
 import java.time.ZonedDateTime;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +56,7 @@ public final class Values {
       case Duration _, Period _ -> Interval.parse(object.toString());
       case Json json -> Json.verbatim(json.text());
       case Character _, CharSequence _ -> object.toString();
+      case Map<?, ?> map -> Hstore.of(map);
       case Enum<?> constant -> constant.name();
       case Object[] _, long[] _, int[] _, short[] _, boolean[] _ ->
           JavaArrays.toValue(object, null);

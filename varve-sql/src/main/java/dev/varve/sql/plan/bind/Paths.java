@@ -19,6 +19,7 @@ import dev.varve.sql.type.RowValue;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.hstore.HstoreType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -38,8 +39,19 @@ record Paths(Binder binder, Scope scope) {
     if (steps.isEmpty()) {
       return value;
     }
+    checkSubscripts(value, steps);
     int count = value.type().isArray() ? Math.max(1, subscriptCount(steps)) : 1;
     return read(step(value, steps.subList(0, count)), steps.subList(count, steps.size()));
+  }
+
+  private static boolean isHstore(Scalar value) {
+    return value.type().isSame(HstoreType.HSTORE);
+  }
+
+  private static void checkSubscripts(Scalar value, List<Expr> steps) {
+    if (isHstore(value) && (subscriptCount(steps) > 1 || isSlice(steps))) {
+      throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "an hstore takes only one subscript");
+    }
   }
 
   private Scalar step(Scalar value, List<Expr> steps) {
@@ -47,7 +59,8 @@ record Paths(Binder binder, Scope scope) {
       return Composites.field(value, fieldIndex(value.type(), steps.getFirst()));
     }
     if (!value.type().isArray()) {
-      return registered("[]", value, subscript(value.type(), steps.getFirst()));
+      Scalar key = subscript(value.type(), steps.getFirst());
+      return registered("[]", value, isHstore(value) ? binder.types.cast(key, SqlType.TEXT) : key);
     }
     // A slice of an `int2vector` is an ordinary array.
     Scalar array =
@@ -90,13 +103,15 @@ record Paths(Binder binder, Scope scope) {
           ACCEPTS_NULL);
     }
     if (!type.isArray()) {
+      checkSubscripts(container, steps);
       List<Scalar> path =
           steps.stream()
               .map(each -> binder.types.cast(subscript(type, each), SqlType.TEXT))
               .toList();
       Scalar keys =
           Composites.call("ARRAY", SqlType.TEXT.array(), path, Primitive.ARRAY, ACCEPTS_NULL);
-      return registered("[]=", container, keys, convert(part, type));
+      return registered(
+          "[]=", container, keys, convert(part, isHstore(container) ? SqlType.TEXT : type));
     }
     List<Expr> own = steps.subList(0, subscriptCount(steps));
     Scalar replacement =

@@ -2,6 +2,7 @@ package dev.varve.sql.plan.bind;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.function.BoundFunction;
 import dev.varve.sql.function.ScalarFunction.Trait;
@@ -177,12 +178,14 @@ record RoutineBinder(Binder binder, Scope scope) {
         new RoutineOverloads(binder.types.argumentTypes(args), written.names, written.packed);
     boolean builtIn = binder.functions.contains(call.name());
     List<Match> matches = overloads.choose(candidates, (_, _) -> false);
-    if (matches.isEmpty() && !builtIn) {
+    boolean yields = !builtIn || ExtensionKind.yieldsFunction(call.name());
+    if (matches.isEmpty() && yields) {
       matches = overloads.choose(candidates, (i, type) -> adapts(args.get(i), type));
     }
     if (builtIn
         && (matches.isEmpty()
-            || (call.schema() == null
+            || (!yields
+                && call.schema() == null
                 && prefersBuiltIn(call.name(), overloads, matches.getFirst())))) {
       return null;
     }

@@ -1,5 +1,7 @@
 package dev.varve.sql.plan.deparse;
 
+import static dev.varve.sql.type.hstore.HstoreType.HSTORE;
+
 import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.PgType;
@@ -56,7 +58,19 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
     if (owner == null && left.isString() && right.isString() && symbol.matches("<*%>*|<+->+")) {
       owner = ExtensionKind.PG_TRGM;
     }
-    String prefix = symbol.startsWith("IS") || left.isArray() ? "" : prefix(schema, owner);
+    if (symbol.matches("->?|\\?[|&]?|#=") && (left.isSame(HSTORE) || right.isSame(HSTORE))) {
+      owner = ExtensionKind.HSTORE;
+    }
+    return symbol.startsWith("IS") || left.isArray() ? symbol : operator(symbol, owner);
+  }
+
+  /// Returns a prefix operator, with the schema of its extension if needed.
+  String operator(String symbol) {
+    return operator(symbol, symbol.startsWith("%") ? ExtensionKind.HSTORE : null);
+  }
+
+  private String operator(String symbol, @Nullable ExtensionKind owner) {
+    String prefix = prefix(schema, owner);
     return prefix.isEmpty() ? symbol : "OPERATOR(" + prefix + symbol + ")";
   }
 

@@ -60,7 +60,9 @@ record OperatorWriter(ExprWriter exprs) {
         yield operands.size() == 1
             ? layout()
                 .operation(
-                    operator + " " + layout().operand(exprs.write(first), Form.OPERATOR, false),
+                    types().operator(operator)
+                        + " "
+                        + layout().operand(exprs.write(first), Form.OPERATOR, false),
                     exprs.type(operation),
                     Form.OPERATOR)
             : binary(operation, negated ? "!" + operator : operator);
