@@ -40,6 +40,15 @@ find_jdk() {
   return 1
 }
 
+if [ -n "${VARVE_JAVA:-}" ] && ! is_recent "$VARVE_JAVA"; then
+  if [ -x "$VARVE_JAVA/bin/java" ] && [ -r "$VARVE_JAVA/release" ]; then
+    problem="is Java $(sed -n 's/^JAVA_VERSION="\([^"]*\).*/\1/p' "$VARVE_JAVA/release"), and Varve needs 25 or newer"
+  else
+    problem="is not a JDK's home directory"
+  fi
+  say "ignoring VARVE_JAVA: $VARVE_JAVA $problem"
+fi
+
 jdk=$(find_jdk) || {
   say "JDK 25 or newer is required; install one (https://adoptium.net) and set JAVA_HOME to it"
   exit 3

@@ -19,12 +19,14 @@ import dev.varve.sql.type.SqlState;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -156,10 +158,21 @@ final class SqlCommand implements Callable<Integer> {
     return raw ? Format.RAW_CSV : csv ? Format.CSV : console.isJson() ? Format.JSON : Format.TABLE;
   }
 
+  /// No statement is a single word with a dot or a slash in it.
+  private static boolean namesFile(String text) {
+    return (text.toLowerCase(Locale.ROOT).endsWith(".sql") && new File(text).isFile())
+        || (text.matches("[\\p{L}\\d_.~/][\\p{L}\\d_.~:/\\\\-]*")
+            && text.matches("(?!.*--|(?i:select)-).*[./].*"));
+  }
+
   /// Returns null for the shell.
   private @Nullable InputStream script(Console console) throws IOException {
     if (statements != null && file != null) {
       throw new UsageException("give either STATEMENTS or -f FILE");
+    }
+    if (statements != null && namesFile(statements)) {
+      throw new UsageException(
+          statements + " is a file name, not a statement; to run it, use: sql -f " + statements);
     }
     if (statements != null) {
       return new ByteArrayInputStream(statements.getBytes(UTF_8));

@@ -1,6 +1,8 @@
 package dev.varve.cli.sql;
 
 import dev.varve.cli.console.Console;
+import dev.varve.cli.console.Interruption;
+import dev.varve.cli.console.Streams;
 import dev.varve.cli.console.Table;
 import dev.varve.cli.input.FormulaGuard;
 import dev.varve.cli.text.Escapes;
@@ -9,10 +11,15 @@ import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.IntFunction;
@@ -42,6 +49,27 @@ public final class ResultPrinter {
     this.console = console;
     this.result = result;
     columns = result.columns();
+  }
+
+  /// Writes rows as `sql --csv` prints them, and returns their number.
+  public static long writeCsv(SqlResult result, TypeContext formats, OutputStream out)
+      throws IOException {
+    Streams streams =
+        new Streams(
+            InputStream.nullInputStream(),
+            out,
+            OutputStream.nullOutputStream(),
+            false,
+            false,
+            false,
+            Streams.WIDTH,
+            Map.of());
+    Console file = new Console(streams, new Interruption());
+    long rows = new ResultPrinter(file, result, formats).print(Format.CSV, Streams.WIDTH);
+    if (rows < 0) {
+      throw Objects.requireNonNullElse(file.outputFailure(), new IOException("Broken pipe"));
+    }
+    return rows;
   }
 
   /// Returns the number of rows, or -1 if the reader left before the end.

@@ -6,6 +6,7 @@ import dev.varve.cli.command.VarveCommand;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.JsonLine;
 import dev.varve.cli.console.Meter;
+import dev.varve.cli.sql.ResultPrinter;
 import dev.varve.cli.text.Amounts;
 import dev.varve.kv.ExportReport;
 import dev.varve.kv.UsageException;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -28,7 +30,7 @@ import picocli.CommandLine.Parameters;
         "Write all keyspaces with their options and entries to a new file, or to standard output"
             + " (-). Read it with import. The file appears only when it is complete and synced."
             + " A FILE that ends in .mcap receives only the imported recordings, as MCAP. One"
-            + " that ends in .parquet receives the table that --table names.")
+            + " that ends in .parquet or .csv receives the table that --table names.")
 final class ExportCommand implements Callable<Integer> {
   static final String STANDARD_STREAM = "-";
 
@@ -36,7 +38,10 @@ final class ExportCommand implements Callable<Integer> {
 
   @Mixin private RecordingExport recording = new RecordingExport();
 
-  @Option(names = "--table", paramLabel = "NAME", description = "For Parquet: the table or view.")
+  @Option(
+      names = "--table",
+      paramLabel = "NAME",
+      description = "For Parquet and CSV: the table or view.")
   private @Nullable String table;
 
   @Parameters(
@@ -57,6 +62,10 @@ final class ExportCommand implements Callable<Integer> {
     Console console = root.console();
     String file = arguments.getLast();
     @Nullable Path store = arguments.size() == 1 ? null : Path.of(arguments.getFirst());
+    String name = file.toLowerCase(Locale.ROOT);
+    if (name.endsWith(".csv") && !recording.isAsked()) {
+      return writeCsv(store, Path.of(file));
+    }
     boolean parquet = table != null || ParquetLoad.hasParquetName(file);
     if (!parquet && root.server().isGiven()) {
       throw new UsageException(
@@ -75,6 +84,12 @@ final class ExportCommand implements Callable<Integer> {
     boolean standard = file.equals(STANDARD_STREAM);
     if (standard && console.streams().outIsTerminal()) {
       throw new UsageException("an export is binary; give a file name or redirect the output");
+    }
+    if (name.matches(".*\\.(csv|tsv|json|jsonl|ndjson|sql|txt|xml|xlsx)(\\.gz|\\.zst)?")) {
+      console.note(
+          file
+              + " gets Varve's binary export format despite its name; for text, use --table with"
+              + " a .csv file, sql --json or dump");
     }
     ExportReport report;
     try (StoreAccess.Lease lease = root.access(store).reading();
@@ -95,6 +110,26 @@ final class ExportCommand implements Callable<Integer> {
       console.line(said);
     }
     return ExitCode.DONE;
+  }
+
+  private int writeCsv(@Nullable Path store, Path file) throws IOException {
+    if (root.server().isGiven()) {
+      throw new UsageException(
+          "export writes only Parquet with --server; for CSV, use: sql \"SELECT * FROM NAME\" --csv"
+              + " > "
+              + file);
+    }
+    if (table == null) {
+      throw new UsageException(
+          "a CSV file holds one table; name it with --table NAME. To export the whole store, use a"
+              + " name such as backup.varve");
+    }
+    return new ResultFile(file, "CSV")
+        .write(
+            root,
+            store,
+            ResultFile.allRowsOf(table),
+            (_, session, rows, out, _) -> ResultPrinter.writeCsv(rows, session.settings(), out));
   }
 
   /// What an export holds, for people.

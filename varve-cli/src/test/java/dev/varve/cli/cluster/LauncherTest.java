@@ -92,11 +92,26 @@ class LauncherTest {
     }
   }
 
+  @Test
+  void unusable_varve_java_is_reported_and_another_jdk_is_used() throws Exception {
+    String home = System.getProperty("java.home");
+    Map<String, String> environment = Map.of("VARVE_JAVA", base.toString(), "JAVA_HOME", home);
+    String ignored = "varve: ignoring VARVE_JAVA: " + base;
+    assertEquals(
+        ignored + " is not a JDK's home directory\n" + home + "\n", run("echo $jdk", environment));
+    Path java = Files.createFile(Files.createDirectory(base.resolve("bin")).resolve("java"));
+    assertTrue(java.toFile().setExecutable(true));
+    Files.writeString(base.resolve("release"), "JAVA_VERSION=\"21.0.4\"\n");
+    assertEquals(
+        ignored + " is Java 21.0.4, and Varve needs 25 or newer\n" + home + "\n",
+        run("echo $jdk", environment));
+  }
+
   private String run(String script, Map<String, String> environment) throws Exception {
     ProcessBuilder builder = new ProcessBuilder("sh", "-c", SETUP + script);
     builder.environment().keySet().removeIf(name -> name.matches("VARVE_.*|.*JAVA.*_OPTIONS"));
-    builder.environment().putAll(environment);
     builder.environment().put("VARVE_JAVA", System.getProperty("java.home"));
+    builder.environment().putAll(environment);
     builder.environment().put("base", base.toString());
     Process process = builder.redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);

@@ -74,7 +74,7 @@ final class ParquetCommandsTest {
   @Test
   void misuse_and_failures_create_no_file() throws IOException {
     expect(2, "--table NAME", "export", file);
-    expect(2, ".parquet", "export", file + ".csv", "--table", "parts");
+    expect(2, ".parquet", "export", file + ".txt", "--table", "parts");
     expect(2, "did you mean", "export", file, "--table", "prats");
     try (Stream<Path> files = Files.list(directory)) {
       assertEquals(List.of(directory.resolve("store")), files.toList());

@@ -12,6 +12,7 @@ import dev.varve.server.command.Args;
 import dev.varve.server.reply.Reply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ProtocolException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -74,7 +75,9 @@ record Requests(RespClient client) {
 
   private static StoreIoException disconnected(UncheckedIOException failure) {
     return new StoreIoException(
-        "the connection failed (check that both sides agree on TLS)",
+        failure.getCause() instanceof ProtocolException
+            ? "the connection failed"
+            : "the connection failed (check that both sides agree on TLS)",
         Objects.requireNonNull(failure.getCause()));
   }
 

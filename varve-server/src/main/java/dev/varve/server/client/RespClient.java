@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.ProtocolException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -155,6 +156,13 @@ public final class RespClient implements AutoCloseable {
   private Reply readReply(int depth) throws IOException {
     Objects.checkIndex(depth, DEPTH_MAX);
     int type = input.read();
+    // No reply starts with these letters: they start PostgreSQL's error message and "HTTP/".
+    if (depth == 0 && (type == 'E' || type == 'H')) {
+      throw new ProtocolException(
+          "this is the server's "
+              + (type == 'E' ? "PostgreSQL" : "HTTP")
+              + " port; give its Redis port, which is 6379 by default");
+    }
     String line = readLine();
     return switch (type) {
       case '+' -> new Reply.Simple(line);

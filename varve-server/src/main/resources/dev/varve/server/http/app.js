@@ -11,7 +11,7 @@ import { showAdvice, showClients, showSlowLog, showStatements } from "./reports.
 import { showSql } from "./sql.js";
 import { denial, refreshStatus, requireStatus, status } from "./status.js";
 import { showStorage } from "./storage.js";
-import { showSync } from "./sync.js";
+import { showReplication } from "./replication.js";
 import { showUsers } from "./users.js";
 import { browserStore, byId, handler, showProblem } from "./view.js";
 
@@ -29,7 +29,7 @@ const PAGES = {
   clients: [showClients],
   slowlog: [showSlowLog],
   devices: [showDevices, showDevices.update],
-  sync: [showSync, showSync.update],
+  replication: [showReplication, showReplication.update],
   users: [showUsers],
   backups: [showBackups],
   storage: [showStorage, showStorage.update],
@@ -65,7 +65,8 @@ async function poll() {
 
 function navigate() {
   if (main.hidden) return undefined;
-  const [hash, query] = location.hash.slice(1).split("?");
+  const [given, query] = location.hash.slice(1).split("?");
+  const hash = given === "sync" ? "replication" : given; // Bookmarks may have the page's former name.
   current = Object.hasOwn(PAGES, hash) ? hash : "overview";
   for (const link of document.querySelectorAll("nav a")) {
     const name = link.hash.slice(1);

@@ -212,8 +212,8 @@ abstract class ServerPages {
                   + ".map(each => each.style.left + ' ' + each.style.width).join(', ')"));
       browser.click("Show hot keys");
       browser.awaitText("#hot", MARKUP);
-      browser.click("Sync");
-      browser.awaitText("#page-sync", "2.5 s behind");
+      browser.click("Replication");
+      browser.awaitText("#page-replication", "2.5 s behind");
     }
   }
 }

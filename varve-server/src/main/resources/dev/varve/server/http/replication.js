@@ -26,7 +26,7 @@ function source(info) {
     [[`${fields.master_host}:${fields.master_port}`, state, count(fields.slave_repl_offset), fields.master_link_error]]));
 }
 
-export const showSync = reportPage("sync", async () => {
+export const showReplication = reportPage("replication", async () => {
   const { store, replicas, site, layout } = await requireStatus();
   return [
     consumers(await report("VARVE", "CONSUMERS"), store.visibleThrough),
