@@ -211,8 +211,7 @@ sealed class ArrayType extends DataType permits NumberListType {
   public Object receive(ByteBuffer in, TypeContext context) {
     int dimensions = in.getInt();
     expect(dimensions >= 0 && dimensions <= ArrayValue.DIMENSIONS_MAX && (in.getInt() & ~1) == 0);
-    // Clients name the element type in several ways, such as `varchar` for `text`.
-    in.getInt();
+    Members.checkSent(in.getInt(), element);
     int[] lengths = new int[dimensions];
     int[] lowerBounds = new int[dimensions];
     long count = dimensions == 0 ? 0 : 1;

@@ -12,6 +12,8 @@ final class Members {
   /// The version byte that starts the stored form of an array or a row.
   static final int VERSION = 1;
 
+  private static final int VARCHAR_OID = 1043;
+
   private Members() {}
 
   /// Compares two members. Null equals null and exceeds every value.
@@ -128,6 +130,29 @@ final class Members {
     Object value = type.definition().receive(part, context);
     DataType.expect(!part.hasRemaining());
     return value;
+  }
+
+  /// Rejects members that a client has sent as a type whose bytes would be misread. Types with one
+  /// binary form pass for each other, such as `varchar` for `text`.
+  static void checkSent(int oid, SqlType expected) {
+    SqlType sent = oid == VARCHAR_OID ? SqlType.TEXT : Types.find(oid);
+    if (sent != null && !binaryForm(sent).equals(binaryForm(expected))) {
+      throw new SqlException(
+          SqlState.DATATYPE_MISMATCH,
+          "the binary value has a member of type " + sent + ", not " + expected);
+    }
+  }
+
+  /// Names the meaning of a type's bytes. Lengths are checked when they are read.
+  private static String binaryForm(SqlType type) {
+    if (type.isInteger() || type.definition() instanceof ObjectIdType) {
+      return "integer";
+    }
+    return switch (type.kind()) {
+      case TIMESTAMP, TIMESTAMPTZ -> "timestamp";
+      case BOOLEAN, DECIMAL, REAL, DOUBLE, DATE, TIME, INTERVAL, UUID, POINT -> type.kind().name();
+      default -> type.definition() instanceof MoneyType ? "money" : "bytes";
+    };
   }
 
   /// Converts a member, and checks its domain even if it is null.

@@ -252,7 +252,7 @@ public final class RowType extends DataType {
     expect(in.getInt() == fields.size());
     @Nullable Object[] values = new Object[fields.size()];
     for (int i = 0; i < values.length; i++) {
-      in.getInt();
+      Members.checkSent(in.getInt(), fields.get(i).type());
       values[i] = Members.receive(in, fields.get(i).type(), context);
     }
     return new RowValue(this, values);

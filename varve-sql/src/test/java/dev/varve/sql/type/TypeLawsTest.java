@@ -208,4 +208,31 @@ class TypeLawsTest {
               .state());
     }
   }
+
+  @Test
+  void a_binary_array_of_another_element_type_is_rejected_rather_than_misread() {
+    for (List<String> pair :
+        List.of(
+            List.of("float8", "int8"),
+            List.of("int4", "float4"),
+            List.of("int8", "timestamp"),
+            List.of("int4", "date"),
+            List.of("int8", "money"),
+            List.of("text", "int4"),
+            List.of("int4", "text"))) {
+      SqlException error = assertThrows(SqlException.class, () -> resent(pair, "{1234}"));
+      assertEquals(SqlState.DATATYPE_MISMATCH, error.state(), pair.toString());
+    }
+    assertEquals("{1234}", resent(List.of("varchar", "text"), "{1234}"));
+    assertEquals("{1234}", resent(List.of("text", "name"), "{1234}"));
+    assertEquals("{1234}", resent(List.of("int4", "oid"), "{1234}"));
+  }
+
+  /// Sends an array of the first type, and receives it as one of the second.
+  private static String resent(List<String> types, String text) {
+    SqlType from = SqlType.named(types.getFirst(), List.of()).array();
+    SqlType to = SqlType.named(types.getLast(), List.of()).array();
+    byte[] bytes = from.definition().send(Casts.parse(text, from, UTC), from, UTC);
+    return Values.output(to.definition().receive(ByteBuffer.wrap(bytes), UTC), to, UTC);
+  }
 }

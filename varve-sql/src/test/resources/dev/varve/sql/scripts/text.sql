@@ -66,3 +66,18 @@ SELECT length(normalize('é', NFD)), normalize(U&'e\0301') = 'é', 'é' IS NFD N
 SELECT parse_ident('A."b""C" . d'), parse_ident('f(x)', false), format('x', VARIADIC NULL::int[]) => {a,"b\"C",d}|{f}|x
 SELECT parse_ident('a.') => error 22023
 SELECT pg_column_size(1), pg_column_size('abc'::text) - pg_column_size('a'::text), getdatabaseencoding() => 4|2|UTF8
+
+## A constant that is cast to text keeps its trailing spaces beside char(n)
+CREATE TABLE padded (c char(3) PRIMARY KEY) => ok
+INSERT INTO padded VALUES ('a'), ('b') => ok 2
+SELECT 'a'::char(3) = 'a  '::text, 'a  '::text = 'a'::char(3), 'a'::char(3) = 'a  '::varchar, 'a'::char(3) = 'a  ' => f|f|t|t
+SELECT c = 'a '::text, c < 'a '::text, c = 'a'::text, c IS DISTINCT FROM 'a '::text, c BETWEEN 'a '::text AND 'c'::text FROM padded ORDER BY c => f|t|t|t|f; f|f|f|t|t
+SELECT count(*) FROM padded WHERE c = 'a '::text => 0
+SELECT count(*) FROM padded WHERE c IN ('a '::text) => 0
+SELECT count(*) FROM padded WHERE c IN ('a '::text, 'b '::text) => 2
+SELECT count(*) FROM padded WHERE c = ANY (ARRAY['a '::text]) => 0
+SELECT CASE c WHEN 'a '::text THEN 1 ELSE 0 END, nullif(c, 'a '::text) IS NULL FROM padded ORDER BY c => 0|f; 0|f
+PREPARE padded_text (text) AS SELECT count(*) FROM padded WHERE c = $1 => ok
+EXECUTE padded_text('a ') => 0
+  differs (Those of a text parameter do not count) => 1
+EXECUTE padded_text('a') => 1

@@ -187,6 +187,9 @@ final class Coercion {
     }
     if (padded == null) {
       result.replaceAll(TextOperands::unlabelled);
+    } else if (values.size() == 2 || !what.equals("IN")) {
+      // PostgreSQL gives a longer list the type of its left operand.
+      result.replaceAll(this::keepingSpaces);
     }
     for (Scalar value : values) {
       if (value.type().isInteger()) {
@@ -210,6 +213,16 @@ final class Coercion {
                 ? adopt(value, type)
                 : cast(value, type.unconstrained()));
     return result;
+  }
+
+  /// Keeps a constant that was cast to text from being read as a `char(n)`, if that would change
+  /// it. Any other can be, so that an index applies.
+  private Scalar keepingSpaces(Scalar value) {
+    return value instanceof Scalar.Constant(String text, SqlType type)
+            && text.endsWith(" ")
+            && declaredText.contains(value)
+        ? new Scalar.Apply(Op.CAST, List.of(value), type)
+        : value;
   }
 
   /// Identifiers are not cut to the length of a `name`, so neither is text that is compared with
