@@ -184,6 +184,13 @@ public interface Engine extends AutoCloseable {
   /// @throws IOException if an I/O error occurs
   default void reclaimDisk(boolean thorough, ProgressListener listener) throws IOException {}
 
+  /// Releases even a small share of garbage, for a store that [#reclaimDisk] has left full. This
+  /// may copy a hundred bytes for each one that it frees.
+  ///
+  /// @throws java.util.concurrent.CancellationException as [#compact]
+  /// @throws IOException if an I/O error occurs
+  default void squeeze(ProgressListener listener) throws IOException {}
+
   /// The names of the files that a state, or only the log, names.
   Set<String> files(byte[] state);
 

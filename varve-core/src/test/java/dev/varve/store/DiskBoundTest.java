@@ -224,6 +224,30 @@ final class DiskBoundTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"LSM, 12", "LSM, 25", "BTREE, 12", "BTREE, 20"})
+  void a_small_share_of_scattered_deletions_makes_room(EngineKind engine, int step)
+      throws InterruptedException {
+    try (Store store = open(DEFAULTS.withDisk(ByteSize.ofBytes(4 * BYTES)))) {
+      Keyspace keyspace = store.keyspace("k", KeyspaceOptions.of(engine));
+      int count = fill(keyspace, 40_000);
+      for (int i = 0; i < count; i += step) {
+        keyspace.delete(key(i));
+      }
+      // Work that gains little pauses after each run.
+      for (int put = 0, rejected = 0; put < count / step / 2; ) {
+        try {
+          keyspace.put(key(count + put), value(40_000));
+          put++;
+        } catch (DiskFullException e) {
+          assertTrue(rejected++ < 1200, "the store stays full after " + put + " values");
+          Thread.sleep(100);
+        }
+      }
+      assertEquals(List.of(), store.verify(true, ProgressListener.NONE).problems());
+    }
+  }
+
   @Test
   void deletes_use_blocks_that_the_volume_does_not_report() {
     try (Store store = open(DEFAULTS)) {

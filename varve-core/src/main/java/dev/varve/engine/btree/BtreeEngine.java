@@ -39,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads as [Engine]
 public final class BtreeEngine implements Engine {
+  private static final double SQUEEZED_FILL = 0.99;
+
   /* A commit changes leaves in memory. The background ends an epoch between two commits, and writes what
    * changed in it (BtreeFlush, EpochFlush): all of it, or nothing, is on the device then. */
 
@@ -414,6 +416,11 @@ public final class BtreeEngine implements Engine {
     if (thorough || parts().heap.stats().liveBytes() > 2 * payload) {
       flush.reclaim(true, listener);
     }
+  }
+
+  @Override
+  public void squeeze(ProgressListener listener) throws IOException {
+    parts().flush.shortenTo(SQUEEZED_FILL, listener);
   }
 
   @Override

@@ -351,7 +351,7 @@ final class BtreeFlush {
       }
       flushing.lock();
       try {
-        write(0, this::defragment);
+        write(0, () -> defragment(settings.heap().targetFill()));
       } finally {
         flushing.unlock();
         release();
@@ -377,15 +377,18 @@ final class BtreeFlush {
       requireWanted(listener);
       boolean _ = run(context.visibility().visibleThrough(), listener);
     } while (next.get() != null || sweeping);
+    shortenTo(settings.heap().targetFill(), listener);
+  }
+
+  /// Moves objects together until they take this share of the heap file, or none can move.
+  void shortenTo(double fill, ProgressListener listener) {
     // The slots that one batch frees are cut off by a later one.
     int attempts = REST_ATTEMPTS;
-    while (attempts > 0
-        && heap.stats().fileBytes() > 0
-        && heap.stats().fill() < settings.heap().targetFill()) {
+    while (attempts > 0 && heap.stats().fileBytes() > 0 && heap.stats().fill() < fill) {
       requireWanted(listener);
       flushing.lock();
       try {
-        attempts = heap.isPinned() ? 0 : shorten(attempts);
+        attempts = heap.isPinned() ? 0 : shorten(attempts, fill);
       } finally {
         flushing.unlock();
         release();
@@ -419,7 +422,7 @@ final class BtreeFlush {
     }
     int left;
     try {
-      left = shorten(attempts);
+      left = shorten(attempts, settings.heap().targetFill());
     } finally {
       flushing.unlock();
       release();
@@ -434,7 +437,7 @@ final class BtreeFlush {
   }
 
   /** One batch, with the lock; answers how many attempts are left. */
-  private int shorten(int attempts) {
+  private int shorten(int attempts, double fill) {
     if (closed || epochs.sealed() != null) {
       return 0;
     }
@@ -442,7 +445,7 @@ final class BtreeFlush {
     try {
       // The log is durable so far: this refuses where the store has failed.
       context.services().syncLog(heap.cut());
-      write(0, this::defragment);
+      write(0, () -> defragment(fill));
     } catch (IOException | VarveException | CancellationException e) {
       // Nothing depends on it; what fails the store has failed it by now.
       return 0;
@@ -452,9 +455,9 @@ final class BtreeFlush {
     return gained ? REST_ATTEMPTS : attempts - 1;
   }
 
-  private void defragment() throws IOException {
+  private void defragment(double fill) throws IOException {
     try (HeapBatch batch = heap.begin()) {
-      batch.defragment();
+      batch.defragment(fill);
       batch.commit(heap.cut(), heap.note());
     }
   }
@@ -502,10 +505,10 @@ final class BtreeFlush {
       int attempts = REST_ATTEMPTS;
       long begun = context.clock().nanos();
       while (attempts > 0 && isSparse() && context.clock().nanos() - begun < LAST_REST_NANOS) {
-        attempts = shorten(attempts);
+        attempts = shorten(attempts, settings.heap().targetFill());
       }
       if (heap.retireLongMap()) {
-        int _ = shorten(1);
+        int _ = shorten(1, settings.heap().targetFill());
       }
     } finally {
       flushing.unlock();

@@ -73,7 +73,7 @@ final class BlobCollector {
   private void runInBackground() {
     asked.set(false);
     try {
-      search(false);
+      search(false, BlobPolicy.Space.AMPLE);
     } catch (IOException | VarveException _) {
       // What cannot be read is named by the next check of the store, and no search can do more.
       return;
@@ -86,7 +86,7 @@ final class BlobCollector {
   /// @return what is to be rewritten
   /// @throws dev.varve.kv.CorruptionException when what has to be read is damaged
   /// @throws IOException when the device refuses
-  Set<Long> search(boolean anyway) throws IOException {
+  Set<Long> search(boolean anyway, BlobPolicy.Space space) throws IOException {
     searching.lock();
     try {
       if (closed) {
@@ -94,7 +94,7 @@ final class BlobCollector {
       }
       FileSet files = state.hold();
       try {
-        search(files, anyway);
+        search(files, anyway, space);
       } finally {
         files.release();
       }
@@ -108,12 +108,12 @@ final class BlobCollector {
     return sstables;
   }
 
-  private void search(FileSet files, boolean anyway) throws IOException {
+  private void search(FileSet files, boolean anyway, BlobPolicy.Space space) throws IOException {
     Version version = files.version();
     long dead = BlobPolicy.deadBytes(version);
     Set<Long> before = wanted;
     boolean pending = version.all().stream().anyMatch(s -> before.contains(s.number()));
-    Set<Long> due = BlobPolicy.due(version, anyway && context.services().isDiskShort());
+    Set<Long> due = BlobPolicy.due(version, space);
     boolean changed =
         deadBytes == 0
             ? !due.equals(searched)

@@ -6,6 +6,7 @@ import dev.varve.engine.EngineContext;
 import dev.varve.engine.lsm.blob.BlobReader;
 import dev.varve.engine.lsm.blob.BlobReference;
 import dev.varve.engine.lsm.blob.BlobWriter;
+import dev.varve.engine.lsm.compaction.BlobPolicy;
 import dev.varve.engine.lsm.compaction.CompactionEnvironment;
 import dev.varve.engine.lsm.compaction.CompactionFailure;
 import dev.varve.engine.lsm.compaction.CompactionScheduler;
@@ -43,6 +44,7 @@ final class LsmCompaction implements CompactionEnvironment {
   private final CompactionScheduler scheduler;
   private final BlobCollector collector;
   private final SpaceReclaimer reclaimer;
+  private volatile boolean squeezing;
   private final long targetFileBytes;
   private final Duration tombstoneAge;
   private final ReadLoad load = new ReadLoad(this::wake);
@@ -102,7 +104,23 @@ final class LsmCompaction implements CompactionEnvironment {
     scheduler.compact(range.from(), range.to(), listener);
     // What it dropped was perhaps the greater part of blob files whose values it had passed by
     // then.
-    scheduler.rewrite(collector.search(true), listener);
+    scheduler.rewrite(collector.search(true, space()), listener);
+  }
+
+  /// As [dev.varve.engine.Engine#squeeze]. A round moves only the values that the free space takes.
+  void squeeze(ProgressListener listener) throws IOException {
+    squeezing = true;
+    try {
+      for (long before = Long.MAX_VALUE, dead; (dead = deadBlobBytes()) < before; before = dead) {
+        scheduler.rewrite(collector.search(true, space()), listener);
+      }
+    } finally {
+      squeezing = false;
+    }
+  }
+
+  private long deadBlobBytes() {
+    return state.now().files().version().blobs().stream().mapToLong(BlobPolicy::deadBytes).sum();
   }
 
   /// Has what runs end soon and begins nothing any more. It does not wait.
@@ -207,6 +225,11 @@ final class LsmCompaction implements CompactionEnvironment {
   @Override
   public boolean isDiskShort() {
     return context.services().isDiskShort();
+  }
+
+  @Override
+  public BlobPolicy.Space space() {
+    return squeezing ? BlobPolicy.Space.NONE : CompactionEnvironment.super.space();
   }
 
   @Override

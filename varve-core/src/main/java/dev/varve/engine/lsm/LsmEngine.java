@@ -468,6 +468,11 @@ public final class LsmEngine implements Engine {
   }
 
   @Override
+  public void squeeze(ProgressListener listener) throws IOException {
+    compaction.squeeze(listener);
+  }
+
+  @Override
   public void published() {
     files.published();
   }

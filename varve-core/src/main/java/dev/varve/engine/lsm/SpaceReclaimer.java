@@ -73,7 +73,7 @@ final class SpaceReclaimer {
         (double) tombstones / Math.max(1, counts.entries())
             + (double) (bytes - LsmFigures.liveFileBytes(version)) / Math.max(1, bytes);
     return ranges > 0
-        || !BlobPolicy.due(version, true).isEmpty()
+        || !BlobPolicy.due(version, BlobPolicy.Space.SHORT).isEmpty()
         || share > (any ? 0 : GARBAGE_SHARE);
   }
 

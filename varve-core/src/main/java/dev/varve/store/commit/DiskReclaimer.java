@@ -165,6 +165,11 @@ final class DiskReclaimer {
         futile = files.used() < least ? 0 : futile + 1;
         least = Math.min(least, files.used());
       }
+      if (thorough && budget.available() < budget.reserve() / 8) {
+        for (KeyspaceState keyspace : store.keyspaceTable().all()) {
+          attempt(() -> keyspace.engine().squeeze(_ -> mayGoOn()));
+        }
+      }
     } finally {
       long now = store.clock().nanos();
       long next = now + Math.max(DELAY.toNanos(), PAUSE_FACTOR * (now - begun));

@@ -165,18 +165,24 @@ public final class HeapBatch implements AutoCloseable {
   /// @throws NoSpaceException when the device is full; the batch is void, another may be tried
   /// @throws IOException when the device refuses to write; the heap takes no batch any more
   public void defragment() throws IOException {
+    defragment(heap.options().targetFill());
+  }
+
+  /// As [#defragment()], toward another share of the file than that of the options.
+  ///
+  /// @throws IOException if an I/O error occurs
+  public void defragment(double targetFill) throws IOException {
     require(stage == Stage.OPEN);
     stage = Stage.DEFRAGMENTED;
     var _ =
         during(
             () -> {
-              moveObjects();
+              moveObjects(targetFill);
               return true;
             });
   }
 
-  private void moveObjects() throws IOException {
-    double target = heap.options().targetFill();
+  private void moveObjects(double target) throws IOException {
     if (!objects.isFragmented(target, bytesStored)) {
       return;
     }

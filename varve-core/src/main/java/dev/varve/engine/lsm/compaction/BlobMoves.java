@@ -29,7 +29,7 @@ final class BlobMoves implements AutoCloseable {
     this.due =
         BlobPolicy.fitting(
             plan.version(),
-            BlobPolicy.moved(plan.version(), plan.options(), plan.environment().isDiskShort()),
+            BlobPolicy.moved(plan.version(), plan.options(), plan.environment().space()),
             plan.environment().freeDiskBytes() / 3);
     this.outputs =
         new BlobOutputs(

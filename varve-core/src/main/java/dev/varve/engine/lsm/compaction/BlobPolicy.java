@@ -16,11 +16,19 @@ import java.util.stream.Collectors;
 /// @source BlobDB of RocksDB, whose collection rides on compaction too, with a threshold for files
 ///   that are worth a compaction of their own; here what that may cost is bounded by what it frees
 public final class BlobPolicy {
-  /** A file of whose records more than this share is dead is due. */
-  private static final int DEAD_PERCENT_MAX = 50;
+  /// How much space is left, which decides the share of garbage that makes a file due.
+  public enum Space {
+    AMPLE(50),
+    SHORT(10),
+    /// Writes are rejected unless garbage is collected.
+    NONE(1);
 
-  /** The same while disk space is short, when more copying is worth less garbage. */
-  private static final int SHORT_DEAD_PERCENT_MAX = 10;
+    private final int deadPercentMax;
+
+    Space(int deadPercentMax) {
+      this.deadPercentMax = deadPercentMax;
+    }
+  }
 
   /** Files are joined once this many fall into one size tier; tiers differ by the same factor. */
   private static final int SMALL_FILES_MAX = 16;
@@ -33,9 +41,9 @@ public final class BlobPolicy {
   /// Returns the files whose values a compaction moves when it meets them: those that are due, and
   /// small ones once there are many. Small files never start a compaction, which could split them
   /// further.
-  static Set<Long> moved(Version version, CompactionOptions options, boolean shortOfSpace) {
+  static Set<Long> moved(Version version, CompactionOptions options, Space space) {
     long smallBytes = options.targetFileBytes() / SMALL_SHARE;
-    Set<Long> moved = due(version, shortOfSpace);
+    Set<Long> moved = due(version, space);
     version.blobs().stream()
         .filter(blob -> blob.fileBytes() < smallBytes)
         .collect(Collectors.partitioningBy(blob -> blob.fileBytes() < smallBytes / SMALL_FILES_MAX))
@@ -69,23 +77,22 @@ public final class BlobPolicy {
     return blob.fileBytes() - BlobInfo.OVERHEAD_BYTES - blob.liveBytes();
   }
 
-  private static boolean isDue(BlobFile blob, boolean shortOfSpace) {
+  private static boolean isDue(BlobFile blob, Space space) {
     long records = blob.fileBytes() - BlobInfo.OVERHEAD_BYTES;
-    return 100.0 * deadBytes(blob)
-        > (double) (shortOfSpace ? SHORT_DEAD_PERCENT_MAX : DEAD_PERCENT_MAX) * records;
+    return 100.0 * deadBytes(blob) > (double) space.deadPercentMax * records;
   }
 
   /// The numbers of the files that are due: what a merge meets of their values it moves to a new
   /// file.
   public static Set<Long> due(Version version) {
-    return due(version, false);
+    return due(version, Space.AMPLE);
   }
 
   /// As [#due(Version)], with a lower threshold if disk space is short.
-  public static Set<Long> due(Version version, boolean shortOfSpace) {
+  public static Set<Long> due(Version version, Space space) {
     Set<Long> due = new HashSet<>();
     for (BlobFile blob : version.blobs()) {
-      if (isDue(blob, shortOfSpace)) {
+      if (isDue(blob, space)) {
         due.add(blob.number());
       }
     }

@@ -85,6 +85,11 @@ public interface CompactionEnvironment {
     return false;
   }
 
+  /// Returns the space by which blob files are due.
+  default BlobPolicy.Space space() {
+    return isDiskShort() ? BlobPolicy.Space.SHORT : BlobPolicy.Space.AMPLE;
+  }
+
   /// Returns by how much the store's files can still grow.
   default long freeDiskBytes() {
     return Long.MAX_VALUE;
