@@ -22,5 +22,6 @@ public enum Category {
   DANGEROUS,
   CONNECTION,
   TRANSACTION,
-  SCRIPTING
+  SCRIPTING,
+  JSON
 }

@@ -61,7 +61,8 @@ public enum Setting {
   LATENCY_MONITOR_THRESHOLD(Kind.NATURAL, "0"),
   STREAM_NODE_MAX_ENTRIES(Kind.COUNT, "100");
 
-  /// The classes of keyspace events that `A` stands for. Varve has no modules, whose class is `d`.
+  /// The classes of keyspace events that `A` stands for. JSON commands have the class of modules,
+  /// `d`.
   public static final String COMMON_EVENTS = "g$lshzxetd";
 
   private static final String ALL_EVENTS = COMMON_EVENTS + "nKEm";

@@ -1,5 +1,7 @@
 package dev.varve.server.datatype;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.server.tuning.Shortcut;
 import dev.varve.server.tuning.Threshold;
 import java.util.Arrays;
@@ -59,7 +61,9 @@ record Blocks(int length, int covered, boolean split) {
   }
 
   /// Writes a value over `reused` blocks, and returns its body.
-  static byte[] write(Entry entry, byte[] value, int reused) {
+  ///
+  /// @param old the value in those blocks if it is known, so that equal blocks are not written
+  static byte[] write(Entry entry, byte[] value, int reused, byte @Nullable [] old) {
     Parts parts = entry.parts();
     entry.storage().upgradeToLatest();
     if (reused == 0) {
@@ -67,7 +71,11 @@ record Blocks(int length, int covered, boolean split) {
     }
     for (int from = 0; from < value.length; from += BYTES) {
       int to = Math.min(from + BYTES, value.length);
-      parts.put(from / BYTES, SUFFIX, Arrays.copyOfRange(value, from, to));
+      if (old == null
+          || from / BYTES >= reused
+          || !Arrays.equals(value, from, to, old, from, Math.min(from + BYTES, old.length))) {
+        parts.put(from / BYTES, SUFFIX, Arrays.copyOfRange(value, from, to));
+      }
     }
     for (int index = count(value.length); index < reused; index++) {
       delete(parts, index);
@@ -78,6 +86,19 @@ record Blocks(int length, int covered, boolean split) {
   /// Returns a block, or null if chunks hold its range.
   byte @Nullable [] get(Parts parts, int index) {
     return index < count(covered) ? parts.get(index, SUFFIX) : null;
+  }
+
+  /// Returns a range of a value that has no chunks.
+  byte[] read(Parts parts, int from, int count) {
+    byte[] bytes = new byte[count];
+    for (int done = 0; done < count; ) {
+      int at = from + done;
+      byte[] block = requireNonNull(get(parts, at / BYTES), "missing block");
+      int size = Math.min(count - done, block.length - at % BYTES);
+      System.arraycopy(block, at % BYTES, bytes, done, size);
+      done += size;
+    }
+    return bytes;
   }
 
   static void delete(Parts parts, int index) {

@@ -62,7 +62,7 @@ public final class Entry {
   /// Returns the stored bytes before compression. Reads the whole value, unless it is in blocks.
   public long storedBytes() {
     long[] total = {(long) storedKey.length + record.length};
-    if (type == Type.STRING && !isInline() && !Blocks.of(this).split()) {
+    if ((type == Type.STRING || type == Type.JSON) && !isInline() && !Blocks.of(this).split()) {
       return total[0] + Blocks.of(this).storedBytes();
     }
     parts.forEach((partKey, value) -> total[0] += (long) partKey.length + value.length);
@@ -74,10 +74,15 @@ public final class Entry {
     type = Type.NONE;
     expiresAt = 0;
     fields = Header.FieldTimes.NONE;
+    dropParts();
+    return this;
+  }
+
+  /// Forgets the parts, so that the next save discards them.
+  void dropParts() {
     if (!isInline()) {
       parts = new Parts(db.storage(), 0, 0);
     }
-    return this;
   }
 
   /// Replaces a value of any type with a string that expires at `time`, or never for 0.
@@ -87,7 +92,7 @@ public final class Entry {
       reset();
     }
     expiresAt = time;
-    save(Type.STRING, reused == 0 ? value : Blocks.write(this, value, reused));
+    save(Type.STRING, reused == 0 ? value : Blocks.write(this, value, reused, null));
   }
 
   /// Sets the expiry time of an existing key, or deletes the key if that time has come.
@@ -288,7 +293,7 @@ public final class Entry {
     type = newType;
     // This also converts a long string that an earlier release stored in its record.
     boolean moves = type == Type.STRING && isInline() && Blocks.suit(db.storage(), body.length);
-    byte[] saved = moves ? Blocks.write(this, body, 0) : body;
+    byte[] saved = moves ? Blocks.write(this, body, 0, null) : body;
     Header header = new Header(type, expiresAt, fields, parts.id(), parts.lastNumber());
     byte[] updated = header.encode(saved);
     // Changing an element of a large value often leaves the record as it is.
@@ -317,9 +322,10 @@ public final class Entry {
     Header header = replacement.length == 0 ? Header.ABSENT : Header.of(replacement);
     if (header.type() == Type.ZSET && replacement[header.length()] == SortedTree.JOURNAL_TAG) {
       db.storage().upgrade();
-    } else if (header.type() == Type.STRING
-        && header.id() != 0
-        && Blocks.isBody(replacement.length - header.length())) {
+    } else if (header.type() == Type.JSON
+        || (header.type() == Type.STRING
+            && header.id() != 0
+            && Blocks.isBody(replacement.length - header.length()))) {
       db.storage().upgradeToLatest();
     }
     db.changed(key, stored, header);

@@ -13,6 +13,7 @@ public enum EventClass {
   EXPIRED('x'),
   EVICTED('e'),
   STREAM('t'),
+  MODULE('d'),
   NEW('n'),
   KEY_MISS('m');
 

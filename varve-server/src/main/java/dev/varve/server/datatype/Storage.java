@@ -26,7 +26,7 @@ final class Storage {
   /// with their first use.
   private static final long SECOND_VERSION = 2;
 
-  /// Adds strings in blocks. Data gets it with their first use.
+  /// Adds strings in blocks, and JSON documents. Data gets it with their first use.
   private static final long LATEST_VERSION = 3;
 
   private static final byte[] HEADER_KEY = {'h'};

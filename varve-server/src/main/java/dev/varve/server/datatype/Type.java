@@ -10,7 +10,8 @@ public enum Type {
   SET(3),
   ZSET(4),
   HASH(5),
-  STREAM(6);
+  STREAM(6),
+  JSON(7);
 
   private static final Type[] BY_CODE = values();
 
@@ -26,6 +27,6 @@ public enum Type {
 
   /// Returns the name that `TYPE` reports.
   public String label() {
-    return name().toLowerCase(Locale.ROOT);
+    return this == JSON ? "ReJSON-RL" : name().toLowerCase(Locale.ROOT);
   }
 }

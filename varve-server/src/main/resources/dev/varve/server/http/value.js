@@ -56,6 +56,19 @@ function heading(key, facts, actions) {
 
 const confirmDeletion = (name, action) => ask(`Delete ${shorten(name, 80)}?`, [note("This cannot be undone.")], "Delete", action);
 
+async function documentBody(db, key, act) {
+  const length = Number((await run(db, ["JSON.DEBUG", "MEMORY", key]))[0].integer);
+  const [value] = length > PIECE_BYTES ? [] : await run(db, ["JSON.GET", key]);
+  if (typeof value !== "string") return { size: bytes(length), body: note("The document is too large to show. Read its parts with JSON.GET.") };
+  return {
+    size: bytes(length),
+    action: act("Edit", () => askFor("Edit the document", ["Value"], [value], async ([changed]) => {
+      if (!(await run(db, ["JSON.SET", key, "$", changed, "XX"]))[0]) throw new Error("The key no longer exists.");
+    })),
+    body: contents(value, 1600),
+  };
+}
+
 async function stringBody(db, key, act) {
   const [size, start] = await run(db, ["STRLEN", key], ["GETRANGE", key, 0, PIECE_BYTES - 1]);
   const length = Number(size.integer);
@@ -117,7 +130,7 @@ export async function showKey(db, key, changed) {
     fill(host, empty("The key no longer exists"));
     return;
   }
-  const { size, action, body } = await (name === "string" ? stringBody(db, key, act) : collectionBody(db, key, COLLECTIONS[name], act));
+  const { size, action, body } = await (COLLECTIONS[name] ? collectionBody(db, key, COLLECTIONS[name], act) : (name === "string" ? stringBody : documentBody)(db, key, act));
   if (own !== generation) return;
   const hadFocus = host.contains(document.activeElement);
   const rename = ([to]) => to === key || run(db, ["RENAMENX", key, to]).then(([moved]) => {

@@ -77,6 +77,7 @@ class CommandReferenceTest {
       case GEO -> "Geo";
       case HYPERLOGLOG -> "HyperLogLog";
       case STREAM -> "Streams";
+      case JSON -> "JSON";
       case PUBSUB -> "Pub/sub";
       case CONNECTION -> "Connections";
       case TRANSACTION -> "Transactions";

@@ -200,8 +200,8 @@ final class FollowingTest {
       accept();
       snapshot("");
       awaitApplied(client);
-      stream("MULTI", "SET a 1", "JSON.SET j . 1", "EXEC", "SET b 1");
-      awaitInfo(client, "master_link_error:the source sent the command 'JSON.SET'");
+      stream("MULTI", "SET a 1", "BF.ADD j 1", "EXEC", "SET b 1");
+      awaitInfo(client, "master_link_error:the source sent the command 'BF.ADD'");
       client.expect("DBSIZE", "0");
       client.expectPart("SET b 1", "-READONLY");
     }

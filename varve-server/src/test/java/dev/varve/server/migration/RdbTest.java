@@ -109,7 +109,7 @@ final class RdbTest {
       delimiter = '|',
       quoteCharacter = '"',
       value = {
-        "07 016b 81 45e25238df912c03 00|key 'k': the value has the type 'ReJSON-RL' of a Redis"
+        "07 016b 81 3016e5a289bef804 00|key 'k': the value has the type 'MBbloom--' of a Redis"
             + " module",
         "fe 10 00 016b 0176|key 'k': it is in database 16",
         "00 0161 0176|key 'a': it occurs twice",

@@ -27,6 +27,8 @@ public final class DataCommands {
     StreamCommands.register(new Family(all, "@stream"));
     StreamGroupCommands.register(new Family(all, "@stream"));
     StreamInfoCommands.register(new Family(all, "@stream"));
+    JsonReads.register(new Family(all, "@json"));
+    JsonWrites.register(new Family(all, "@json"));
     ObjectCommands.register(new Family(all, ""));
     Sort.register(new Family(all, "@set @sortedset @list @dangerous"));
     return List.copyOf(all);

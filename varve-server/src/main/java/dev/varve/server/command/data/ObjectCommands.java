@@ -109,6 +109,7 @@ final class ObjectCommands {
       case LIST -> entry.isInline() ? "listpack" : "quicklist";
       case HASH, SET -> entry.isInline() ? "listpack" : "hashtable";
       case ZSET -> entry.isInline() ? "listpack" : "skiplist";
+      case JSON -> "raw";
       case STREAM -> "stream";
       case STRING, NONE -> {
         StringValue string = new StringValue(entry);

@@ -66,7 +66,7 @@ final class ScanPage {
                 cursor,
                 page.count,
                 (key, type) -> {
-                  if ((page.type == null || page.type.equals(type.label()))
+                  if ((page.type == null || page.type.equalsIgnoreCase(type.label()))
                       && matches(page.pattern, key)) {
                     page.add(key);
                   }

@@ -4,10 +4,12 @@ import static dev.varve.server.command.dump.DumpReader.check;
 
 import dev.varve.server.command.Numbers;
 import dev.varve.server.datatype.Entry;
+import dev.varve.server.datatype.JsonValue;
 import dev.varve.server.datatype.ListValue;
 import dev.varve.server.datatype.Members;
 import dev.varve.server.datatype.SortedSetValue;
 import dev.varve.server.datatype.StringValue;
+import dev.varve.server.json.Node;
 import dev.varve.server.reply.CommandException;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,14 +80,21 @@ final class ValueReader {
       case Codes.PACKED_ZSET -> packedSortedSet(in::listpack);
       case Codes.STREAM_5_0, Codes.STREAM_7_0, Codes.STREAM, Codes.STREAM_8_6, Codes.STREAM_8_8 ->
           new StreamReader(in, pieces, code).read();
-      case Codes.EARLY_MODULE, Codes.MODULE ->
-          throw CommandException.error(
-              "the value has the type '"
-                  + moduleName(in.number())
-                  + "' of a Redis module, which Varve cannot load");
+      case Codes.EARLY_MODULE, Codes.MODULE -> module(code, in.number());
       default ->
           throw CommandException.error(DumpReader.MALFORMED + ": unsupported RDB type " + code);
     }
+  }
+
+  private void module(int code, long id) {
+    if (code != Codes.MODULE || !JsonModule.hasId(id)) {
+      throw CommandException.error(
+          "the value has the type '"
+              + moduleName(id)
+              + "' of a Redis module, which Varve cannot load");
+    }
+    Node document = new JsonModule(in).read(id);
+    pieces.add(document.length(), entry -> new JsonValue(entry).set(document));
   }
 
   private void string() {

@@ -4,6 +4,7 @@ import dev.varve.server.command.Numbers;
 import dev.varve.server.datatype.ConsumerGroup;
 import dev.varve.server.datatype.ConsumerGroup.Pending;
 import dev.varve.server.datatype.Entry;
+import dev.varve.server.datatype.JsonValue;
 import dev.varve.server.datatype.ListValue;
 import dev.varve.server.datatype.Members;
 import dev.varve.server.datatype.SortedSetValue;
@@ -18,6 +19,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,7 @@ final class ValueWriter {
       case LIST -> Codes.LIST;
       case SET -> Codes.SET;
       case ZSET -> Codes.ZSET;
+      case JSON -> Codes.MODULE;
       case STREAM -> Codes.STREAM;
       case HASH -> hasExpiringFields(entry) ? Codes.VALKEY_EXPIRING_HASH : Codes.HASH;
     };
@@ -108,17 +111,27 @@ final class ValueWriter {
       case SET -> members(Members.set(entry), false, false);
       case HASH -> members(Members.hash(entry), true, hasExpiringFields(entry));
       case ZSET -> sortedSet(new SortedSetValue(entry));
+      case JSON -> json(new JsonValue(entry));
       case STREAM -> stream(new StreamValue(entry));
     }
   }
 
+  private void json(JsonValue value) {
+    JsonModule.begin(out);
+    next(List.of(() -> bytes(value.length(), value::read), () -> out.number(JsonModule.END)));
+  }
+
   private void string(StringValue value) {
+    bytes(value.length(), value::read);
+  }
+
+  private void bytes(int length, BiFunction<Integer, Integer, byte[]> reader) {
     int[] at = {0};
-    out.number(value.length());
+    out.number(length);
     repeat(
-        () -> at[0] < value.length(),
+        () -> at[0] < length,
         () -> {
-          out.raw(value.read(at[0], Math.min(Pieces.BYTES, value.length() - at[0])));
+          out.raw(reader.apply(at[0], Math.min(Pieces.BYTES, length - at[0])));
           at[0] += Pieces.BYTES;
         });
   }
