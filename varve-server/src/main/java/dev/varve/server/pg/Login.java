@@ -11,6 +11,7 @@ import dev.varve.server.config.ServerConfig;
 import dev.varve.server.session.ExternalSession;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.ScramVerifier;
+import dev.varve.sql.setting.LoginOptions;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -21,16 +22,12 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The parameters of a startup message, and the authentication that follows it.
 final class Login {
   private static final int VERSION = 3;
   private static final int MINOR_MAX = 2;
-  private static final Pattern OPTION =
-      Pattern.compile("(?:-c ?|--)([^= ]+)=((?:\\\\.|[^\\\\ ])*+) *");
 
   private final MessageReader in;
   private final MessageWriter out;
@@ -152,7 +149,7 @@ final class Login {
                     SqlState.FEATURE_NOT_SUPPORTED, "replication connections are not supported");
               }
             }
-            case "options" -> applyOptions(value.strip(), settings);
+            case "options" -> LoginOptions.apply(value, settings);
             case "TimeZone", "timezone" -> offerZone(value, settings);
             default -> settings.start(name, value);
           }
@@ -164,17 +161,6 @@ final class Login {
   private static void offerZone(String name, Settings settings) {
     if (Zone.ofSetting(name) != null) {
       settings.offerZone(name);
-    }
-  }
-
-  private static void applyOptions(String options, Settings settings) {
-    Matcher option = OPTION.matcher(options);
-    for (int at = 0; at < options.length(); at = option.end()) {
-      if (!option.region(at, options.length()).lookingAt()) {
-        throw new SqlException(SqlState.SYNTAX_ERROR, "options must have the form -c name=value");
-      }
-      settings.start(
-          option.group(1).replace('-', '_'), option.group(2).replaceAll("\\\\(.)", "$1"));
     }
   }
 }

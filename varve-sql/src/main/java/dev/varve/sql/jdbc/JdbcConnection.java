@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class JdbcConnection extends Unwrappable implements Connection {
   final Database database;
   final Session session;
+  final Aborts aborts;
   final String url;
   final Product product;
 
@@ -78,6 +79,7 @@ final class JdbcConnection extends Unwrappable implements Connection {
     this.url = url;
     this.onClose = onClose;
     session = database.session();
+    aborts = new Aborts(session);
   }
 
   @Override
@@ -116,14 +118,14 @@ final class JdbcConnection extends Unwrappable implements Connection {
   List<Command> parse(String text) throws SQLException {
     String sql = nativeSQL(text);
     if (Splitter.isSingle(sql)) {
-      return List.of(Errors.call(() -> session.prepare(sql)));
+      return List.of(aborts.call(() -> session.prepare(sql)));
     }
     List<Command> commands = new ArrayList<>(1);
     for (Splitter script = new Splitter(sql); script.hasNext(); ) {
       String next = script.next();
       // A single statement keeps its comments, so that an error's position refers to the text.
       String statement = commands.isEmpty() && !script.hasNext() ? sql : next;
-      commands.add(Errors.call(() -> session.prepare(statement)));
+      commands.add(aborts.call(() -> session.prepare(statement)));
     }
     return commands;
   }
@@ -137,6 +139,7 @@ final class JdbcConnection extends Unwrappable implements Connection {
   List<List<@Nullable Object>> query(String sql, @Nullable Object... parameters)
       throws SQLException {
     open();
+    Errors.run(aborts::requireUsable);
     try (SqlResult result = session.execute(sql, parameters)) {
       return result.toList();
     } catch (RuntimeException e) {
@@ -210,6 +213,9 @@ final class JdbcConnection extends Unwrappable implements Connection {
   @Override
   public void setAutoCommit(boolean value) throws SQLException {
     open();
+    if (value != session.autoCommit()) {
+      Errors.run(aborts::beforeCommit);
+    }
     Errors.run(() -> session.autoCommit(value));
   }
 
@@ -220,12 +226,15 @@ final class JdbcConnection extends Unwrappable implements Connection {
 
   @Override
   public void commit() throws SQLException {
-    Errors.run(transactional()::commit);
+    Session open = transactional();
+    Errors.run(aborts::beforeCommit);
+    Errors.run(open::commit);
   }
 
   @Override
   public void rollback() throws SQLException {
     Errors.run(transactional()::rollback);
+    aborts.recovered();
   }
 
   @Override
@@ -233,6 +242,7 @@ final class JdbcConnection extends Unwrappable implements Connection {
     open();
     String key = key(savepoint);
     Errors.run(() -> session.rollbackTo(key));
+    aborts.recovered();
   }
 
   @Override
@@ -243,7 +253,7 @@ final class JdbcConnection extends Unwrappable implements Connection {
   @Override
   public Savepoint setSavepoint(@Nullable String name) throws SQLException {
     String key = name != null ? name : "unnamed " + ++savepoints;
-    Errors.run(() -> session.savepoint(key));
+    aborts.run(() -> session.savepoint(key));
     return new JdbcSavepoint(savepoints, name, key);
   }
 
@@ -251,7 +261,7 @@ final class JdbcConnection extends Unwrappable implements Connection {
   public void releaseSavepoint(Savepoint savepoint) throws SQLException {
     open();
     String key = key(savepoint);
-    Errors.run(() -> session.release(key));
+    aborts.run(() -> session.release(key));
   }
 
   @Override
@@ -343,6 +353,7 @@ final class JdbcConnection extends Unwrappable implements Connection {
   @Override
   public void setSchema(@Nullable String schema) throws SQLException {
     Session open = open();
+    Errors.run(aborts::requireUsable);
     Errors.call(
             () ->
                 open.execute(

@@ -165,7 +165,7 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
   }
 
   private Optional<Prepared> describe(Command command) throws SQLException {
-    return Errors.call(() -> Optional.ofNullable(session.describe(command)));
+    return aborts.call(() -> Optional.ofNullable(session.describe(command)));
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.Point;
+import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.io.InputStream;
@@ -75,7 +76,9 @@ final class JdbcResultSet extends LabelledResultSet {
       }
       return ahead != null;
     } catch (RuntimeException e) {
-      throw Errors.of(e);
+      // Reading a result that a rollback has closed is no failure of a statement.
+      boolean gone = e instanceof SqlException sql && sql.state() == SqlState.INVALID_CURSOR_STATE;
+      throw gone ? Errors.of(e) : statement.aborts.failed(e);
     }
   }
 

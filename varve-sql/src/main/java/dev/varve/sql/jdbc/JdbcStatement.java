@@ -36,6 +36,7 @@ class JdbcStatement extends StatementSettings {
 
   final JdbcConnection connection;
   final Session session;
+  final Aborts aborts;
 
   private final List<String> batch = new ArrayList<>();
   private final Deque<SqlResult> pending = new ArrayDeque<>(1);
@@ -50,6 +51,7 @@ class JdbcStatement extends StatementSettings {
     super(scrolls);
     this.connection = connection;
     session = connection.session;
+    aborts = connection.aborts;
   }
 
   @Override
@@ -95,7 +97,7 @@ class JdbcStatement extends StatementSettings {
   private SqlResult buffered(SqlResult rows) throws SQLException {
     long limit = maxRows == 0 ? Long.MAX_VALUE : maxRows;
     SqlResult buffer =
-        Errors.call(() -> ScrollableResult.copy(session, connection.database.store(), rows, limit));
+        aborts.call(() -> ScrollableResult.copy(session, connection.database.store(), rows, limit));
     connection.buffers.add(buffer);
     return buffer;
   }
@@ -143,10 +145,12 @@ class JdbcStatement extends StatementSettings {
   final void run(Command command, Object[] values, @Nullable GeneratedKeys keys)
       throws SQLException {
     try {
-      pending.add(session.execute(command, values, cancellation, collect(command, keys)));
+      Command admitted = aborts.admit(command);
+      pending.add(session.execute(admitted, values, cancellation, collect(admitted, keys)));
+      aborts.recovered();
     } catch (RuntimeException e) {
       discard();
-      throw Errors.of(e);
+      throw aborts.failed(e);
     } finally {
       collectWarnings();
     }
@@ -175,7 +179,7 @@ class JdbcStatement extends StatementSettings {
       discard();
       throw e;
     } finally {
-      session.endImplicit(false);
+      aborts.endImplicit();
     }
   }
 
@@ -206,13 +210,15 @@ class JdbcStatement extends StatementSettings {
   final long[] runBatch(Consumer<LongConsumer> body) throws SQLException {
     LongStream.Builder counts = LongStream.builder();
     try {
+      aborts.requireUsable();
       body.accept(counts);
       return counts.build().toArray();
     } catch (RuntimeException e) {
       generated = null;
-      SQLException cause = Errors.of(e);
+      SQLException cause = aborts.failed(e);
       long[] done = counts.build().toArray();
-      boolean kept = session.inTransaction() && !cause.getSQLState().startsWith("40");
+      boolean kept =
+          session.inTransaction() && !aborts.isAborted() && !cause.getSQLState().startsWith("40");
       String message =
           "the batch "
               + (kept ? "stopped" : "was rolled back")
@@ -248,21 +254,22 @@ class JdbcStatement extends StatementSettings {
       throws SQLException {
     String sql = translate(text);
     start();
-    if (Splitter.isSingle(sql) || Errors.call(() -> checkAll(sql, check)) == 1) {
-      run(Errors.call(() -> check.apply(session.prepare(sql))), NO_VALUES, keys);
+    if (Splitter.isSingle(sql) || aborts.call(() -> checkAll(sql, check)) == 1) {
+      Command command = aborts.call(() -> session.prepare(sql));
+      run(Errors.call(() -> check.apply(command)), NO_VALUES, keys);
       return;
     }
     try {
       for (Splitter script = new Splitter(sql); script.hasNext(); ) {
         Errors.run(session::beginImplicit);
-        run(Errors.call(() -> session.prepare(script.next())), NO_VALUES, keys);
+        run(aborts.call(() -> session.prepare(script.next())), NO_VALUES, keys);
       }
       Errors.run(() -> session.endImplicit(true));
     } catch (SQLException e) {
       discard();
       throw e;
     } finally {
-      session.endImplicit(false);
+      aborts.endImplicit();
     }
   }
 
@@ -326,7 +333,7 @@ class JdbcStatement extends StatementSettings {
   public ResultSet executeQuery(String sql) throws SQLException {
     requireText();
     return query(
-        escapes ? connection.parse(sql) : List.of(Errors.call(() -> session.prepare(sql))),
+        escapes ? connection.parse(sql) : List.of(aborts.call(() -> session.prepare(sql))),
         NO_VALUES);
   }
 

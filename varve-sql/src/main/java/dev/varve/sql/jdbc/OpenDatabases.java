@@ -37,7 +37,7 @@ final class OpenDatabases {
   private static final String KEY_FILE = "key-file";
   private static final String KEY_PROVIDER = "key-provider";
   private static final String MEMORY = "mem:";
-  static final List<String> OPTIONS =
+  private static final List<String> OPTIONS =
       Stream.concat(
               StoreOptions.names().stream(), Stream.of(KEEP_OPEN, KEY_FILE, KEY_PROVIDER, PRODUCT))
           .toList();
@@ -60,7 +60,8 @@ final class OpenDatabases {
     try {
       Product written = product(url);
       String[] parts = url.substring(written.prefix.length()).split("[?;]", 2);
-      Map<String, String> options = options(parts.length > 1 ? parts[1] : "", properties);
+      SessionOptions own = new SessionOptions(properties);
+      Map<String, String> options = options(parts.length > 1 ? parts[1] : "", properties, own);
       Product product = product(written, options.remove(PRODUCT));
       // Some tools look for the product in the URL.
       String reported = product.prefix + url.substring(written.prefix.length());
@@ -79,9 +80,15 @@ final class OpenDatabases {
       Shared shared =
           OPEN.computeIfAbsent(
               location, _ -> new Shared(Database.owning(open(location, options, keys))));
-      Connection connection =
+      JdbcConnection connection =
           new JdbcConnection(shared.database, reported, product, () -> release(location, shared));
       shared.connections++;
+      try {
+        own.applyTo(connection);
+      } catch (RuntimeException e) {
+        connection.close();
+        throw e;
+      }
       if (keepOpen instanceof Boolean keep) {
         shared.keepOpen = keep;
       }
@@ -129,8 +136,13 @@ final class OpenDatabases {
     }
   }
 
+  static List<String> optionNames() {
+    return Stream.concat(OPTIONS.stream(), SessionOptions.NAMES.stream()).toList();
+  }
+
   /// Unknown properties are ignored, because pools and tools pass their own.
-  private static Map<String, String> options(String query, Properties properties) {
+  private static Map<String, String> options(
+      String query, Properties properties, SessionOptions own) {
     Map<String, String> options = new LinkedHashMap<>();
     OPTIONS.stream()
         .filter(properties::containsKey)
@@ -139,11 +151,11 @@ final class OpenDatabases {
       String[] pair = option.split("=", 2);
       if (pair.length == 2 && OPTIONS.contains(pair[0])) {
         options.put(pair[0], pair[1]);
-      } else if (!option.isEmpty()) {
+      } else if (!option.isEmpty() && !own.take(pair[0], pair.length == 2 ? pair[1] : null)) {
         throw new UsageException(
             "expected option=value, found "
                 + Names.quote(pair[0])
-                + Names.suggest(pair[0], OPTIONS));
+                + Names.suggest(pair[0], optionNames()));
       }
     }
     return options;

@@ -48,7 +48,7 @@ public final class VarveDriver implements Driver {
 
   @Override
   public DriverPropertyInfo[] getPropertyInfo(String url, @Nullable Properties properties) {
-    return OpenDatabases.OPTIONS.stream()
+    return OpenDatabases.optionNames().stream()
         .map(
             name ->
                 new DriverPropertyInfo(

@@ -7,7 +7,15 @@ import java.util.concurrent.TimeUnit;
 ///
 /// @threads [#cancel] from any thread
 public final class Cancellation {
+  /// How long an execution may run on a thread that was interrupted before it began. Clean-up code
+  /// runs short statements on such threads.
+  private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private volatile boolean cancelled;
+  private volatile boolean interrupted;
+  private boolean entered;
+  private boolean hasGrace;
+  private long graceStart;
   private final long timeoutNanos;
   boolean ignoresCancel;
   private boolean countsWaits;
@@ -40,6 +48,26 @@ public final class Cancellation {
   /// Returns the `System.nanoTime` from which the timeout counts if the execution resumes now.
   long start() {
     return countsWaits ? began : System.nanoTime() - spentNanos;
+  }
+
+  /// Notes the thread that starts or resumes the execution.
+  void enter(Thread thread) {
+    if (!entered) {
+      entered = true;
+      hasGrace = thread.isInterrupted();
+      graceStart = hasGrace ? System.nanoTime() : 0;
+    }
+  }
+
+  /// Returns whether an interrupt of this thread ends the execution. That stays true if the thread
+  /// clears its status to wait for its helpers.
+  boolean isEndedBy(Thread thread) {
+    if (thread.isInterrupted()
+        && !ignoresCancel
+        && (!hasGrace || System.nanoTime() - graceStart >= GRACE_NANOS)) {
+      interrupted = true;
+    }
+    return interrupted;
   }
 
   boolean isCancelled() {

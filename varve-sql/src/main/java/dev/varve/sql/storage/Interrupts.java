@@ -29,6 +29,9 @@ public final class Interrupts implements LockOwner {
   private long limit;
   private long start;
 
+  /// The thread inside the current call. A statement's worker threads check it too.
+  private @Nullable Thread thread;
+
   private Caller caller = Caller.EMBEDDED;
   private @Nullable Identity identity;
 
@@ -85,6 +88,8 @@ public final class Interrupts implements LockOwner {
     working = true;
     activity.inCall(true);
     memoryWaitNanos = 0;
+    thread = Thread.currentThread();
+    execution.enter(thread);
     if (current != execution) {
       current = execution;
     }
@@ -104,6 +109,7 @@ public final class Interrupts implements LockOwner {
   public void exit() {
     activity.inCall(false);
     working = false;
+    thread = null;
     if (limit != 0) {
       current.spentNanos = System.nanoTime() - start;
       limit = 0;
@@ -252,6 +258,10 @@ public final class Interrupts implements LockOwner {
         throw new SqlException(reason.state(), reason.reason());
       }
       throw new SqlException(SqlState.QUERY_CANCELED, "the statement was cancelled");
+    }
+    Thread running = thread;
+    if (running != null && current.isEndedBy(running)) {
+      throw new SqlException(SqlState.QUERY_CANCELED, "the statement's thread was interrupted");
     }
     if (limit != 0 && System.nanoTime() - start >= limit) {
       throw new SqlException(

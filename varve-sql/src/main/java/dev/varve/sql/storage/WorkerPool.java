@@ -1,5 +1,6 @@
 package dev.varve.sql.storage;
 
+import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.WorkMeter;
 import java.util.BitSet;
 import java.util.Set;
@@ -142,10 +143,25 @@ public final class WorkerPool {
           wait();
         } catch (InterruptedException _) {
           interrupted = true;
+          reportInterrupt();
         }
       }
       if (interrupted) {
         Thread.currentThread().interrupt();
+      }
+    }
+
+    /// Shows the interrupt that a wait has cleared to the check, which then stops the helpers.
+    private void reportInterrupt() {
+      Thread.currentThread().interrupt();
+      try {
+        if (check != null) {
+          check.run();
+        }
+      } catch (SqlException _) {
+        // The helpers get the same error, and their steps report it.
+      } finally {
+        boolean _ = Thread.interrupted();
       }
     }
   }
