@@ -40,6 +40,7 @@ class ArchitectureTest {
           "storage.outbox",
           "storage.shard",
           "table",
+          "copy",
           "plan",
           "exec",
           "pgcatalog",

@@ -1,7 +1,7 @@
 package dev.varve.cli.sql;
 
 import dev.varve.server.sql.SqlCalls;
-import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Description;
 import dev.varve.sql.session.Session;
@@ -9,9 +9,9 @@ import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Lets the server's `COPY` run in an embedded session.
@@ -32,18 +32,13 @@ record LocalCalls(Session session) implements SqlCalls {
   }
 
   @Override
-  public void executeBatch(Command command, List<Object[]> rows, LongConsumer counts) {
-    session.executeBatch(command, rows, new Cancellation(0), null, counts);
+  public Entry relation(Name name) {
+    return session.schema().relation(name);
   }
 
   @Override
-  public List<Column> columnsOf(Name relation) {
-    return session.schema().relation(relation).definition().columns();
-  }
-
-  @Override
-  public void suspendChecks(boolean suspend) {
-    session.suspendChecks(suspend);
+  public Activity activity() {
+    return session.activity();
   }
 
   @Override

@@ -362,7 +362,9 @@ final class Backend {
         if (!last || !client.standsAlone(copy)) {
           client.beginImplicit();
         }
-        count = copy(copy);
+        long rowBytesMax = service.config().number(Setting.MAX_REQUEST);
+        Copy transfer = new Copy(client, out);
+        count = copy.in() ? transfer.load(command, in, input, rowBytesMax) : transfer.unload(copy);
       }
       case Statement.Commit commit when failed -> {
         Command rollback = client.prepare(commit.chain() ? "ROLLBACK AND CHAIN" : "ROLLBACK");
@@ -385,16 +387,6 @@ final class Backend {
       }
     }
     return Tags.counting(statement).apply(count);
-  }
-
-  private long copy(Statement.Copy copy) throws IOException {
-    long rowBytesMax = service.config().number(Setting.MAX_REQUEST);
-    input.checkWith(client::checkCancelled);
-    try {
-      return new Copy(client, in, out, rowBytesMax, session::charge).run(copy);
-    } finally {
-      input.checkWith(null);
-    }
   }
 
   private void parse() {

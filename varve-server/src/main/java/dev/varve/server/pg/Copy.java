@@ -4,89 +4,98 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.sql.SqlCalls;
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.copy.CopyInput;
+import dev.varve.sql.copy.CopyOptions;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.txn.CopyProgress;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
-import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
-/// Runs `COPY` as a query, or as batches of inserts, in the caller's transaction.
-record Copy(
-    SqlCalls client, MessageReader in, MessageWriter out, long rowBytesMax, LongConsumer memory) {
-  /// Returns the number of rows.
-  long run(Statement.Copy copy) throws IOException {
-    try {
-      return copy.in() ? load(copy) : unload(copy);
+/// Connects `COPY` to a client. Each method returns the number of rows.
+record Copy(SqlCalls client, MessageWriter out) {
+  /// Runs `COPY FROM`, and throws the error of the input's stream as it is.
+  static long load(SqlCalls client, Command command, CopyInput input) throws IOException {
+    try (SqlResult result = client.execute(command, new Object[] {input})) {
+      return result.updateCount();
     } catch (SqlException e) {
-      // Its position is in a generated statement.
-      throw e.reworded(e.reason());
+      input.throwIfBroken();
+      throw e;
     }
   }
 
-  private Command query(Statement.Copy copy) {
-    if (copy.query() != null) {
-      return client.prepare(copy.query().text());
+  /// Runs `COPY FROM` on the messages of a connection.
+  long load(Command command, MessageReader in, InterruptibleInput socket, long rowBytesMax)
+      throws IOException {
+    CopyInput.Client sender =
+        (binary, columns, check) -> {
+          respond('G', binary, columns);
+          out.flush();
+          socket.checkWith(check);
+          return new CopyData(in);
+        };
+    try {
+      return load(client, command, new CopyInput(sender, out.encoding, rowBytesMax));
+    } finally {
+      socket.checkWith(null);
     }
-    Name table = requireNonNull(copy.table());
-    String from = " FROM " + table.sql();
+  }
+
+  /// Runs `COPY TO` as a query.
+  long unload(Statement.Copy copy) throws IOException {
+    try {
+      Entry relation = copy.table() == null ? null : client.relation(copy.table());
+      Command query =
+          client.prepare(
+              relation == null ? requireNonNull(copy.query()).text() : select(copy, relation));
+      return unload(copy, query, new CopyProgress(false, relation == null ? 0 : relation.id()));
+    } catch (SqlException e) {
+      // Its position is in a generated statement.
+      throw e.reworded(e.reason());
+    } finally {
+      client.activity().copy(null);
+    }
+  }
+
+  private static String select(Statement.Copy copy, Entry relation) {
     List<String> names = copy.columns().stream().map(Name::text).toList();
-    if (Set.copyOf(names).size() < names.size() && copy.in()) {
-      throw new SqlException(SqlState.DUPLICATE_COLUMN, "COPY lists a column twice");
-    }
     if (names.isEmpty()) {
       names =
-          client.columnsOf(table).stream()
+          relation.definition().columns().stream()
               .filter(column -> column.generatedSql() == null)
               .map(Column::name)
               .toList();
     }
-    return client.prepare(
-        names.stream().map(Parser::quote).collect(Collectors.joining(", ", "SELECT ", from)));
+    String from = " FROM " + requireNonNull(copy.table()).sql();
+    return names.stream().map(Parser::quote).collect(Collectors.joining(", ", "SELECT ", from));
   }
 
-  private long unload(Statement.Copy copy) throws IOException {
-    Command query = query(copy);
+  private long unload(Statement.Copy copy, Command query, CopyProgress progress)
+      throws IOException {
     if (!query.returnsRows()) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED, "the statement of a COPY must have RETURNING");
     }
-    CopyOptions options =
-        CopyOptions.of(copy, client.describe(query, List.of()).columns(), out.encoding);
+    List<String> names =
+        client.describe(query, List.of()).columns().stream().map(ResultColumn::name).toList();
+    CopyOptions options = CopyOptions.of(copy, names, out.encoding);
+    client.activity().copy(progress);
     try (SqlResult result = client.execute(query, new Object[0])) {
-      respond('H', options, result.columns().size());
-      return new CopyWriter(out, options, client.settings()).write(result);
+      respond('H', options.format() == CopyOptions.Format.BINARY, result.columns().size());
+      return new CopyWriter(out, options, client.settings()).write(result, progress);
     }
   }
 
-  private long load(Statement.Copy copy) throws IOException {
-    List<ResultColumn> columns = client.describe(query(copy), List.of()).columns();
-    CopyOptions options = CopyOptions.of(copy, columns, out.encoding);
-    CopyLoad rows = new CopyLoad(client, copy, columns);
-    client.suspendChecks(true);
-    respond('G', options, columns.size());
-    out.flush();
-    CopyReader reader =
-        new CopyReader(in, options, columns, rowBytesMax, memory, client.settings());
-    long count;
-    try {
-      count = rows.addAll(reader);
-    } finally {
-      reader.release();
-    }
-    client.suspendChecks(false);
-    return count;
-  }
-
-  private void respond(char type, CopyOptions options, int columns) {
-    int format = options.format() == CopyOptions.Format.BINARY ? 1 : 0;
+  private void respond(char type, boolean binary, int columns) {
+    int format = binary ? 1 : 0;
     out.begin(type).int8(format).int16(columns);
     for (int i = 0; i < columns; i++) {
       out.int16(format);

@@ -2,8 +2,10 @@ package dev.varve.server.pg;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.sql.copy.CopyOptions;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.txn.CopyProgress;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;
 import java.io.IOException;
@@ -17,7 +19,7 @@ record CopyWriter(MessageWriter out, CopyOptions options, TypeContext context) {
   private static final byte[] END_MARKER = {'\\', '.'};
 
   /// Returns the number of rows.
-  long write(SqlResult result) throws IOException {
+  long write(SqlResult result, CopyProgress progress) throws IOException {
     List<ResultColumn> columns = result.columns();
     boolean binary = options.format() == CopyOptions.Format.BINARY;
     RowFormat format = RowFormat.of(columns, binary);
@@ -26,12 +28,15 @@ record CopyWriter(MessageWriter out, CopyOptions options, TypeContext context) {
     }
     long count = 0;
     for (Object[] row = result.next(); row != null; row = result.next(), count++) {
+      long start = out.position();
       if (binary) {
         format.write(binaryMessage(count), columns, row, context);
         out.end();
       } else {
         textRow(row, columns);
       }
+      progress.bytes += out.position() - start - CopyStreams.HEADER_BYTES;
+      progress.rows++;
       out.flushIfFull();
     }
     if (binary) {

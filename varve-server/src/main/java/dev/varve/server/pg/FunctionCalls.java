@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.sql.SqlClient;
 import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.copy.BinaryFormat;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.type.SqlException;

@@ -75,6 +75,11 @@ final class InterruptibleInput extends InputStream {
     return count;
   }
 
+  @Override
+  public int available() throws IOException {
+    return ahead == null ? source.available() : pending == null ? ahead.remaining() : 0;
+  }
+
   private void runCheck() {
     if (check != null) {
       check.run();

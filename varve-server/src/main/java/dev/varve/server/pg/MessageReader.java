@@ -3,9 +3,10 @@ package dev.varve.server.pg;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.varve.server.sql.Utf8;
+import dev.varve.sql.copy.CopyOptions;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Utf8;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,6 +3,7 @@ package dev.varve.server.pg;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.server.sql.TextSize;
+import dev.varve.sql.copy.CopyOptions;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.type.SqlException;
 import java.io.IOException;

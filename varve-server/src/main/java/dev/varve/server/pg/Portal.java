@@ -3,6 +3,8 @@ package dev.varve.server.pg;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.copy.BinaryFormat;
+import dev.varve.sql.copy.PlainText;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Description;
 import dev.varve.sql.session.SqlResult;
@@ -78,7 +80,7 @@ final class Portal implements AutoCloseable {
         values[i] =
             binary[i]
                 ? BinaryFormat.decode(field, offset, length, type, context)
-                : TextFormat.decode(field, offset, length, type.type(), context);
+                : PlainText.decode(field, offset, length, type.type(), context);
       }
     }
     return values;

@@ -1,6 +1,7 @@
 package dev.varve.server.pg;
 
 import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.copy.BinaryFormat;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.type.Casts;

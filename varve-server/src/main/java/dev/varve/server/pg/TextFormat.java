@@ -3,15 +3,13 @@ package dev.varve.server.pg;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.server.sql.TextSize;
-import dev.varve.server.sql.Utf8;
-import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/// Converts values from and to PostgreSQL's text format.
+/// Converts values to PostgreSQL's text format.
 final class TextFormat {
   private static final int LARGE_BYTES = 32 << 10;
 
@@ -41,18 +39,5 @@ final class TextFormat {
       text[3 + 2 * i] = (byte) HexFormat.of().toLowHexDigit(bytes[i]);
     }
     return text;
-  }
-
-  static Object decode(byte[] bytes, int offset, int length, SqlType type, TypeContext context) {
-    Object plain = PlainText.read(bytes, offset, offset + length, type);
-    if (plain != null) {
-      return type.precision() == 0 ? plain : type.definition().fit(plain, type, false, context);
-    }
-    String text = Utf8.decode(bytes, offset, length);
-    if (type.definition() == SqlType.TEXT.definition()
-        && (type.precision() == 0 || length <= type.precision())) {
-      return text;
-    }
-    return Casts.convert(text, SqlType.TEXT, type.base(), false, context);
   }
 }

@@ -20,6 +20,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;
+import dev.varve.sql.type.Utf8;
 import dev.varve.sql.type.Values;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 package dev.varve.server.sql;
 
-import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Description;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The session methods that `COPY` needs. [SqlClient] describes the methods.
@@ -19,11 +19,9 @@ public interface SqlCalls {
 
   SqlResult execute(Command command, @Nullable Object[] values);
 
-  void executeBatch(Command command, List<Object[]> rows, LongConsumer counts);
+  Entry relation(Name name);
 
-  List<Column> columnsOf(Name relation);
-
-  void suspendChecks(boolean suspend);
+  Activity activity();
 
   boolean inTransaction();
 

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.varve.sql.catalog.Accounts;
 import dev.varve.sql.catalog.Caller;
-import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Description;
@@ -35,7 +35,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// One client's SQL session, with its user and settings. Every failure is a [SqlException].
@@ -333,6 +332,8 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
       keepsObjects |= FollowerRules.pinsSession(statement);
       return result;
     } catch (SqlException e) {
+      // Asking for the data has confirmed only the reads before it.
+      unconfirmed |= statement instanceof Statement.Copy;
       if (e.state() == SqlState.READ_ONLY_SQL_TRANSACTION && mayMove()) {
         throw service.notLeader();
       }
@@ -347,25 +348,10 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     }
   }
 
-  /// Runs a change once for each row of values, in the open transaction, and reports each count.
-  @Override
-  public void executeBatch(Command command, List<Object[]> rows, LongConsumer counts) {
-    authorize();
-    changed = false;
-    unconfirmed = true;
-    try {
-      session(command.statement()).executeBatch(command, rows, cancellation, null, counts);
-    } catch (SqlException e) {
-      if (e.state() == SqlState.INSUFFICIENT_PRIVILEGE) {
-        principal.audit("denied", e.reason(), "table");
-      }
-      throw e;
-    }
-  }
-
   private static boolean runsPlan(Statement.Control control) {
     return control instanceof Statement.Do
         || control instanceof Statement.Call
+        || control instanceof Statement.Copy
         || control instanceof Statement.Declare
         || control instanceof Statement.Execute;
   }
@@ -478,19 +464,13 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     }
   }
 
-  /// Suspends or resumes the checks at the end of each statement; a rollback also resumes them.
+  /// Returns a table or view.
   @Override
-  public void suspendChecks(boolean suspend) {
-    session().suspendChecks(suspend, cancellation);
-  }
-
-  /// Returns the columns of a table or view.
-  @Override
-  public List<Column> columnsOf(Name relation) {
+  public Entry relation(Name name) {
     authorize();
     unconfirmed = true;
     catchUp();
-    return session().schema().relation(relation).definition().columns();
+    return session().schema().relation(name);
   }
 
   /// Returns the session, once its catalog is as new as a statement would see it.
@@ -506,6 +486,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   }
 
   /// Returns what other sessions see of this one.
+  @Override
   public Activity activity() {
     return activity;
   }
@@ -567,11 +548,6 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   /// Keeps [#cancel] from affecting a statement whose rows the client is not reading now.
   public void pause() {
     cancellation = new Cancellation(0);
-  }
-
-  /// Throws if the current statement was cancelled or has timed out.
-  public void checkCancelled() {
-    session().check(cancellation);
   }
 
   /// Cancels the current request.

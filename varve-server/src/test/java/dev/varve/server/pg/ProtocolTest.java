@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.server.TestServer;
 import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.copy.BinaryFormat;
+import dev.varve.sql.copy.CopyOptions;
+import dev.varve.sql.copy.PlainText;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
@@ -221,7 +224,7 @@ final class ProtocolTest {
         Object value =
             i % 2 == 0
                 ? BinaryFormat.decode(bytes, 0, bytes.length, type, TypeContext.DEFAULT)
-                : TextFormat.decode(bytes, 0, bytes.length, type.type(), TypeContext.DEFAULT);
+                : PlainText.decode(bytes, 0, bytes.length, type.type(), TypeContext.DEFAULT);
         byte[] again = BinaryFormat.encode(value, type.type(), TypeContext.DEFAULT);
         assertEquals(
             0,

@@ -1,5 +1,6 @@
 package dev.varve.sql.exec;
 
+import dev.varve.sql.copy.CopySource;
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Spool;
 import dev.varve.sql.exec.eval.Environment;
@@ -8,9 +9,11 @@ import dev.varve.sql.exec.operator.Correlation;
 import dev.varve.sql.exec.operator.Operator;
 import dev.varve.sql.exec.operator.OperatorBuilder;
 import dev.varve.sql.plan.Command;
+import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
 import java.util.Set;
@@ -29,6 +32,7 @@ final class ChangeLoop {
   private final List<SqlType> types;
   private final Batch output;
   private final StatementTriggers triggers;
+  private final @Nullable CopySource copy;
 
   /// Compiles a command. One without a change returns every row.
   ChangeLoop(Environment environment, OperatorBuilder builder, Command command) {
@@ -48,6 +52,7 @@ final class ChangeLoop {
     types = command.outputs().stream().map(Scalar::type).toList();
     output = new Batch(types);
     triggers = new StatementTriggers(environment, command.change());
+    copy = command.source() instanceof Rel.CopyScan scan ? scan.source() : null;
   }
 
   Spool newSpool() {
@@ -64,26 +69,42 @@ final class ChangeLoop {
     long count = 0;
     rows.open(Operator.ALL_ROWS);
     for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
-      if (vectors != null && returned == null && vectors.insert(batch)) {
-        count += batch.size;
-        continue;
-      }
-      for (int row = 0; row < batch.size; row++) {
-        current.bind(batch, row);
-        if (!action.getAsBoolean()) {
-          continue;
-        }
-        count++;
-        if (returned != null) {
-          @Nullable Object[] values = Evaluator.values(outputs);
-          if (toCaller) {
-            environment.statement().checkReturned(values);
-          }
-          returned.add(output.clear().appendValues(values), 0);
-        }
+      count +=
+          vectors != null && returned == null && vectors.insert(batch)
+              ? batch.size
+              : applyEach(batch, returned, toCaller);
+      if (copy != null) {
+        copy.progress.rows = count;
       }
     }
     rows.close();
     return count;
+  }
+
+  private int applyEach(Batch batch, @Nullable Spool returned, boolean toCaller) {
+    int count = 0;
+    for (int row = 0; row < batch.size; row++) {
+      current.bind(batch, row);
+      if (!apply(row)) {
+        continue;
+      }
+      count++;
+      if (returned != null) {
+        @Nullable Object[] values = Evaluator.values(outputs);
+        if (toCaller) {
+          environment.statement().checkReturned(values);
+        }
+        returned.add(output.clear().appendValues(values), 0);
+      }
+    }
+    return count;
+  }
+
+  private boolean apply(int row) {
+    try {
+      return action.getAsBoolean() || (copy != null && copy.countsEveryRow());
+    } catch (SqlException e) {
+      throw copy == null ? e : copy.rejected(e, copy.lines[row]);
+    }
   }
 }

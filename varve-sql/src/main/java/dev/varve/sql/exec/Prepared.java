@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.copy.CopyInput;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.function.Variables;
 import dev.varve.sql.plan.Access;
@@ -317,6 +318,14 @@ public final class Prepared {
           return binder;
         };
     return plan(Parser.parse(sql).statement(), context, binders, true, null);
+  }
+
+  /// Plans one run of `COPY FROM`.
+  public static Prepared ofCopy(
+      Statement.Copy copy, CopyInput input, StatementContext context, FunctionRegistry functions) {
+    Supplier<Binder> binders =
+        () -> new Binder(context.schema(), functions, List.of(), reader(context)).copying(input);
+    return new Prepared(copy, context, binders, true, null);
   }
 
   /// The reader decides which views are barriers.

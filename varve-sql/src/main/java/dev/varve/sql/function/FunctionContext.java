@@ -19,6 +19,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Zone;
+import java.nio.charset.Charset;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
@@ -143,6 +144,11 @@ public interface FunctionContext extends TypeContext {
   @Override
   default boolean escapesBytes() {
     return settings().escapesBytes();
+  }
+
+  @Override
+  default Charset encoding() {
+    return settings().encoding();
   }
 
   @Override

@@ -15,6 +15,7 @@ import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.txn.Activities;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.txn.AdvisoryLocks;
+import dev.varve.sql.txn.CopyProgress;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.ModeLock;
 import dev.varve.sql.type.Inet;
@@ -22,6 +23,7 @@ import dev.varve.sql.type.SqlType;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// The views of sessions, locks and settings.
 final class SessionRows {
@@ -34,6 +36,8 @@ final class SessionRows {
         "pg_stat_database",
         rows ->
             DatabaseSettings.all(rows.schema().catalog()).forEach(each -> database(rows, each)));
+    catalog.live(
+        "pg_stat_progress_copy", rows -> all(rows).all().forEach(each -> copy(rows, each)));
     catalog.live("pg_locks", SessionRows::locks);
     catalog.live("pg_prepared_statements", SessionRows::prepared);
     catalog.live("pg_cursors", SessionRows::cursors);
@@ -49,15 +53,42 @@ final class SessionRows {
         || rows.context().rights().isInBuiltIn(rows.context().caller().user(), "pg_read_all_stats");
   }
 
-  private static void activity(Rows rows, Activity session) {
+  private static @Nullable String databaseName(Rows rows, Activity session) {
     Entry database = rows.context().rights().catalog().find(session.database());
+    return database != null
+        ? database.name()
+        : session.database() == DatabaseSettings.ID ? Parser.DATABASE : null;
+  }
+
+  private static void copy(Rows rows, Activity session) {
+    CopyProgress progress = session.copy();
+    if (progress == null) {
+      return;
+    }
+    SystemRow row =
+        rows.add(
+            "pid datid datname",
+            session.pid(),
+            Oids.of(session.database()),
+            databaseName(rows, session));
+    if (maySee(rows, session)) {
+      row.set("relid", progress.relation == 0 ? 0 : Oids.of(progress.relation))
+          .set("command", progress.in ? "COPY FROM" : "COPY TO")
+          .set("type", "PIPE")
+          .set("bytes_processed", progress.bytes)
+          .set("bytes_total", 0)
+          .set("tuples_processed", progress.rows)
+          .set("tuples_excluded", progress.excluded)
+          .set("tuples_skipped", progress.skipped);
+    }
+  }
+
+  private static void activity(Rows rows, Activity session) {
     SystemRow row =
         rows.add(
             "datid datname pid usesysid usename application_name query",
             Oids.of(session.database()),
-            database != null
-                ? database.name()
-                : session.database() == DatabaseSettings.ID ? Parser.DATABASE : null,
+            databaseName(rows, session),
             session.pid(),
             Role.oid(session.user()),
             session.user(),

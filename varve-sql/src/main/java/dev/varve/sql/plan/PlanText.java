@@ -97,6 +97,7 @@ public final class PlanText {
               + (r.route().isPinned()
                   ? "the shard of " + of(r.route().pins().getFirst())
                   : r.route().bounds().isEmpty() ? "all shards" : "some shards");
+      case Rel.CopyScan _ -> "Copy Scan";
       case Rel.FileScan r -> "File Scan on " + r.title();
       case Rel.Functions r -> "Function Scan on " + list(Rels.expressions(r), ", ");
       case Rel.CommonScan r -> "CTE Scan on " + r.table().name();

@@ -1,6 +1,7 @@
 package dev.varve.sql.plan;
 
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.copy.CopySource;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Locking;
@@ -55,6 +56,10 @@ public sealed interface Rel {
       List<Integer> positions,
       List<Scalar> operands)
       implements Rel {}
+
+  /// Reads the rows of `COPY FROM` for which all conditions are true. It is always the whole source
+  /// of its command, so that each row keeps its line.
+  record CopyScan(CopySource source, List<Var> columns, List<Scalar> conditions) implements Rel {}
 
   /// Runs a logical plan on the shards that may have rows for it, and concatenates the results.
   ///

@@ -61,6 +61,7 @@ public final class Rels {
       case Rel.Barrier r -> r.gate();
       case Rel.Lock r -> r.keys();
       case Rel.FileScan r -> r.operands();
+      case Rel.CopyScan r -> r.conditions();
       case Rel.Gather r -> concat(r.operands(), r.route().expressions());
       case Rel.GapFill r -> r.expressions();
       case Rel.Compute r -> r.values();
@@ -96,6 +97,7 @@ public final class Rels {
       case Rel.Rows r -> r.columns();
       case Rel.Functions r -> r.columns();
       case Rel.FileScan r -> r.columns();
+      case Rel.CopyScan r -> r.columns();
       case Rel.Gather r -> List.copyOf(columns(r.fragment()));
       case Rel.CommonScan r -> r.columns();
       case Rel.WorkScan r -> r.columns();

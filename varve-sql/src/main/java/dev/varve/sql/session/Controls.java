@@ -72,7 +72,11 @@ record Controls(Session session) {
       case Statement.SetOption set -> set(set, set.local() ? "SET LOCAL" : null);
       case Statement.SetConstraints set -> setConstraints(set);
       case Statement.Reset reset -> set(reset, null);
-      case Statement.Copy _ -> throw needsServer("COPY");
+      case Statement.Copy _ ->
+          throw new SqlException(
+                  SqlState.FEATURE_NOT_SUPPORTED,
+                  "COPY needs a connection through the PostgreSQL protocol")
+              .withHint("An embedded program can load a stream with Session.copyFrom.");
       case Statement.Prepare prepare -> session.commands.named.prepare(prepare, session::plan);
       case Statement.Deallocate deallocate -> session.commands.named.deallocate(deallocate.name());
       case Statement.CloseCursor close -> session.cursors.close(close.cursor());
@@ -249,12 +253,6 @@ record Controls(Session session) {
 
   private void warn(SqlState state, String message) {
     session.interrupts.notices().add(Notice.warning(state, message));
-  }
-
-  private static SqlException needsServer(String statement) {
-    return new SqlException(
-        SqlState.FEATURE_NOT_SUPPORTED,
-        statement + " needs a connection through the PostgreSQL protocol");
   }
 
   private SqlResult show(Statement.Show show) {

@@ -4,6 +4,7 @@ import dev.varve.kv.Isolation;
 import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.copy.CopyInput;
 import dev.varve.sql.ddl.DdlExecutor;
 import dev.varve.sql.ddl.OnlineIndexBuild;
 import dev.varve.sql.ddl.Privileges;
@@ -32,6 +33,8 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -182,9 +185,21 @@ public final class Session implements AutoCloseable {
     return execute(command, values, new Cancellation(0), null);
   }
 
+  /// Runs `COPY ... FROM STDIN` on the bytes of a stream, and returns the number of rows. Text is
+  /// UTF-8, unless the statement names another encoding. The stream stays open. A timeout or
+  /// [#cancel] takes effect between its reads.
+  public long copyFrom(String sql, InputStream data) {
+    long rowBytesMax = Runtime.getRuntime().maxMemory() / 16;
+    Object[] input = {new CopyInput((_, _, _) -> data, StandardCharsets.UTF_8, rowBytesMax)};
+    try (SqlResult result = execute(prepare(sql), input, new Cancellation(0), null)) {
+      return result.updateCount();
+    }
+  }
+
   /// Runs a prepared statement.
   ///
-  /// @param values results of [Values#of], which must not change while the result is open
+  /// @param values results of [Values#of], which must not change while the result is open; for
+  ///   `COPY FROM`, one [CopyInput]
   /// @param written if not null, receives the complete rows that were inserted or updated
   public synchronized SqlResult execute(
       Command command,
@@ -278,7 +293,8 @@ public final class Session implements AutoCloseable {
       @Nullable Object[] values,
       Cancellation cancellation,
       @Nullable List<Object[]> written) {
-    if (values.length != command.parameterCount()) {
+    CopyInput input = values.length == 1 && values[0] instanceof CopyInput given ? given : null;
+    if (input == null && values.length != command.parameterCount()) {
       throw new SqlException(
           SqlState.UNDEFINED_PARAMETER,
           "expected " + command.parameterCount() + " parameter values, found " + values.length);
@@ -288,6 +304,12 @@ public final class Session implements AutoCloseable {
     }
     Statement statement = command.takeExecuted();
     Controls.verify(this, command);
+    if (input != null) {
+      if (!(statement instanceof Statement.Copy copy && copy.in())) {
+        throw new SqlException(SqlState.SYNTAX_ERROR, "expected COPY ... FROM STDIN");
+      }
+      return new CopyStatement(this, functions, copy, input).run();
+    }
     if (statement instanceof Statement.Execute execute) {
       return ExecuteStatement.run(this, functions, execute, cancellation, written);
     }
@@ -397,6 +419,11 @@ public final class Session implements AutoCloseable {
     return cursor == null ? null : cursor.columns();
   }
 
+  /// Returns what other sessions see of this one.
+  public Activity activity() {
+    return interrupts.activity();
+  }
+
   /// Returns the session's settings. Only the thread that runs its statements may use them.
   public Settings settings() {
     return interrupts.settings();
@@ -454,32 +481,15 @@ public final class Session implements AutoCloseable {
   /// Suspends or resumes the checks at the end of each statement, so that the rows of a bulk load
   /// can refer to later ones. Resuming runs the checks that are due. It needs an open transaction.
   public synchronized void suspendChecks(boolean suspend) {
-    suspendChecks(suspend, new Cancellation(0));
-  }
-
-  /// Like [#suspendChecks(boolean)], as part of an execution that may have been cancelled.
-  public synchronized void suspendChecks(boolean suspend, Cancellation cancellation) {
-    check(cancellation);
     guarded(
         "",
-        cancellation,
+        new Cancellation(0),
         () ->
             run(
                 context -> {
                   context.suspendChecks(suspend);
                   return suspend;
                 }));
-  }
-
-  /// Throws if an execution was cancelled or has timed out, and makes [#cancel] apply to it.
-  public synchronized void check(Cancellation cancellation) {
-    guarded(
-        "",
-        cancellation,
-        () -> {
-          interrupts.check();
-          return true;
-        });
   }
 
   /// Commits the open transaction, if any. The transaction ends even if this fails.

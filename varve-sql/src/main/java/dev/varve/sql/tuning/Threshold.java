@@ -30,6 +30,8 @@ public enum Threshold {
   ABANDONED_INDEX_ROWS(4096, 1),
   /// The rows of a scan's last run from which its range is sized for several threads.
   DIVIDED_RANGE_ROWS(4096, 0),
+  /// The input of a `COPY` after which several threads parse the rest.
+  PARALLEL_COPY_BYTES(1 << 20, 0),
   /// The rows at which a batch of a scan, a `VALUES` list or a sort ends, if it has not before.
   BATCH_ROWS(Integer.MAX_VALUE, 1),
   /// The memory at which an operator spills, if the budget allows that much.

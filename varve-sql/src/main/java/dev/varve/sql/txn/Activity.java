@@ -65,6 +65,7 @@ public final class Activity {
   private volatile Runnable canceller = () -> {};
   private volatile @Nullable Runnable closer;
   private volatile @Nullable SqlException termination;
+  private volatile @Nullable CopyProgress copy;
 
   private String query = "";
   private long queryMillis;
@@ -203,6 +204,16 @@ public final class Activity {
   /// Notes whether the open transaction awaits its rollback.
   public void aborted(boolean value) {
     aborted = value;
+  }
+
+  /// Notes the running `COPY`, or with null its end.
+  public void copy(@Nullable CopyProgress progress) {
+    copy = progress;
+  }
+
+  /// Returns the running `COPY`, or null.
+  public @Nullable CopyProgress copy() {
+    return copy;
   }
 
   /// Counts a transaction that has ended.

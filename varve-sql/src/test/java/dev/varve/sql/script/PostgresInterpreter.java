@@ -1,5 +1,7 @@
 package dev.varve.sql.script;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -37,10 +39,21 @@ final class PostgresInterpreter extends SqlInterpreter {
           @Override
           public Outcome execute(String sql) {
             try (Statement statement = connection.createStatement()) {
+              Copy copy = Copy.of(sql);
+              if (copy != null) {
+                long rows =
+                    connection
+                        .unwrap(PGConnection.class)
+                        .getCopyAPI()
+                        .copyIn(copy.sql(), copy.data());
+                return new Outcome(null, null, rows, null, null);
+              }
               statement.setEscapeProcessing(false);
               return statement.execute(sql)
                   ? outcome(statement.getResultSet())
                   : new Outcome(null, null, statement.getLargeUpdateCount(), null, null);
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
             } catch (SQLException e) {
               ServerErrorMessage m =
                   e instanceof PSQLException failure ? failure.getServerErrorMessage() : null;

@@ -1,5 +1,8 @@
 package dev.varve.sql.script;
 
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +22,19 @@ import java.util.stream.Stream;
 abstract class SqlInterpreter implements Script.Interpreter {
   private static final Pattern CONNECTION = Pattern.compile("([a-z]): (.*)");
   private static final int PATIENCE_SECONDS = 120;
+
+  /// A `COPY FROM STDIN` with its data.
+  record Copy(String sql, InputStream data) {
+    /// Returns null for another statement.
+    static Copy of(String call) {
+      String[] parts = call.split(" <<< ?", 2);
+      if (!call.startsWith("COPY ") || parts.length < 2) {
+        return null;
+      }
+      String data = parts[1].replace("{t}", "\t").replace("{n}", "\n").replace("{r}", "\r");
+      return new Copy(parts[0], new ByteArrayInputStream(data.getBytes(StandardCharsets.UTF_8)));
+    }
+  }
 
   /// One connection.
   interface Client {

@@ -45,8 +45,14 @@ class VarveInterpreter extends SqlInterpreter {
       public Outcome execute(String sql) {
         last = number;
         Session session = sessions.get(number);
-        try (SqlResult result = session.execute(sql)) {
-          return outcome(result, session.settings());
+        Copy copy = Copy.of(sql);
+        try {
+          if (copy != null) {
+            return new Outcome(null, null, session.copyFrom(copy.sql(), copy.data()), null, null);
+          }
+          try (SqlResult result = session.execute(sql)) {
+            return outcome(result, session.settings());
+          }
         } catch (SqlException e) {
           // A client of the server sees an error end its transaction.
           session.abort();

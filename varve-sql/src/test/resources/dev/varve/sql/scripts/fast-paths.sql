@@ -146,3 +146,8 @@ CREATE INDEX ON t (k) => ok
 SELECT id FROM t ORDER BY k, -id LIMIT 3 => 1; 3; 2
 SELECT k, count(*) FROM t GROUP BY k ORDER BY k LIMIT 2 => 0|1; 1|2
 SELECT k FROM t ORDER BY k FETCH FIRST 2 ROWS WITH TIES => 0; 1; 1
+
+## COPY parses its batches on several threads
+CREATE TABLE t (n integer, s text) => ok
+COPY t FROM STDIN CSV <<< 1,a{n}2,b{n}3,{n}4,d{n}5,e{n} => ok 5
+SELECT * FROM t ORDER BY n => 1|a; 2|b; 3|NULL; 4|d; 5|e

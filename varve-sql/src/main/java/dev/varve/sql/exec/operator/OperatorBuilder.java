@@ -180,6 +180,7 @@ public final class OperatorBuilder {
                 new SourceScan(environment, r.source(), layout, columns, constants(r.operands())),
                 layout);
           }
+          case Rel.CopyScan r -> new Node(new CopyScan(environment, this, r), r.columns());
           case Rel.Gather r -> {
             List<Var> layout = among(Distributor.visible(r), needed);
             yield new Node(new Gather(environment, this, r, layout), layout);

@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.StoredQuery;
+import dev.varve.sql.copy.CopyInput;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.function.Variables;
 import dev.varve.sql.plan.ColumnUses;
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -100,6 +102,7 @@ public final class Binder {
   private final List<SqlType> parameterTypes;
   private final QueryBinder queries = new QueryBinder(this);
   private @Nullable CurrentRow currentRow;
+  private @Nullable CopyInput copyInput;
   private int expressions;
   private int tables;
   private LongConsumer memory = _ -> {};
@@ -153,6 +156,12 @@ public final class Binder {
     return this;
   }
 
+  /// Sets the input of a `COPY FROM`, and returns the binder.
+  public Binder copying(CopyInput input) {
+    copyInput = input;
+    return this;
+  }
+
   /// Returns whether the plan depends on files, and so must not be reused.
   public boolean readsFiles() {
     return readsFiles;
@@ -200,11 +209,13 @@ public final class Binder {
   /// Binds a query or a statement that changes rows.
   public Command bind(Statement statement) {
     Command command =
-        statement instanceof Statement.Dml dml
-            ? bindChange(dml, Scope.empty())
-            : statement instanceof Statement.Call call
-                ? new RoutineBinder(this, Scope.empty()).procedure(call.call())
-                : bindQuery((Query) statement);
+        switch (statement) {
+          case Statement.Dml dml -> bindChange(dml, Scope.empty());
+          case Statement.Call call -> new RoutineBinder(this, Scope.empty()).procedure(call.call());
+          case Statement.Copy copy ->
+              new CopyBinder(this, copy, Objects.requireNonNull(copyInput)).bind();
+          default -> bindQuery((Query) statement);
+        };
     columnUses.settle(view);
     for (Use use : locking.locked) {
       Write need = new Write(use.relation(), Privilege.UPDATE, use.through());

@@ -292,7 +292,11 @@ final class DmlBinder {
           sets.isEmpty() ? rows : expanded(rows, sets),
           new Command.Insert(target, ordinals, rows.columns(), upsert));
     }
-    Relation rows = binder.queries().bind(query, outer);
+    return insertRows(insert, binder.queries().bind(query, outer), upsert);
+  }
+
+  /// Binds an insert of rows that are already bound.
+  Command insertRows(Statement.Insert insert, Relation rows, Command.@Nullable Upsert upsert) {
     List<Integer> ordinals = insertColumns(insert, rows.columns().size());
     int at = insert.target().name().position();
     List<Integer> taken = new ArrayList<>();

@@ -29,7 +29,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Binds a change of a view that has `INSTEAD OF` triggers for it.
-record InsteadBinder(Binder binder, Statement.Dml statement, Entry entry, Scope outer) {
+///
+/// @param copied the rows of a `COPY`, which replace those of an `INSERT`
+record InsteadBinder(
+    Binder binder, Statement.Dml statement, Entry entry, Scope outer, @Nullable Relation copied) {
   /// Returns null if the statement's target has no such trigger.
   static @Nullable Command bind(Binder binder, Statement.Dml statement, Scope enclosing) {
     Entry entry = binder.resolver.relation(statement.target().name());
@@ -39,7 +42,7 @@ record InsteadBinder(Binder binder, Statement.Dml statement, Entry entry, Scope 
       return null;
     }
     return new InsteadBinder(
-            binder, statement, entry, binder.queries().with(statement.with(), enclosing))
+            binder, statement, entry, binder.queries().with(statement.with(), enclosing), null)
         .command();
   }
 
@@ -60,7 +63,7 @@ record InsteadBinder(Binder binder, Statement.Dml statement, Entry entry, Scope 
     return entry.definition().columns();
   }
 
-  private Command command() {
+  Command command() {
     Event event = event(statement);
     require(Privilege.valueOf(event.name()));
     List<Scalar> row = new ArrayList<>();
@@ -115,7 +118,8 @@ record InsteadBinder(Binder binder, Statement.Dml statement, Entry entry, Scope 
     }
     Rel source;
     List<Var> values;
-    if (insert.source().body() instanceof Query.ValueRows listed
+    if (copied == null
+        && insert.source().body() instanceof Query.ValueRows listed
         && insert.source().equals(new Query(listed))) {
       values = listed.rows().getFirst().stream().map(_ -> new Var("value", SqlType.NULL)).toList();
       List<List<Scalar>> rows = new ArrayList<>();
@@ -129,7 +133,7 @@ record InsteadBinder(Binder binder, Statement.Dml statement, Entry entry, Scope 
       }
       source = new Rel.Rows(values, rows);
     } else {
-      Relation rows = binder.queries().bind(insert.source(), outer);
+      Relation rows = copied != null ? copied : binder.queries().bind(insert.source(), outer);
       source = rows.plan();
       values = rows.columns();
     }

@@ -200,6 +200,9 @@ public final class Distributor {
       case Rel.Lock r -> lock(r);
       case Rel.Rows r -> rows(r);
       case Rel.Functions r -> functions(r);
+      case Rel.CopyScan r ->
+          new Placed.Central(
+              new Rel.CopyScan(r.source(), r.columns(), central(r.conditions(), false)), false);
       case Rel.CommonScan r ->
           r.table().canInline() ? place(r.table().query().logical()) : stored(r);
       case Rel.Barrier r ->

@@ -217,6 +217,7 @@ public final class Optimizer {
           case Rel.Returned r ->
               withLookup(r.columns(), filters, applied -> leaf(r, UNKNOWN_LIMIT, applied));
           case Rel.Gather r -> gather(r, filters);
+          case Rel.CopyScan r -> leaf(r, UNKNOWN_ROWS, filters);
           case Rel.WorkScan r -> leaf(r, 1, filters);
           case Rel.FileScan r ->
               withLookup(

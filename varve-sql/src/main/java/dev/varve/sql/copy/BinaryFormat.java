@@ -1,4 +1,4 @@
-package dev.varve.server.pg;
+package dev.varve.sql.copy;
 
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.type.EnumType;
@@ -11,15 +11,17 @@ import java.nio.ByteBuffer;
 import java.time.DateTimeException;
 
 /// Converts values from and to PostgreSQL's binary format.
-final class BinaryFormat {
+public final class BinaryFormat {
   private BinaryFormat() {}
 
   /// Encodes a value of exactly this type.
-  static byte[] encode(Object value, SqlType type, TypeContext context) {
+  public static byte[] encode(Object value, SqlType type, TypeContext context) {
     return type.definition().send(value, type, context);
   }
 
-  static Object decode(byte[] bytes, int offset, int length, PgType type, TypeContext context) {
+  /// Decodes a value, without applying the modifiers of its type.
+  public static Object decode(
+      byte[] bytes, int offset, int length, PgType type, TypeContext context) {
     ByteBuffer in = ByteBuffer.wrap(bytes, offset, length);
     try {
       if (type.length() < 0 || type.length() == length || isText(type.type())) {

@@ -1,10 +1,8 @@
-package dev.varve.server.pg;
+package dev.varve.sql.copy;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.varve.sql.plan.Rels;
-import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.Casts;
@@ -21,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The options of a `COPY`.
@@ -28,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// @param defaultText the field that stands for a column's default, if any
 /// @param matchesHeader whether the header must name the columns
 /// @param forceQuote the positions of the columns that have this option, as for the next two
-record CopyOptions(
+/// @param skipsErrors whether a row is skipped if one of its values does not fit its type
+public record CopyOptions(
     Format format,
     byte delimiter,
     byte quote,
@@ -40,14 +40,27 @@ record CopyOptions(
     Charset encoding,
     BitSet forceQuote,
     BitSet forceNull,
-    BitSet forceNotNull) {
-  enum Format {
+    BitSet forceNotNull,
+    boolean skipsErrors,
+    long rejectLimit,
+    Verbosity verbosity) {
+  /// The values of `LOG_VERBOSITY`.
+  public enum Verbosity {
+    DEFAULT,
+    VERBOSE,
+    SILENT
+  }
+
+  /// The values of `FORMAT`.
+  public enum Format {
     TEXT,
     CSV,
     BINARY
   }
 
-  static final byte[] SIGNATURE = "PGCOPY\n\377\r\n\0".getBytes(ISO_8859_1);
+  /// The start of the binary format.
+  @SuppressWarnings("MutablePublicArray")
+  public static final byte[] SIGNATURE = "PGCOPY\n\377\r\n\0".getBytes(ISO_8859_1);
 
   /// `freeze` is a hint to PostgreSQL's vacuum, which `pgbench` sends.
   private static final List<String> NAMES =
@@ -63,11 +76,16 @@ record CopyOptions(
           "default",
           "force_quote",
           "force_null",
-          "force_not_null");
+          "force_not_null",
+          "on_error",
+          "reject_limit",
+          "log_verbosity");
 
-  static CopyOptions of(Statement.Copy copy, List<ResultColumn> columns, Charset ofClient) {
+  /// Checks the options of a statement that copies the columns with these names.
+  public static CopyOptions of(Statement.Copy copy, List<String> columns, Charset ofClient) {
     Map<String, String> options = copy.options();
-    for (String name : Rels.concat(options.keySet(), copy.columnOptions().keySet())) {
+    for (String name :
+        Stream.concat(options.keySet().stream(), copy.columnOptions().keySet().stream()).toList()) {
       if (!NAMES.contains(name)) {
         throw new SqlException(
             SqlState.FEATURE_NOT_SUPPORTED,
@@ -121,6 +139,11 @@ record CopyOptions(
           "the format binary uses the client's encoding");
       encoding = ofClient;
     }
+    String verbosity = options.getOrDefault("log_verbosity", "default").toUpperCase(Locale.ROOT);
+    require(
+        verbosity.matches("DEFAULT|VERBOSE|SILENT"),
+        "LOG_VERBOSITY must be default, verbose or silent");
+    boolean skipsErrors = skipsErrors(copy, format);
     return new CopyOptions(
         format,
         delimiter,
@@ -133,7 +156,32 @@ record CopyOptions(
         encoding,
         positions(copy, "force_quote", columns),
         positions(copy, "force_null", columns),
-        positions(copy, "force_not_null", columns));
+        positions(copy, "force_not_null", columns),
+        skipsErrors,
+        rejectLimit(options.get("reject_limit"), skipsErrors),
+        Verbosity.valueOf(verbosity));
+  }
+
+  private static boolean skipsErrors(Statement.Copy copy, Format format) {
+    String action = copy.options().get("on_error");
+    require(action == null || copy.in(), "ON_ERROR needs COPY FROM");
+    require(action == null || action.matches("(?i)stop|ignore"), "ON_ERROR must be stop or ignore");
+    boolean skips = "ignore".equalsIgnoreCase(action);
+    if (skips && format == Format.BINARY) {
+      throw new SqlException(
+          SqlState.SYNTAX_ERROR, "COPY: the format binary allows only ON_ERROR stop");
+    }
+    return skips;
+  }
+
+  private static long rejectLimit(@Nullable String text, boolean skipsErrors) {
+    if (text == null) {
+      return Long.MAX_VALUE;
+    }
+    long limit = (Long) Casts.convert(text, SqlType.BIGINT);
+    require(limit > 0, "REJECT_LIMIT must be greater than zero");
+    require(skipsErrors, "REJECT_LIMIT needs ON_ERROR ignore");
+    return limit;
   }
 
   private static Charset encoding(String name) {
@@ -149,11 +197,11 @@ record CopyOptions(
   }
 
   /// Converts the text of a field, and rejects a character that one of the encodings lacks.
-  static byte[] recode(byte[] text, int length, Charset from, Charset to) {
+  public static byte[] recode(byte[] text, int length, Charset from, Charset to) {
     return ClientText.recode(ByteBuffer.wrap(text, 0, length), from, to);
   }
 
-  private static BitSet positions(Statement.Copy copy, String option, List<ResultColumn> columns) {
+  private static BitSet positions(Statement.Copy copy, String option, List<String> copied) {
     BitSet positions = new BitSet();
     List<Name> names = copy.columnOptions().get(option);
     if (names == null) {
@@ -162,7 +210,6 @@ record CopyOptions(
     require(
         copy.in() != option.equals("force_quote"),
         option + " needs COPY " + (copy.in() ? "TO" : "FROM"));
-    List<String> copied = columns.stream().map(ResultColumn::name).toList();
     positions.set(0, names.isEmpty() ? copied.size() : 0);
     for (Name name : names) {
       if (!copied.contains(name.text())) {

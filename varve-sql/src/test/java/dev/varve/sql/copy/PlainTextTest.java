@@ -1,4 +1,4 @@
-package dev.varve.server.pg;
+package dev.varve.sql.copy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -68,7 +68,7 @@ class PlainTextTest {
           plain++;
           assertEquals(
               outcome(() -> Casts.convert(text, SqlType.TEXT, type, false, TypeContext.DEFAULT)),
-              outcome(() -> TextFormat.decode(bytes, 1, text.length(), type, TypeContext.DEFAULT)),
+              outcome(() -> PlainText.decode(bytes, 1, text.length(), type, TypeContext.DEFAULT)),
               text + " as " + type);
         }
       }

@@ -1,9 +1,7 @@
-package dev.varve.server.sql;
+package dev.varve.sql.type;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 

@@ -1,8 +1,11 @@
-package dev.varve.server.pg;
+package dev.varve.sql.copy;
 
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TypeContext;
+import dev.varve.sql.type.Utf8;
 import java.math.BigDecimal;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -14,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads numbers and times in the form that PostgreSQL writes by default, straight from bytes.
 /// Every other form, and every error, is left to the type's own parser.
-final class PlainText {
+public final class PlainText {
   private static final int DIGITS_MAX = 18;
   private static final long NOT_A_NUMBER = Long.MIN_VALUE;
   private static final double[] POWERS = {
@@ -25,6 +28,33 @@ final class PlainText {
   private static final int TIMESTAMP_LENGTH = "2000-01-01 00:00:00".length();
 
   private PlainText() {}
+
+  /// Reads UTF-8 text in any form as a value of a type, and applies the type's modifiers.
+  public static Object decode(
+      byte[] bytes, int offset, int length, SqlType type, TypeContext context) {
+    Object plain = PlainText.read(bytes, offset, offset + length, type);
+    if (plain != null) {
+      return type.precision() == 0 ? plain : type.definition().fit(plain, type, false, context);
+    }
+    String text = Utf8.decode(bytes, offset, length);
+    if (type.definition() == SqlType.TEXT.definition()
+        && (type.precision() == 0 || length <= type.precision())) {
+      return text;
+    }
+    return Casts.convert(text, SqlType.TEXT, type.base(), false, context);
+  }
+
+  /// Like [#decode], into a row of a vector.
+  static void store(
+      byte[] bytes,
+      int from,
+      int to,
+      SqlType type,
+      TypeContext context,
+      ColumnVector into,
+      int row) {
+    into.set(row, decode(bytes, from, to - from, type, context));
+  }
 
   /// Returns the value of the bytes from `from` to `to`, before any modifiers, or null.
   static @Nullable Object read(byte[] bytes, int from, int to, SqlType type) {
