@@ -511,7 +511,7 @@ final class PgJdbcTest {
       assertEquals("read committed", run(connection, "show transaction isolation level"));
       assertEquals("on", run(connection, "show standard_conforming_strings"));
       assertEquals(
-          "16110|16111",
+          "16110,16111",
           run(
               connection,
               "SELECT t.oid, typarray FROM pg_type t JOIN pg_namespace ns ON typnamespace = ns.oid"
