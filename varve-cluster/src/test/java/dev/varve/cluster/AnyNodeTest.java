@@ -338,6 +338,27 @@ final class AnyNodeTest {
   }
 
   @Test
+  void a_follower_passes_the_line_protocol_to_the_leader() throws Exception {
+    String url = "http://" + Nodes.HOST + ":" + HTTP.get(follower) + "/api/v2/write?precision=s";
+    try (HttpClient http = HttpClient.newHttpClient();
+        Connection reader = reader("linearizable");
+        PreparedStatement sum =
+            reader.prepareStatement("SELECT sum(deg + extract(epoch FROM ts)) FROM lines")) {
+      HttpResponse<String> reply =
+          http.send(
+              HttpRequest.newBuilder(URI.create(url))
+                  .POST(HttpRequest.BodyPublishers.ofString("lines deg=2i 40"))
+                  .build(),
+              HttpResponse.BodyHandlers.ofString());
+      assertEquals(204, reply.statusCode(), reply.body());
+      try (var rows = sum.executeQuery()) {
+        assertTrue(rows.next());
+        assertEquals(42, rows.getInt(1));
+      }
+    }
+  }
+
+  @Test
   @Order(Integer.MAX_VALUE)
   void a_new_leader_keeps_its_readers_and_ends_forwarded_transactions() throws Exception {
     try (Connection forwarded = nodes.connect(follower);

@@ -48,6 +48,7 @@ class ArchitectureTest {
           "routine",
           "session",
           "load",
+          "ingest",
           "jdbc");
 
   @Test

@@ -36,6 +36,7 @@ public enum Setting {
       Kind.COUNT, Long.toString(Math.clamp(Runtime.getRuntime().maxMemory() >> 20, 16, 1000))),
   MAX_REQUEST(Kind.BYTES, heapShare(32)),
   MAX_UPLOAD(Kind.BYTES, "4GiB"),
+  WRITE_MAX_SIZE(Kind.LIMIT, "0"),
   SQL_FILES_DIR(Kind.TEXT, ""),
   MAX_CLIENT_BUFFER(Kind.BYTES, heapShare(16)),
   MAX_TOTAL_BUFFER(Kind.BYTES, heapShare(4)),

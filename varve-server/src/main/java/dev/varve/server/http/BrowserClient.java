@@ -24,12 +24,14 @@ final class BrowserClient<T> {
   /// Completes when the client is closed, which the server may do before it is open.
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
+  /// @param library the name that `CLIENT LIST` shows
   /// @param interrupt stops the running work; must not block
   /// @param release runs afterwards on a worker, and may block
   BrowserClient(
       Service service,
       Identity user,
       InetSocketAddress remote,
+      String library,
       Function<Principal, T> open,
       Consumer<T> interrupt,
       Consumer<T> release) {
@@ -40,7 +42,7 @@ final class BrowserClient<T> {
       throw new Rejection(503, String.valueOf(full.getMessage()));
     }
     try {
-      if (!connection.resume(user, "workbench")) {
+      if (!connection.resume(user, library)) {
         throw Peer.signedOut();
       }
       resource = open.apply(connection.principal());

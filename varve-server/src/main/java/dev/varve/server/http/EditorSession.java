@@ -55,7 +55,13 @@ final class EditorSession implements Leases.Resource {
     try {
       client =
           new BrowserClient<>(
-              service, user, remote, service.sql()::connect, SqlClient::abort, this::release);
+              service,
+              user,
+              remote,
+              "workbench",
+              service.sql()::connect,
+              SqlClient::abort,
+              this::release);
     } catch (SqlException refusal) {
       throw new Rejection(503, refusal.reason());
     }

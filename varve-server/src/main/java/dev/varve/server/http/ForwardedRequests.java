@@ -16,22 +16,24 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 
-/// Passes the requests of the SQL editor and of uploads to the leader, which holds their sessions.
-/// The client's node checks the credentials, and sends only the user's name.
+/// Passes the requests of the SQL editor, uploads and the line protocol to the leader, which holds
+/// their sessions. The client's node checks the credentials, and sends only the user's name.
 record ForwardedRequests(Service service) {
   private static final System.Logger LOG = System.getLogger(ForwardedRequests.class.getName());
   private static final List<String> HEADERS = List.of("Content-Type", "Upload-Id", "Upload-Offset");
 
   /// Returns the leader's response.
   Response forward(Peer peer, Request request) {
-    Packet opening = new Packet().text(peer.identify(request).name());
+    Packet opening = new Packet().text(peer.identifyOnce(request).name());
     SessionState.write(opening, peer.remote());
     Tunnel tunnel = service.sql().forward(Tunnels.Kind.HTTP, opening.toBytes());
     if (tunnel == null) {
       throw new Rejection(
           503, "the request had no effect: this node reaches no leader that serves HTTP");
     }
-    Packet out = new Packet().text(request.path());
+    // Only writes have a query, and a leader of release 0.2.0 would take one as part of the path.
+    String query = WriteApi.PATHS.contains(request.path()) ? "?" + request.query() : "";
+    Packet out = new Packet().text(request.path() + query);
     HEADERS.forEach(name -> out.text(request.header(name)));
     try (tunnel) {
       return peer.cancellable(tunnel::close, () -> exchange(tunnel, out.bytes(request.body())));
@@ -62,7 +64,7 @@ record ForwardedRequests(Service service) {
       if (user != null) {
         Peer peer = new Peer(service, tokens, remote, user);
         tunnel.onAbandon(peer::disconnected);
-        response = handler.apply(peer, new Request("POST", path, headers, in.bytes()));
+        response = handler.apply(peer, Request.of("POST", path, headers, in.bytes()));
       }
       Frames.write(
           tunnel.getOutputStream(),

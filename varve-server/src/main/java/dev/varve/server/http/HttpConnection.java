@@ -66,9 +66,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
       return;
     }
     Request request =
-        new Request(
+        Request.of(
             message.method().name(),
-            message.uri().split("\\?", 2)[0],
+            message.uri(),
             message.headers(),
             ByteBufUtil.getBytes(message.content()));
     if (deadline != null && Routes.mayTakeLong(request)) {

@@ -95,6 +95,8 @@ final class Metrics {
     samples.counter("error.replies", "Error replies.", stats.errorReplies);
     samples.counter("logins.failed", "Failed logins.", stats.failedLogins);
     samples.counter("commands.denied", "Commands denied by ACL rules.", stats.deniedCommands);
+    samples.counter("lines.written", "Lines of the line protocol stored.", stats.writtenLines);
+    samples.counter("lines.dropped", "Lines that were invalid or rejected.", stats.droppedLines);
   }
 
   private static void command(Samples all, CommandStats command) {

@@ -37,6 +37,9 @@ final class Peer {
 
   private long grantedAt;
 
+  private @Nullable Identity identified;
+  private byte @Nullable [] identifiedBy;
+
   /// The user, if another node has checked the credentials.
   private final @Nullable Identity forwarded;
 
@@ -87,6 +90,23 @@ final class Peer {
     }
     return user.filter(each -> !header.isEmpty() || each.isOpen())
         .orElseThrow(() -> new Rejection(401, "NOAUTH Authentication required."));
+  }
+
+  /// Like [#identify], but checks a connection's password once, so that a stream of requests does
+  /// not flood the audit log.
+  Identity identifyOnce(Request request) {
+    String header = request.header("Authorization");
+    if (header.isEmpty() || header.startsWith(Tokens.SCHEME)) {
+      return identify(request);
+    }
+    byte[] credentials = header.getBytes(UTF_8);
+    Identity user = identified;
+    if (user == null || !user.isValid() || !MessageDigest.isEqual(credentials, identifiedBy)) {
+      user = identify(request);
+      identified = user;
+      identifiedBy = credentials;
+    }
+    return user;
   }
 
   /// Returns null if the request has no token.

@@ -5,7 +5,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// A complete HTTP request.
-record Request(String method, String path, HttpHeaders headers, byte[] body) {
+record Request(String method, String path, String query, HttpHeaders headers, byte[] body) {
+  /// Splits a request's target into its path and its query.
+  static Request of(String method, String target, HttpHeaders headers, byte[] body) {
+    String[] parts = target.split("\\?", 2);
+    return new Request(method, parts[0], parts.length > 1 ? parts[1] : "", headers, body);
+  }
+
   /// Returns a header, or the empty string if it is missing.
   String header(String name) {
     return headers.get(name, "");

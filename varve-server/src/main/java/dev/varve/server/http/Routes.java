@@ -21,7 +21,8 @@ import tools.jackson.core.JacksonException;
 
 /// Maps requests to responses. Runs on worker threads and may block.
 ///
-/// The paths under `/api` serve the workbench and are not a stable interface.
+/// The paths under `/api`, except `/api/v2/write`, serve the workbench and are not a stable
+/// interface.
 final class Routes {
   private static final System.Logger LOG = System.getLogger(Routes.class.getName());
   private static final Pattern POSTED =
@@ -30,6 +31,8 @@ final class Routes {
       Pattern.compile("/api/(sql(/next|/cancel|/close)?|upload(/.*)?)");
   private static final Set<String> LONG_RUNNING =
       Set.of("/api/sql", "/api/sql/next", "/api/upload/preview", "/api/upload/load");
+
+  final WriteApi writes;
 
   private final Service service;
   private final Health health;
@@ -46,6 +49,7 @@ final class Routes {
     history = new History(service);
     sql = new SqlApi(service);
     uploads = new UploadApi(service);
+    writes = new WriteApi(service);
     ServerConfig config = service.config();
     loopback = config.bindAddress().isLoopbackAddress();
     String names = "localhost," + config.text(Setting.BIND) + "," + config.text(Setting.HTTP_HOSTS);
@@ -108,8 +112,9 @@ final class Routes {
 
   private Response route(Peer peer, Request request) throws IOException {
     String path = request.path();
+    boolean isWrite = WriteApi.PATHS.contains(path);
     List<String> methods =
-        POSTED.matcher(path).matches() ? List.of("POST") : List.of("GET", "HEAD");
+        isWrite || POSTED.matcher(path).matches() ? List.of("POST") : List.of("GET", "HEAD");
     if (!methods.contains(request.method())) {
       throw new Rejection(405, "use " + methods.getFirst());
     }
@@ -120,11 +125,14 @@ final class Routes {
           ? Response.text(200, "ok")
           : Response.text(503, String.join("\n", reasons));
     }
-    // Off loopback a password protects the metrics, so scrapers may use any host name.
-    if (loopback || !path.equals("/metrics")) {
+    // Off loopback a password protects metrics and writes, so their clients may use any host name.
+    if (loopback || !(isWrite || path.equals("/metrics"))) {
       checkHost(request);
     }
     checkOrigin(request);
+    if (isWrite) {
+      return writes.handle(peer, request);
+    }
     if (SQL.matcher(path).matches()) {
       return service.sql().forwards()
           ? new ForwardedRequests(service).forward(peer, request)
@@ -171,6 +179,7 @@ final class Routes {
       case "/api/sql/next" -> sql.next(peer, request);
       case "/api/sql/cancel" -> sql.cancel(peer, request);
       case "/api/sql/close" -> sql.close(peer, request);
+      case "/write" -> writes.handleForwarded(peer, request);
       default -> uploads.handle(peer, request);
     };
   }

@@ -38,6 +38,7 @@ final class Transfer implements Leases.Resource {
             service,
             user,
             remote,
+            "workbench",
             principal -> new Upload(service.sql(), principal, name),
             Upload::cancel,
             Upload::close);

@@ -22,6 +22,8 @@ public final class ServerStats {
   public final LongAdder errorReplies = new LongAdder();
   public final LongAdder failedLogins = new LongAdder();
   public final LongAdder deniedCommands = new LongAdder();
+  public final LongAdder writtenLines = new LongAdder();
+  public final LongAdder droppedLines = new LongAdder();
 
   private final Map<String, Long> errors = new ConcurrentSkipListMap<>();
   private final LatencyHistogram latency = new LatencyHistogram();
@@ -85,7 +87,9 @@ public final class ServerStats {
             outputBytes,
             errorReplies,
             failedLogins,
-            deniedCommands)
+            deniedCommands,
+            writtenLines,
+            droppedLines)
         .forEach(LongAdder::reset);
   }
 }

@@ -1,0 +1,197 @@
+package dev.varve.sql.ingest;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.varve.sql.session.Command;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.storage.Cancellation;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Appends readings to time series. It creates missing tables, adds a column for each new field,
+/// and widens integer columns.
+///
+/// @threads one at a time
+public final class SeriesWriter {
+  /// The number of tables in a database beyond which no table is created.
+  public static final int TABLES_MAX = 2000;
+
+  /// The number of columns in a table beyond which no column is added.
+  public static final int COLUMNS_MAX = 1024;
+
+  private static final int ATTEMPTS = 20;
+  private static final int PENDING_VALUES_MAX = 1 << 16;
+
+  /// The result of a write.
+  ///
+  /// @param reason why the first of the rejected readings was rejected
+  public record Outcome(long written, long rejected, @Nullable String reason) {}
+
+  private final Session session;
+  private final long maxSize;
+  private final Supplier<Cancellation> cancellations;
+  private Consumer<String> changes = _ -> {};
+
+  /// Creates a writer on a session in auto-commit mode.
+  ///
+  /// @param maxSize the `max_size` of new tables in bytes, or 0 for none
+  /// @param cancellations provides the cancellation of each `INSERT`
+  public SeriesWriter(Session session, long maxSize, Supplier<Cancellation> cancellations) {
+    this.session = session;
+    this.maxSize = maxSize;
+    this.cancellations = cancellations;
+  }
+
+  /// Reports each committed schema change, such as `CREATE TABLE "imu"`, and returns this writer.
+  public SeriesWriter onSchemaChange(Consumer<String> listener) {
+    changes = listener;
+    return this;
+  }
+
+  /// Creates a time series unless it exists, and throws if the name cannot be used.
+  public void create(String table) {
+    SeriesTables tables = new SeriesTables(session, maxSize, changes);
+    tables.adapt(new Reading(table, Instant.EPOCH, Map.of()));
+    String problem = tables.problem(table);
+    if (problem != null) {
+      throw new SqlException(SqlState.WRONG_OBJECT_TYPE, describe(table, problem));
+    }
+  }
+
+  /// Commits the readings in one transaction, except those that their tables reject. Schema changes
+  /// commit before it. If this throws, the transaction has failed as a whole.
+  ///
+  /// @param readings is iterated again after a schema change or a conflict
+  public Outcome write(Iterable<Reading> readings) {
+    SeriesTables tables = new SeriesTables(session, maxSize, changes);
+    for (int attempt = 1; ; attempt++) {
+      try {
+        if (attempt > 1) {
+          tables.refresh();
+          for (Reading reading : readings) {
+            tables.adapt(reading);
+          }
+        }
+        Outcome outcome = new Attempt(tables).run(readings);
+        if (outcome != null) {
+          return outcome;
+        } else if (attempt == ATTEMPTS) {
+          throw new SqlException(
+              SqlState.SERIALIZATION_FAILURE, "other sessions keep changing the tables");
+        }
+      } catch (SqlException e) {
+        if (!Errors.isRace(e) || attempt == ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private static String describe(String table, String problem) {
+    return "table " + Names.quote(table) + ": " + problem;
+  }
+
+  /// The rows that share a statement.
+  private record Group(String table, Layout layout, BitSet columns) {}
+
+  /// One transaction.
+  private final class Attempt {
+    private final SeriesTables tables;
+    private final Map<Group, List<Object[]>> pending = new LinkedHashMap<>();
+    private int pendingValues;
+    private long written;
+    private long rejected;
+    private @Nullable String reason;
+
+    Attempt(SeriesTables tables) {
+      this.tables = tables;
+    }
+
+    /// Returns null, after a rollback, if a table must be changed first.
+    @Nullable Outcome run(Iterable<Reading> readings) {
+      session.begin();
+      try {
+        // A deferred constraint would fail the commit, and so the valid rows too.
+        session.execute("SET CONSTRAINTS ALL IMMEDIATE").close();
+        for (Reading reading : readings) {
+          if (!add(reading)) {
+            return null;
+          }
+        }
+        flush();
+        session.commit();
+        return new Outcome(written, rejected, reason);
+      } finally {
+        session.rollback();
+      }
+    }
+
+    private boolean add(Reading reading) {
+      Layout layout = tables.find(reading.table());
+      Layout.Row row;
+      try {
+        row = layout == null ? null : layout.place(reading);
+      } catch (SqlException e) {
+        reject(reading.table(), e.reason());
+        return true;
+      }
+      if (layout == null || row == null || !row.changes().isEmpty()) {
+        String problem = tables.problem(reading.table());
+        if (problem != null) {
+          reject(reading.table(), problem);
+        }
+        return problem != null;
+      }
+      Group group = new Group(reading.table(), layout, row.columns());
+      pending.computeIfAbsent(group, _ -> new ArrayList<>()).add(row.values());
+      pendingValues += row.values().length;
+      if (pendingValues >= PENDING_VALUES_MAX) {
+        flush();
+      }
+      return true;
+    }
+
+    private void flush() {
+      pending.forEach(this::insert);
+      pending.clear();
+      pendingValues = 0;
+    }
+
+    /// A failed batch keeps the rows before the one that failed. The rest run one by one, because
+    /// each further failure would repeat the work of a batch.
+    private void insert(Group group, List<Object[]> rows) {
+      Command command = session.prepare(group.layout().insert(group.columns()));
+      Cancellation cancellation = cancellations.get();
+      long before = written;
+      for (int next = 0, step = rows.size(); next < rows.size(); step = 1) {
+        try {
+          session.executeBatch(
+              command, rows.subList(next, next + step), cancellation, null, _ -> written++);
+          next += step;
+        } catch (SqlException e) {
+          if (!Errors.isAboutData(e)) {
+            throw e;
+          }
+          reject(group.table(), e.reason());
+          next += (int) (written - before) + 1;
+        }
+        before = written;
+      }
+    }
+
+    private void reject(String table, String problem) {
+      rejected++;
+      reason = requireNonNullElse(reason, describe(table, problem));
+    }
+  }
+}
