@@ -79,13 +79,25 @@ public final class ArrayAccess {
     if (array.size() > 0 && subscripts.length != array.dimensions()) {
       throw subscriptError("wrong number of array subscripts");
     }
-    long position = array.dimensions() == 1 ? (long) subscripts[0] - array.lower(0) : -1;
-    if (position >= 0 && position <= array.size()) {
+    long position =
+        array.dimensions() == 1
+            ? (long) subscripts[0] - array.lower(0)
+            : position(array, subscripts);
+    long gap = Math.max(0, position - array.size());
+    if (position >= 0 && isSmallChange(array, gap + 1)) {
       context.chargeScratch(8L * array.size());
-      return array.withAt((int) position, value);
+      @Nullable Object[] values = new Object[(int) gap + 1];
+      values[(int) gap] = value;
+      return array.withAt((int) (position - gap), Arrays.asList(values));
     }
     return overwrite(
         array, subscripts, ones(subscripts.length), Collections.singletonList(value), context);
+  }
+
+  /// Returns whether [ArrayValue#withAt] changes this many elements faster than a copy of the
+  /// array would.
+  static boolean isSmallChange(ArrayValue array, long count) {
+    return array.size() > 0 && count <= 1 + array.size() / 64;
   }
 
   /// Returns a copy with a slice replaced by the first elements of `source`.

@@ -120,6 +120,12 @@ final class ArrayFunctions {
     if (left.size() == 0 || right.size() == 0) {
       return left.size() == 0 ? right : left;
     }
+    if (left.dimensions() == 1
+        && right.dimensions() == 1
+        && left.type().equals(a.resultType())
+        && ArrayAccess.isSmallChange(left, right.size())) {
+      return left.withAt(left.size(), right.elements());
+    }
     // One of the two can be a single entry of the other's first dimension.
     ArrayValue outer = right.dimensions() > left.dimensions() ? right : left;
     ArrayValue other = right.dimensions() > left.dimensions() ? left : right;
@@ -160,7 +166,7 @@ final class ArrayFunctions {
       throw Casts.outOfRange(SqlType.INTEGER);
     }
     if (arrayAt == 0 && array.size() > 0) {
-      return array.withAt(array.size(), a.values()[1]);
+      return array.withAt(array.size(), Collections.singletonList(a.values()[1]));
     }
     List<@Nullable Object> elements = new ArrayList<>(array.elements());
     elements.add(arrayAt == 0 ? elements.size() : 0, a.values()[1 - arrayAt]);

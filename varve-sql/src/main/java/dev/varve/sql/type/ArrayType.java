@@ -91,11 +91,8 @@ sealed class ArrayType extends DataType permits NumberListType {
   private ArrayValue convert(
       ArrayValue array, SqlType target, boolean explicit, TypeContext context) {
     SqlType source = array.type().element();
-    @Nullable Object[] converted = new Object[array.size()];
-    for (int i = 0; i < converted.length; i++) {
-      converted[i] = Members.convert(array.get(i), source, target, explicit, context);
-    }
-    return array.with(type(), converted);
+    return array.fit(
+        type(), target, each -> Members.convert(each, source, target, explicit, context));
   }
 
   @Override
@@ -124,7 +121,7 @@ sealed class ArrayType extends DataType permits NumberListType {
   @Override
   public Object hashKey(Object value) {
     ArrayValue array = (ArrayValue) value;
-    List<@Nullable Object> keys = Members.hashKeys(array.elements);
+    List<@Nullable Object> keys = Members.hashKeys(array.elements().toArray());
     keys.add(java.nio.IntBuffer.wrap(shape(array)));
     return keys;
   }
@@ -152,7 +149,7 @@ sealed class ArrayType extends DataType permits NumberListType {
     for (int number : shape(array)) {
       Members.storeCount(out, number);
     }
-    for (Object each : array.elements) {
+    for (Object each : array.elements()) {
       Members.store(out, element, each);
     }
     return out.toByteArray();
@@ -177,7 +174,7 @@ sealed class ArrayType extends DataType permits NumberListType {
   @Override
   public void writeKey(KeyWriter key, Object value) {
     ArrayValue array = (ArrayValue) value;
-    for (Object each : array.elements) {
+    for (Object each : array.elements()) {
       Members.writeKey(key, element, each);
     }
     key.writeByte(0);
@@ -201,7 +198,7 @@ sealed class ArrayType extends DataType permits NumberListType {
       Members.sendInt(out, array.length(i));
       Members.sendInt(out, array.lower(i));
     }
-    for (Object each : array.elements) {
+    for (Object each : array.elements()) {
       Members.send(out, element, each, context);
     }
     return out.toByteArray();

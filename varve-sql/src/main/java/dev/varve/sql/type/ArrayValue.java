@@ -18,10 +18,22 @@ public final class ArrayValue implements Datum {
   private static final int[] NONE = {};
   private static final int[] ONE = {1};
 
+  /// All elements fit `type`, apart from those at the positions `from` to `to - 1`.
+  private record Fitted(SqlType type, int from, int to) {
+    Fitted except(int first, int end) {
+      return from == to
+          ? new Fitted(type, first, end)
+          : new Fitted(type, Math.min(from, first), Math.max(to, end));
+    }
+  }
+
   private final SqlType type;
   final int[] lengths;
   final int[] lowerBounds;
-  final @Nullable Object[] elements;
+  private final List<@Nullable Object> elements;
+
+  /// The elements that are known to fit a type, or null.
+  private final @Nullable Fitted fitted;
 
   /// 0 until first needed.
   private long memoryBytes;
@@ -30,7 +42,16 @@ public final class ArrayValue implements Datum {
   ///
   /// @param type the array's type
   public ArrayValue(SqlType type, int[] lengths, int[] lowerBounds, @Nullable Object[] elements) {
-    if (count(lengths) != elements.length || lengths.length != lowerBounds.length) {
+    this(type, lengths, lowerBounds, Arrays.asList(elements), null);
+  }
+
+  private ArrayValue(
+      SqlType type,
+      int[] lengths,
+      int[] lowerBounds,
+      List<@Nullable Object> elements,
+      @Nullable Fitted fitted) {
+    if (count(lengths) != elements.size() || lengths.length != lowerBounds.length) {
       throw new IllegalArgumentException("the dimensions do not match the elements");
     }
     for (int i = 0; i < lengths.length; i++) {
@@ -40,9 +61,10 @@ public final class ArrayValue implements Datum {
       }
     }
     this.type = type.unconstrained();
-    this.lengths = elements.length == 0 ? NONE : lengths;
-    this.lowerBounds = elements.length == 0 ? NONE : lowerBounds;
+    this.lengths = elements.isEmpty() ? NONE : lengths;
+    this.lowerBounds = elements.isEmpty() ? NONE : lowerBounds;
     this.elements = elements;
+    this.fitted = fitted;
   }
 
   /// Creates an array of one dimension that starts at 1. It takes over `elements`.
@@ -122,17 +144,17 @@ public final class ArrayValue implements Datum {
 
   /// Returns the number of elements in all dimensions.
   public int size() {
-    return elements.length;
+    return elements.size();
   }
 
   /// Returns an element by its position in row-major order, counted from 0.
   public @Nullable Object get(int position) {
-    return elements[position];
+    return elements.get(position);
   }
 
   /// Returns the elements in row-major order.
   public List<@Nullable Object> elements() {
-    return Collections.unmodifiableList(Arrays.asList(elements));
+    return Collections.unmodifiableList(elements);
   }
 
   /// Returns an array of the same shape with other elements, which it takes over.
@@ -149,27 +171,63 @@ public final class ArrayValue implements Datum {
     return text.toString();
   }
 
-  /// Returns a copy of a one-dimensional array with the element at a position replaced, or at its
-  /// size appended. A loop does this often, so the copy's size is derived and not measured.
-  public ArrayValue withAt(int position, @Nullable Object value) {
-    @Nullable Object[] copy =
-        Arrays.copyOf(elements, checkCount(Math.max(elements.length, position + 1L)));
-    long removed = position < elements.length ? 4 + Values.memoryBytes(elements[position]) : 0;
-    copy[position] = value;
-    ArrayValue result = new ArrayValue(type, new int[] {copy.length}, lowerBounds, copy);
-    result.memoryBytes = memoryBytes() - removed + 4 + Values.memoryBytes(value);
+  /// Returns the array with the elements from a position on replaced by `values`. An array of one
+  /// dimension grows if they reach beyond its end. The result shares its storage with this array,
+  /// so a series of small changes takes time in proportion to their number.
+  ///
+  /// @param position at most the size
+  public ArrayValue withAt(int position, List<@Nullable Object> values) {
+    int end = checkCount((long) position + values.size());
+    return changed(position, values, fitted == null ? null : fitted.except(position, end));
+  }
+
+  private ArrayValue changed(int position, List<@Nullable Object> values, @Nullable Fitted known) {
+    ElementTree tree = ElementTree.of(elements);
+    long bytes = memoryBytes();
+    for (int i = 0; i < values.size(); i++) {
+      int at = position + i;
+      bytes += Values.memoryBytes(values.get(i)) - (at < size() ? Values.memoryBytes(get(at)) : -4);
+      tree = tree.with(at, values.get(i));
+    }
+    int[] shape = tree.size() == size() ? lengths : new int[] {tree.size()};
+    ArrayValue result = new ArrayValue(type, shape, lowerBounds, tree, known);
+    result.memoryBytes = bytes;
     return result;
+  }
+
+  /// Returns an array of `arrayType` whose elements are converted to `target`. After [#withAt], the
+  /// same conversion is applied only to the elements that changed.
+  ArrayValue fit(SqlType arrayType, SqlType target, Converter converter) {
+    boolean partly = fitted != null && fitted.type.equals(target) && type.equals(arrayType);
+    int from = fitted != null && partly ? fitted.from : 0;
+    int to = fitted != null && partly ? fitted.to : size();
+    if (partly && from == to) {
+      return this;
+    }
+    @Nullable Object[] converted = new Object[to - from];
+    for (int i = 0; i < converted.length; i++) {
+      converted[i] = converter.apply(get(from + i));
+    }
+    Fitted all = new Fitted(target, 0, 0);
+    return converted.length < size()
+        ? changed(from, Arrays.asList(converted), all)
+        : new ArrayValue(arrayType, lengths, lowerBounds, Arrays.asList(converted), all);
+  }
+
+  /// Converts one element.
+  interface Converter {
+    @Nullable Object apply(@Nullable Object element);
   }
 
   @Override
   public long steps() {
     // Measuring is a pass of its own, which only a short array is worth.
-    return elements.length < WorkMeter.INTERVAL ? memoryBytes() : elements.length;
+    return size() < WorkMeter.INTERVAL ? memoryBytes() : size();
   }
 
   long memoryBytes() {
     if (memoryBytes == 0) {
-      memoryBytes = Members.memoryBytes(elements);
+      memoryBytes = Members.memoryBytes(elements.toArray());
     }
     return memoryBytes;
   }
@@ -180,12 +238,12 @@ public final class ArrayValue implements Datum {
         && type.equals(that.type)
         && Arrays.equals(lengths, that.lengths)
         && Arrays.equals(lowerBounds, that.lowerBounds)
-        && Arrays.deepEquals(elements, that.elements);
+        && Arrays.deepEquals(elements.toArray(), that.elements.toArray());
   }
 
   @Override
   public int hashCode() {
-    return Arrays.deepHashCode(elements);
+    return Arrays.deepHashCode(elements.toArray());
   }
 
   @Override

@@ -93,3 +93,10 @@ INSERT INTO t VALUES (1, ARRAY[1, 2]), (2, ARRAY[3.5, 4]) => @varve ok 2
 SELECT id, v <-> ARRAY[1, 2], v = ARRAY[1, 2], v + ARRAY[1, 1], v::real[] FROM t ORDER BY v <-> ARRAY[1, 2] LIMIT 1 => @varve 1|0|t|[2,3]|{1,2}
 SELECT ARRAY[0, 0] <-> ARRAY[3, 4], ARRAY[1, 2] + ARRAY[3, 4], vector_dims(ARRAY[1, 2]) => @varve 5|[4,6]|2
 INSERT INTO t VALUES (3, ARRAY[1, NULL]) => @varve error 22004
+
+## A variable is changed element by element, and its copies are not
+CREATE FUNCTION filled() RETURNS text LANGUAGE plpgsql AS $$ DECLARE a numeric(6,1)[]; b numeric[]; m integer[] := array_fill(0, ARRAY[40, 40]); BEGIN FOR i IN 1..1100 LOOP a[i] := i / 3.0; IF i = 1024 THEN b := a; END IF; m[i % 40 + 1][i / 40 + 1] := i; END LOOP; a[1] := 0.55; b[2] := 0.55; a := a || 1.26 || ARRAY[2.26, NULL]; a[1106] := 7.77; b := array_append(b, 1.26); RETURN concat_ws(' ', a[1:2], a[1099:], b[1:2], b[1024:], m[3:4][2:3], array_dims(m)); END $$ => ok
+SELECT filled() => {0.6,0.7} {366.3,366.7,1.3,2.3,NULL,NULL,NULL,7.8} {0.3,0.55} {341.3,1.26} {{42,82},{43,83}} [1:40][1:40]
+DO $$ DECLARE a varchar(2)[]; BEGIN FOR i IN 1..100 LOOP a := a || i::varchar; END LOOP; END $$ => error 22001
+CREATE DOMAIN small AS integer CHECK (VALUE < 100) => ok
+DO $$ DECLARE a small[]; BEGIN FOR i IN 1..100 LOOP a[i] := i; END LOOP; END $$ => error 23514
