@@ -136,6 +136,9 @@ public final class Prepared {
         statement instanceof Statement.Declare declare
             ? declare.query()
             : explain == null ? statement : explain.statement();
+    if (runs && context.role() == ShardRole.STANDALONE) {
+      binder.inlineFunctions();
+    }
     Command bound = binder.within(context).bind(inner, context::charge);
     readsFiles = binder.readsFiles();
     hasLockingClause = binder.hasLockingClause();
@@ -177,7 +180,10 @@ public final class Prepared {
     uses = binder.uses();
     writes = binder.writes();
     columnUses = binder.columnUses();
-    routines = CalledRoutines.of(command, schema, binder.callsRoutines());
+    routines =
+        Rels.concat(
+            CalledRoutines.of(command, schema, binder.callsRoutines()),
+            Rels.concat(binder.inlinedFunctions(), optimizer.inlinedFunctions()));
     views = binder.views();
     unpopulated = binder.unpopulated();
     isQuery = statement instanceof Query;

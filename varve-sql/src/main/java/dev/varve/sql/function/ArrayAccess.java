@@ -94,8 +94,8 @@ public final class ArrayAccess {
         array, subscripts, ones(subscripts.length), Collections.singletonList(value), context);
   }
 
-  /// Returns whether [ArrayValue#withAt] changes this many elements faster than a copy of the
-  /// array would.
+  /// Returns whether [ArrayValue#withAt] changes this many elements faster than a copy of the array
+  /// would.
   static boolean isSmallChange(ArrayValue array, long count) {
     return array.size() > 0 && count <= 1 + array.size() / 64;
   }

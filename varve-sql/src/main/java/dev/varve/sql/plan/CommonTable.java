@@ -32,6 +32,20 @@ public final class CommonTable {
             : query.columns().stream().map(c -> new Var(c.toString(), c.type())).toList());
   }
 
+  /// Returns the number of readers.
+  public int readers() {
+    return references;
+  }
+
+  /// Returns whether the definition may leave out rows that no reader wants. A reader's limit may
+  /// be what ends a recursion, so that is not filtered.
+  public boolean canFilter() {
+    return !materialized
+        && !query.isVolatile()
+        && query.correlation().isEmpty()
+        && !(query.logical() instanceof Rel.Recursive);
+  }
+
   /// Returns whether the definition can replace its reader.
   public boolean canInline() {
     return references == 1 && !materialized && !query.isVolatile();

@@ -101,6 +101,11 @@ public final class Subquery implements Scalar {
     return requireNonNull(optimized);
   }
 
+  /// Replaces the optimized plan.
+  public void replan(Rel plan) {
+    optimized = plan;
+  }
+
   /// Optimizes the plan unless that has been done.
   public void optimize(UnaryOperator<Rel> optimizer) {
     if (optimized == null) {

@@ -14,6 +14,14 @@ public enum Shortcut {
   CONSTANT_FOLDING,
   /// A statement has a plan for each outcome of its tests of parameters.
   VALUE_PLANS,
+  /// The body of a SQL function takes the place of a call.
+  INLINED_FUNCTIONS,
+  /// A condition on a computed column that is a constant or a widened column applies to that.
+  SUBSTITUTED_FILTERS,
+  /// A stored `WITH` query drops the rows that none of its readers wants.
+  SHARED_FILTERS,
+  /// Grouping sets are computed from the groups of the finest one.
+  FINEST_GROUPING,
   /// `min` and `max` read one end of an index.
   INDEXED_EXTREMES,
   /// A window of which only the first rows are wanted skips the others.

@@ -76,6 +76,65 @@ class PlanCostTest {
   }
 
   @Test
+  void a_condition_outside_a_sql_function_uses_its_index() {
+    db.run(
+        """
+        CREATE FUNCTION rows_of(n int) RETURNS SETOF t STABLE LANGUAGE sql
+          AS 'SELECT * FROM t WHERE g = n';
+        CREATE FUNCTION wide() RETURNS TABLE (a bigint, b int) STABLE LANGUAGE sql
+          BEGIN ATOMIC SELECT id, k FROM rows_of(7); END;
+        CREATE FUNCTION near(a bigint, b bigint) RETURNS boolean LANGUAGE sql
+          AS 'SELECT a BETWEEN b - 1 AND b + 1';
+        CREATE FUNCTION same(a int, b int) RETURNS boolean STRICT IMMUTABLE RETURN a = b;
+        CREATE FUNCTION optional(a int, b int) RETURNS boolean RETURN b IS NULL OR same(a, b)
+        """);
+    assertIndexed("1", "SELECT k FROM rows_of($1) WHERE id = 17", 7L);
+    assertIndexed("1", "SELECT b FROM wide() WHERE a = $1", 17L);
+    assertIndexed("7 | 17", "SELECT id FROM rows_of(7) ORDER BY id LIMIT 2");
+    assertIndexed("3", "SELECT count(*) FROM t WHERE near(id, $1)", 17L);
+    assertIndexed("10", "SELECT count(*) FROM t WHERE optional(k, $1)", 17L);
+    assertIndexed("10", "SELECT count(*) FROM t a JOIN t b ON same(a.id, b.k) WHERE a.id = 3");
+  }
+
+  /// The rows that a function reads by itself do not count as read.
+  private static void assertIndexed(String expected, String sql, Object... parameters) {
+    assertReads(expected, 100, sql, parameters);
+    String plan = db.text("EXPLAIN " + sql, parameters);
+    assertTrue(plan.contains(" on t") && !plan.contains("Function"), plan);
+  }
+
+  @Test
+  void a_function_in_an_index_stays_a_call() {
+    db.run(
+        """
+        CREATE FUNCTION twice(a int) RETURNS int IMMUTABLE RETURN 2 * a;
+        CREATE FUNCTION is_half(a int, b int) RETURNS boolean RETURN twice(a) = b;
+        CREATE TABLE doubled AS SELECT id FROM t WHERE id <= 2000;
+        CREATE INDEX ON doubled (twice(id))
+        """);
+    assertReads("7", 20, "SELECT id FROM doubled WHERE twice(id) = 14");
+    assertReads("7", 20, "SELECT id FROM doubled WHERE is_half(id, 14)");
+  }
+
+  @Test
+  void the_filters_of_all_readers_enter_a_shared_query() {
+    String with = "WITH s AS (SELECT k, count(*) n FROM t GROUP BY k) ";
+    assertReads(
+        "20", 50, with + "SELECT a.n + b.n FROM s a, s b WHERE a.k = 1 + 2 AND b.k = $1", 9L);
+    assertEquals(
+        "10,2001", db.text(with + "SELECT (SELECT n FROM s WHERE k = 3), count(*) FROM s"));
+  }
+
+  @Test
+  void a_filter_enters_the_constant_and_widened_columns_of_a_union() {
+    String union =
+        "SELECT count(*) FROM (SELECT 'a' s, id n, skew FROM t WHERE k = 1"
+            + " UNION ALL SELECT 'b', id::bigint, skew FROM t) u WHERE ";
+    assertReads("10", 20, union + "s = 'a'");
+    assertReads("2", 20, union + "n = 12");
+  }
+
+  @Test
   void a_limit_ends_a_grouping() {
     assertReads("0,9 | 1,10", 100, "SELECT k, count(*) FROM t GROUP BY k ORDER BY k LIMIT 2");
     assertReads("0,9 | 1,10", 100, "SELECT k, count(*) FROM t GROUP BY k LIMIT 2");

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +17,7 @@ class ArrayValueTest {
     Random random = new Random(1);
     List<@Nullable Object> model = new ArrayList<>(List.of(0L));
     ArrayValue array = ArrayValue.of(SqlType.BIGINT, model);
-    Map<ArrayValue, ArrayValue> copies = new IdentityHashMap<>();
+    IdentityHashMap<ArrayValue, ArrayValue> copies = new IdentityHashMap<>();
     for (long i = 0; i < 70_000; i++) {
       Object value = random.nextInt(9) == 0 ? null : i;
       int position = random.nextBoolean() ? model.size() : random.nextInt(model.size());

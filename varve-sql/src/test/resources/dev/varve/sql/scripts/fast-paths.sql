@@ -151,3 +151,11 @@ SELECT k FROM t ORDER BY k FETCH FIRST 2 ROWS WITH TIES => 0; 1; 1
 CREATE TABLE t (n integer, s text) => ok
 COPY t FROM STDIN CSV <<< 1,a{n}2,b{n}3,{n}4,d{n}5,e{n} => ok 5
 SELECT * FROM t ORDER BY n => 1|a; 2|b; 3|NULL; 4|d; 5|e
+
+## Functions, shared queries and grouping sets are rewritten
+CREATE TABLE t AS SELECT i AS n, i % 2 AS k FROM generate_series(1, 6) i => ok 6
+CREATE FUNCTION twice(a integer) RETURNS integer IMMUTABLE RETURN 2 * a => ok
+SELECT twice(3) => 6
+SELECT count(*) FROM (SELECT 1 AS side UNION ALL SELECT 2) u WHERE side = 2 => 1
+WITH s AS (SELECT i FROM generate_series(1, 6) i) SELECT a.i + b.i FROM s a, s b WHERE a.i = 1 AND b.i = 2 => 3
+SELECT k, sum(n) FROM t GROUP BY ROLLUP (k) ORDER BY k => 0|12; 1|9; NULL|21

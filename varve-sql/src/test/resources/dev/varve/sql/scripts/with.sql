@@ -67,3 +67,14 @@ WITH d AS (DELETE FROM t WHERE id = 2 RETURNING id) SELECT * INTO gone2 FROM d =
 CREATE MATERIALIZED VIEW m AS WITH d AS (DELETE FROM t RETURNING id) TABLE d => error 0A000
 DECLARE c CURSOR WITH HOLD FOR WITH d AS (DELETE FROM t RETURNING id) TABLE d => error 0A000
 SELECT * FROM t, gone, gone2 => 3|1|2
+
+## A stored query keeps the rows of all its readers
+CREATE TABLE sales AS SELECT i % 4 AS y, i % 3 AS c, i AS n FROM generate_series(1, 24) i => ok 24
+CREATE VIEW yearly AS SELECT 'a' AS kind, y, c, sum(n) AS n FROM sales GROUP BY y, c UNION ALL SELECT 'b', y, c, count(*) FROM sales GROUP BY y, c => ok
+WITH s AS (TABLE yearly) SELECT p.c, p.n, q.n FROM s p JOIN s q USING (c) WHERE p.y = 1 AND q.y = 1 + 1 AND p.kind = 'a' AND q.kind = 'b' AND p.n > 15 ORDER BY 1 => 0|30|2; 2|22|2
+WITH s AS (TABLE yearly) SELECT count(*), count(q.n) FROM s p LEFT JOIN s q ON p.c = q.c AND p.y = 1 AND q.y = 2 => 30|12
+WITH s AS (TABLE yearly) SELECT count(*) FROM s p FULL JOIN s q ON p.c = q.c AND p.y = 1 AND q.y = 2 => 48
+WITH s AS (TABLE yearly), u AS (SELECT * FROM s WHERE c = 1) SELECT (SELECT sum(n) FROM u WHERE y = 1), (SELECT sum(n) FROM u WHERE y = 2), (SELECT sum(n) FROM s WHERE y = 3 AND c = 2) => 16|34|36
+WITH s AS (SELECT n, rank() OVER (ORDER BY n) r FROM sales ORDER BY n DESC LIMIT 5) SELECT r FROM s WHERE n < 21 UNION ALL SELECT r FROM s WHERE n = 3 => 20
+WITH s AS (TABLE sales) SELECT count(*) FROM s WHERE n = 1 AND NOT EXISTS (SELECT FROM (SELECT * FROM s ORDER BY n LIMIT 2) f WHERE n = 9) => 1
+SELECT count(*), count(kind) FROM sales LEFT JOIN yearly USING (n) WHERE kind IS NULL OR kind = 'a' => 23|6

@@ -62,6 +62,7 @@ public final class Binder {
   final Coercion types;
   final RowLocking locking = new RowLocking();
   final Resolver resolver = new Resolver(this);
+  final SetInlining inlining = new SetInlining(this);
 
   /// One element for each time that a relation is read.
   final List<Use> uses = new ArrayList<>();
@@ -160,6 +161,17 @@ public final class Binder {
   public Binder copying(CopyInput input) {
     copyInput = input;
     return this;
+  }
+
+  /// Lets the binder replace set-returning SQL functions by their queries. The plan then holds only
+  /// for the caller and the schema of the statement.
+  public void inlineFunctions() {
+    inlining.enabled = true;
+  }
+
+  /// Returns the ids of the functions that were replaced by their queries.
+  public List<Integer> inlinedFunctions() {
+    return inlining.inlined;
   }
 
   /// Returns whether the plan depends on files, and so must not be reused.

@@ -52,16 +52,17 @@ record FunctionsBinder(Binder binder, Scope scope) {
         new Rel.Functions(calls, from.ordinality() ? new Var("ordinality", SqlType.BIGINT) : null);
     List<Var> columns = plan.columns();
     Binder.checkWidth(columns.size(), first.position());
-    FromBinder.Source source =
-        clause.source(
-            alias,
-            new Relation(plan, columns, columns.stream().map(Var::toString).toList())
-                .renamed(from.columns()));
+    Relation rows =
+        calls.size() == 1 && !from.ordinality() ? binder.inlining.rows(calls.getFirst()) : null;
+    if (rows == null) {
+      rows = new Relation(plan, columns, columns.stream().map(Var::toString).toList());
+    }
+    FromBinder.Source source = clause.source(alias, rows.renamed(from.columns()));
     if (columns.size() > 1 || !calls.getFirst().fields().isEmpty()) {
       return source;
     }
-    Scope.Field whole = Scope.Field.whole(alias.text(), columns.getFirst());
-    return new FromBinder.Source(plan, Rels.concat(source.fields(), List.of(whole)));
+    Scope.Field whole = Scope.Field.whole(alias.text(), rows.columns().getFirst());
+    return new FromBinder.Source(rows.plan(), Rels.concat(source.fields(), List.of(whole)));
   }
 
   private TableCall call(Query.FunctionItem item, String name) {

@@ -21,6 +21,7 @@ import java.util.Set;
 
 /// The keys and aggregates of one `SELECT`.
 final class Grouping {
+  private final Binder binder;
   private final Rel from;
   private final Scope scope;
   private final Set<Var> ungrouped;
@@ -39,7 +40,8 @@ final class Grouping {
   /// The ids of the tables whose primary key stands for their other columns.
   final List<Integer> keyedTables = new ArrayList<>(0);
 
-  Grouping(Rel from, Scope scope) {
+  Grouping(Binder binder, Rel from, Scope scope) {
+    this.binder = binder;
     this.from = from;
     this.scope = scope;
     ungrouped = Rels.columns(from);
@@ -152,7 +154,7 @@ final class Grouping {
     }
     if (sets.size() > 1) {
       return new GroupingSets(sets, keys, masks)
-          .plan(inputs.over(input), List.copyOf(calls.values()), directArguments);
+          .plan(binder, inputs.over(input), List.copyOf(calls.values()), directArguments);
     }
     Rel plan =
         new Rel.Aggregate(

@@ -2,7 +2,10 @@ package dev.varve.sql.plan.bind;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.function.AggregateFunction.Intrinsic;
+import dev.varve.sql.function.PartialStates;
 import dev.varve.sql.plan.JoinType;
+import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
@@ -11,6 +14,7 @@ import dev.varve.sql.plan.SetCall;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Expr;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -29,7 +33,8 @@ import java.util.stream.Collectors;
 ///
 /// Each row is repeated for each set, with the set's number and with nulls for the keys that the
 /// set lacks. An empty set also gets one row of nulls, which every aggregate skips, so that it has
-/// a result for an empty input.
+/// a result for an empty input. If one set has all keys, as in `ROLLUP` and `CUBE`, its groups are
+/// repeated in place of the rows.
 ///
 /// @param keys the column of each key, which has the same [Var] before and after grouping
 /// @param masks the column of each call of `GROUPING`
@@ -107,7 +112,41 @@ record GroupingSets(List<Set<Scalar>> sets, Map<Scalar, Var> keys, Map<List<Scal
   }
 
   /// @param direct for each call's result, its arguments before `WITHIN GROUP` in terms of the keys
-  Rel plan(Rel input, List<SetCall> calls, Map<Var, List<Scalar>> direct) {
+  Rel plan(Binder binder, Rel input, List<SetCall> calls, Map<Var, List<Scalar>> direct) {
+    // If no set has all keys, their combinations may be far more than the groups of the result.
+    boolean hasFinest = !keys.isEmpty() && sets.stream().anyMatch(set -> set.size() == keys.size());
+    PartialAggregates steps =
+        hasFinest
+                && binder.statement != null
+                && calls.stream().allMatch(GroupingSets::hasPlainParts)
+            ? PartialAggregates.find(binder, calls)
+            : null;
+    if (steps == null
+        || !requireNonNull(binder.statement).tuning().allows(Shortcut.FINEST_GROUPING)) {
+      return repeating(input, calls, direct);
+    }
+    Rel finest = new Rel.Aggregate(input, List.copyOf(keys.values()), steps.parts);
+    List<Scalar> finals = new ArrayList<>();
+    for (SetCall call : calls) {
+      Scalar value = steps.finals.get(finals.size());
+      // The sum of no counts is null.
+      finals.add(
+          call.is(Intrinsic.COUNT)
+              ? new Scalar.Apply(Op.COALESCE, List.of(value, Scalars.ZERO), value.type())
+              : value);
+    }
+    Rel merged = repeating(finest, steps.merges, Map.of());
+    return calls.isEmpty() ? merged : new Rel.Compute(merged, Rels.results(calls), finals);
+  }
+
+  private static boolean hasPlainParts(SetCall call) {
+    return !call.marked()
+        && (call.is(Intrinsic.COUNT)
+            || call.is(Intrinsic.AVG)
+            || PartialStates.mergesItself(call.function().method()));
+  }
+
+  private Rel repeating(Rel input, List<SetCall> calls, Map<Var, List<Scalar>> direct) {
     List<Var> labels =
         Rels.concat(List.of(new Var("grouping set", SqlType.INTEGER)), masks.values());
     List<Var> flags =
@@ -158,7 +197,7 @@ record GroupingSets(List<Set<Scalar>> sets, Map<Scalar, Var> keys, Map<List<Scal
             columns);
     Projection overKeys = new Projection(all);
     for (SetCall call : renamed) {
-      List<Scalar> given = requireNonNull(direct.get(call.result()));
+      List<Scalar> given = direct.getOrDefault(call.result(), List.of());
       for (int i = 0; i < given.size(); i++) {
         call.args().set(call.firstPassed() + i, overKeys.add(given.get(i)));
       }

@@ -52,8 +52,8 @@ final class Resolver {
     this.binder = binder;
   }
 
-  /// Binds a stored query's text.
-  <T> T inside(StoredQuery query, Supplier<T> binding) {
+  /// Binds a stored query's text, or with null a text whose names are on the search path.
+  <T> T inside(@Nullable StoredQuery query, Supplier<T> binding) {
     StoredQuery outer = pinned;
     pinned = query;
     try {

@@ -46,7 +46,7 @@ final class SelectBinder {
     rows = latest(Rels.filter(from.plan(), where));
     gaps = new GapFilling(binder, rows, where);
     scope.gaps = gaps;
-    grouping = new Grouping(rows, scope);
+    grouping = new Grouping(binder, rows, scope);
     windows = new Windows(rows, select.windows());
     scope.grouping = grouping;
     scope.windows = windows;

@@ -6,6 +6,7 @@ import dev.varve.sql.function.Variables;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.TableCall;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Expr;
@@ -150,10 +151,12 @@ record VariableBinder(Binder binder) {
   private static Scalar value(Variables variables, Variables.Found found) {
     Object[] constants = variables.constants();
     Scalar value =
-        constants != null
-            ? new Scalar.Constant(constants[found.slot()], found.type())
-            : new Scalar.Parameter(found.slot(), found.type());
-    return found.type().kind() == SqlType.Kind.TEXT
+        variables instanceof SetInlining.Arguments call
+            ? Scalars.cast(call.values().get(found.slot()), found.type())
+            : constants != null
+                ? new Scalar.Constant(constants[found.slot()], found.type())
+                : new Scalar.Parameter(found.slot(), found.type());
+    return found.type().kind() == SqlType.Kind.TEXT && !(value instanceof Var)
         ? new Scalar.Apply(Op.CAST, List.of(value), found.type().base())
         : value;
   }

@@ -97,6 +97,32 @@ final class Conditions {
         .toList();
   }
 
+  /// Removes the casts to a wider integer or to `text` from the operands of comparisons.
+  static Scalar withoutWidening(Scalar condition) {
+    if (!(condition instanceof Scalar.Apply apply) || apply.op().compareTo(Op.IN) > 0) {
+      return condition;
+    }
+    boolean compares = apply.op().compareTo(Op.EQ) >= 0;
+    List<Scalar> args =
+        apply.args().stream()
+            .map(arg -> compares && isWidened(arg) ? arg.arg(0) : withoutWidening(arg))
+            .toList();
+    return args.equals(apply.args()) ? apply : new Scalar.Apply(apply.op(), args, apply.type());
+  }
+
+  /// Returns whether this is a column under a cast that changes neither its values nor their order.
+  static boolean isWidened(Scalar value) {
+    if (!value.is(Op.CAST) || !(value.arg(0) instanceof Var column)) {
+      return false;
+    }
+    SqlType from = column.type();
+    SqlType to = value.type();
+    return (to.equals(SqlType.TEXT) && to.equals(from.unconstrained()))
+        || (from.isInteger()
+            && (to.equals(SqlType.BIGINT)
+                || (to.equals(SqlType.INTEGER) && from.equals(SqlType.SMALLINT))));
+  }
+
   static boolean isFixed(Scalar value) {
     return !Scalars.isVolatile(value)
         && !Scalars.any(value, part -> part instanceof Var || part instanceof Subquery);

@@ -60,6 +60,18 @@ public final class Folding {
             });
   }
 
+  /// Returns whether a condition has no subquery and no effect, and fails for no row.
+  boolean isHarmless(Scalar scalar) {
+    if (scalar.args().isEmpty() && !(scalar instanceof Scalar.Call)) {
+      return !(scalar instanceof Subquery);
+    }
+    if (scalar instanceof Scalar.Apply apply && apply.op().compareTo(Op.IN) <= 0) {
+      return scalar.args().stream().allMatch(this::isHarmless);
+    }
+    return !Scalars.any(scalar, Scalar.Parameter.class::isInstance)
+        && decide(Scalars.test(Op.IS_NULL, scalar)) != null;
+  }
+
   private @Nullable Boolean decide(Scalar test) {
     return isFixed(test) ? tests.holds(test) : null;
   }

@@ -5,6 +5,7 @@ import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.function.TableFunction;
 import dev.varve.sql.plan.Command;
+import dev.varve.sql.plan.CommonTable;
 import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
@@ -46,6 +47,8 @@ public final class Optimizer {
   private final JoinPlanner joins;
   private final Folding folding;
   private final StreamPlanner streams;
+  private final ScalarInlining inlining;
+  private final SharedFilters shared;
   private final IdentityHashMap<Rel, Candidate> pinned = new IdentityHashMap<>(2);
 
   /// Whether the operators being planned can run many times in one statement.
@@ -66,6 +69,8 @@ public final class Optimizer {
   public Optimizer(StatementContext context, FunctionRegistry functions, Folding.Tests tests) {
     this.context = context;
     folding = new Folding(tests);
+    inlining = new ScalarInlining(context, functions);
+    shared = new SharedFilters(folding);
     estimates = new Estimates(context, new ComputedIndexes(context, functions));
     joins = new JoinPlanner(this, estimates);
     streams = new StreamPlanner(this, estimates);
@@ -73,11 +78,23 @@ public final class Optimizer {
 
   /// Optimizes a command and all its subqueries.
   public Command optimize(Command command) {
+    Command optimized = withNested(command);
+    // Only now are all readers of a stored WITH query known.
+    for (CommonTable table : shared.tables()) {
+      List<Scalar> wanted = shared.of(table);
+      if (!wanted.isEmpty() && estimates.tuning.allows(Shortcut.SHARED_FILTERS)) {
+        table.query().replan(optimize(new Rel.Filter(table.query().logical(), wanted), Goal.NONE));
+      }
+    }
+    return optimized;
+  }
+
+  private Command withNested(Command command) {
     optimizeSubqueries(command.expressions());
     return command.with(
         optimize(command.source(), Goal.NONE),
         command.nested().stream()
-            .map(n -> new Command.Nested(optimize(n.command()), n.rows()))
+            .map(n -> new Command.Nested(withNested(n.command()), n.rows()))
             .toList());
   }
 
@@ -90,6 +107,11 @@ public final class Optimizer {
   /// Estimates the rows of a logical plan.
   public double estimate(Rel logical) {
     return plan(logical, List.of(), Goal.NONE).rows();
+  }
+
+  /// Returns the ids of the functions whose calls were replaced by their expressions.
+  public Set<Integer> inlinedFunctions() {
+    return inlining.inlined;
   }
 
   /// Returns the table sizes on which the plan is based.
@@ -315,6 +337,7 @@ public final class Optimizer {
   private Candidate commonScan(Rel.CommonScan scan, List<Scalar> filters) {
     Subquery query = scan.table().query();
     optimizeSubqueries(List.of(query));
+    shared.note(scan, filters);
     double rows = estimates.planRows.getOrDefault(query.plan(), UNKNOWN_ROWS);
     return query.correlation().isEmpty()
         ? withLookup(scan.columns(), filters, applied -> leaf(scan, rows, applied))
@@ -347,7 +370,12 @@ public final class Optimizer {
 
   /// Folds and simplifies the conditions of a filter or a join.
   List<Scalar> simplify(List<Scalar> conditions) {
-    return Conditions.simplify(folding.apply(conditions));
+    List<Scalar> expanded = new ArrayList<>();
+    for (Scalar condition : conditions) {
+      Scalar inlined = inlining.apply(condition);
+      expanded.addAll(inlined == condition ? List.of(condition) : Scalars.split(Op.AND, inlined));
+    }
+    return Conditions.simplify(folding.apply(expanded));
   }
 
   private Candidate filter(Rel.Filter filter, List<Scalar> filters, Goal goal) {
@@ -377,8 +405,10 @@ public final class Optimizer {
 
   private Candidate compute(Rel.Compute compute, List<Scalar> filters, Goal goal) {
     List<Scalar> after = new ArrayList<>(filters);
+    after.replaceAll(filter -> substituted(filter, compute));
     List<Scalar> before = Conditions.take(after, f -> !Scalars.reads(f, compute.columns()));
     List<Scalar> values = new ArrayList<>(compute.values());
+    values.replaceAll(inlining::apply);
     // Volatile values are computed in the order of their own query, and for all its rows.
     boolean isVolatile = values.stream().anyMatch(Scalars::isVolatile);
     Goal passed =
@@ -400,6 +430,26 @@ public final class Optimizer {
     Candidate filtered =
         estimates.filter(computed(input, compute.columns(), values, waits.negate()), after);
     return computed(filtered, compute.columns(), values, waits);
+  }
+
+  /// Writes a filter in terms of the input, if the computed columns that it reads are constants or
+  /// widened columns. The branches of a union often have such columns.
+  private Scalar substituted(Scalar filter, Rel.Compute compute) {
+    if (!Scalars.reads(filter, compute.columns()) || !folding.isHarmless(filter)) {
+      return filter;
+    }
+    IdentityHashMap<Scalar, Scalar> definitions = new IdentityHashMap<>();
+    for (int i = 0; i < compute.columns().size(); i++) {
+      Scalar value = compute.values().get(i);
+      if (value instanceof Scalar.Constant || Conditions.isWidened(value)) {
+        definitions.put(compute.columns().get(i), value);
+      }
+    }
+    Scalar result = Scalars.replace(filter, definitions);
+    return Scalars.reads(result, compute.columns())
+            || !estimates.tuning.allows(Shortcut.SUBSTITUTED_FILTERS)
+        ? filter
+        : Conditions.withoutWidening(result);
   }
 
   /// Adds the columns at some positions.
