@@ -307,6 +307,35 @@ final class SecurityTest {
     writePem("key.pem", "PRIVATE KEY", keys.getKey("a", "unused".toCharArray()).getEncoded());
   }
 
+  @Test
+  void replicaof_checks_the_certificate_of_its_source() throws Exception {
+    createCertificate();
+    String trusted = "tls-ca-cert-file=" + directory.resolve("cert.pem");
+    try (TestServer source =
+        new TestServer(
+            "http-port=off",
+            "tls-cert=" + directory.resolve("cert.pem"),
+            "tls-key=" + directory.resolve("key.pem"))) {
+      // Varve cannot be followed, so its answer to the first command shows that TLS works.
+      expectLinkError(trusted, "127.0.0.1 " + source.server.port(), "it answers");
+      expectLinkError(trusted, "localhost " + source.server.port(), "the TLS handshake failed");
+      expectLinkError(
+          "tls-ca-cert-file=", "127.0.0.1 " + source.server.port(), "the TLS handshake failed");
+      expectLinkError(
+          "tls-ca-cert-file=" + directory.resolve("key.pem"),
+          "127.0.0.1 " + source.server.port(),
+          "TLS needs PEM");
+    }
+  }
+
+  private static void expectLinkError(String setting, String source, String error) {
+    try (TestServer follower = new TestServer("http-port=off", "tls-replication=true", setting)) {
+      TestClient client = follower.connect();
+      client.expect("REPLICAOF " + source, "OK");
+      TestServer.await(() -> client.call("INFO").contains("master_link_error:" + error));
+    }
+  }
+
   private void writePem(String name, String label, byte[] content) throws IOException {
     Files.writeString(
         directory.resolve(name),

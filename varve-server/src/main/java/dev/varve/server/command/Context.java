@@ -35,6 +35,11 @@ public interface Context {
     return false;
   }
 
+  /// Returns whether the command comes from a followed server that is Valkey.
+  default boolean isFromValkey() {
+    return false;
+  }
+
   /// Returns whether a script called the command.
   default boolean inScript() {
     return false;

@@ -26,7 +26,7 @@ public final class Bookmarks {
     /// The data is not the server's.
     public static final String NOTHING = "?";
 
-    /// The data is a part of the server's snapshot.
+    /// The data is a part of the server's snapshot, or has a part of a large command.
     public static final String PARTIAL = "-";
 
     Position at(String newStream, long newOffset, int newDatabase) {

@@ -3,11 +3,15 @@ package dev.varve.server.migration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.server.command.Args;
+import dev.varve.server.config.ServerConfig;
+import dev.varve.server.config.Setting;
+import dev.varve.server.reply.CommandException;
 import dev.varve.server.wire.RequestParser;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -30,6 +34,7 @@ final class SourceConnection implements AutoCloseable {
   private final RequestParser parser;
   private final ByteBuffer received = ByteBuffer.allocate(BUFFER_BYTES).limit(0);
   private InputStream in = InputStream.nullInputStream();
+  private volatile OutputStream out = OutputStream.nullOutputStream();
 
   /// The bytes of the commands read so far.
   long streamBytes;
@@ -38,11 +43,16 @@ final class SourceConnection implements AutoCloseable {
     parser = new RequestParser(commandBytesMax);
   }
 
-  void connect(String host, int port) throws IOException {
+  void connect(String host, int port, ServerConfig config) throws IOException {
     socket.connect(new InetSocketAddress(host, port), CONNECT_MILLIS);
     socket.setSoTimeout(SILENCE_MILLIS);
     socket.setTcpNoDelay(true);
-    in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
+    Socket channel =
+        config.number(Setting.TLS_REPLICATION) != 0
+            ? SourceTls.secure(socket, host, config)
+            : socket;
+    in = new BufferedInputStream(channel.getInputStream(), BUFFER_BYTES);
+    out = channel.getOutputStream();
   }
 
   InputStream input() {
@@ -62,7 +72,7 @@ final class SourceConnection implements AutoCloseable {
   }
 
   synchronized void write(String text) throws IOException {
-    socket.getOutputStream().write(text.getBytes(UTF_8));
+    out.write(text.getBytes(UTF_8));
   }
 
   /// Sends a command and returns its one-line reply, which must not be an error.
@@ -97,7 +107,7 @@ final class SourceConnection implements AutoCloseable {
   @Nullable Args next(boolean wait) throws IOException {
     while (true) {
       int start = received.position();
-      Args command = parser.next(received, true);
+      Args command = parse();
       streamBytes += received.position() - start;
       if (command != null || (!wait && in.available() == 0)) {
         return command;
@@ -107,6 +117,14 @@ final class SourceConnection implements AutoCloseable {
         throw new EOFException("it closed the connection");
       }
       received.clear().limit(count);
+    }
+  }
+
+  private @Nullable Args parse() {
+    try {
+      return parser.next(received, true);
+    } catch (CommandException e) {
+      throw parser.isOversized() ? new TooLargeException("a command") : e;
     }
   }
 

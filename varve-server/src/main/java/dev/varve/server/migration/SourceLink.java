@@ -8,6 +8,7 @@ import dev.varve.server.config.Setting;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.migration.Bookmarks.Position;
 import dev.varve.server.reply.CommandException;
+import dev.varve.server.reply.Reply;
 import dev.varve.server.script.Functions;
 import dev.varve.server.shard.Shard;
 import dev.varve.server.wire.RequestParser;
@@ -46,7 +47,8 @@ public final class SourceLink implements AutoCloseable {
     /// Runs a command of the source.
     ///
     /// @throws CommandException if it fails
-    void apply(int database, Args command);
+    /// @throws TooLargeException if it does not fit in the open batch
+    Reply apply(int database, Args command);
 
     /// Serves the clients that wait for changes or messages.
     void changed();
@@ -75,6 +77,10 @@ public final class SourceLink implements AutoCloseable {
   private volatile @Nullable SourceConnection connection;
   private volatile boolean closed;
   private volatile boolean ackWanted;
+  private volatile boolean valkey;
+
+  /// Set from a command that only a snapshot can replace until that snapshot is loaded.
+  private boolean needsSnapshot;
 
   /// @param start the stored position
   public SourceLink(
@@ -111,6 +117,11 @@ public final class SourceLink implements AutoCloseable {
     return problem;
   }
 
+  /// Returns whether the source is Valkey rather than Redis.
+  public boolean isValkey() {
+    return valkey;
+  }
+
   private String source() {
     return committed.host() + ":" + committed.port();
   }
@@ -124,6 +135,10 @@ public final class SourceLink implements AutoCloseable {
         if (!closed) {
           follow(opened, batcher);
         }
+      } catch (TooLargeException e) {
+        needsSnapshot = true;
+        report(State.CONNECT, e);
+        pause(BEAT);
       } catch (MigrationException | LimitException | CommandException e) {
         report(State.FAILED, e);
       } catch (IOException | RuntimeException | OutOfMemoryError e) {
@@ -166,9 +181,9 @@ public final class SourceLink implements AutoCloseable {
     // The last connection's final batch may have committed after that connection failed.
     committed =
         shard.call(() -> Optional.ofNullable(bookmarks.position())).join().orElse(committed);
-    source.connect(committed.host(), committed.port());
+    source.connect(committed.host(), committed.port(), destination.config());
     introduce(source, destination.config());
-    boolean resumable = committed.stream().length() > 1;
+    boolean resumable = committed.stream().length() > 1 && !needsSnapshot;
     String answer =
         source.call(
             "PSYNC",
@@ -180,6 +195,7 @@ public final class SourceLink implements AutoCloseable {
     if (full.matches()) {
       state = State.SYNC;
       loadSnapshot(source, batcher);
+      needsSnapshot = false;
       start = committed.at(full.group(1), Long.parseLong(full.group(2)), 0);
     } else if (resumable && continued.matches()) {
       start =
@@ -200,7 +216,7 @@ public final class SourceLink implements AutoCloseable {
     applyCommands(source, batcher, start);
   }
 
-  private static void introduce(SourceConnection source, ServerConfig config) throws IOException {
+  private void introduce(SourceConnection source, ServerConfig config) throws IOException {
     String user = config.text(Setting.MASTERUSER);
     String password = config.text(Setting.MASTERAUTH);
     if (!password.isEmpty()) {
@@ -210,7 +226,7 @@ public final class SourceLink implements AutoCloseable {
     var _ = source.call("REPLCONF", "capa", "eof", "capa", "psync2");
     // Valkey sends a snapshot with expiring fields only to a replica that claims to know them.
     source.send("REPLCONF", "version", "9.0.0");
-    var _ = source.line();
+    valkey = source.line().startsWith("+");
   }
 
   private void loadSnapshot(SourceConnection source, Batcher batcher) throws IOException {
@@ -257,6 +273,7 @@ public final class SourceLink implements AutoCloseable {
   /// A batch ends when no more input is at hand, but never inside a transaction.
   private void applyCommands(SourceConnection source, Batcher batcher, Position start)
       throws IOException {
+    Applier applier = new Applier(shard, databases, bookmarks, destination, start);
     Position read = start;
     int database = start.database();
     boolean unsubmitted = false;
@@ -272,16 +289,19 @@ public final class SourceLink implements AutoCloseable {
           case "replconf" -> ackWanted = true;
           case "ping" -> {}
           default ->
-              batcher.add(
-                  4 * RequestParser.size(command), () -> destination.apply(selected, command));
+              batcher.add(4 * RequestParser.size(command), () -> applier.apply(selected, command));
         }
         read = start.at(start.stream(), start.offset() + source.streamBytes, database);
         unsubmitted = true;
+        if (transactionStart < 0) {
+          Position reached = read;
+          batcher.add(0, () -> applier.reached(reached));
+        }
       }
       if (transactionStart >= 0
           && source.streamBytes - transactionStart
               > destination.config().number(Setting.MAX_CLIENT_BUFFER)) {
-        throw new MigrationException("a transaction is larger than max-client-buffer");
+        throw new TooLargeException("a transaction");
       } else if (transactionStart < 0 && (command == null || batcher.isFull())) {
         commit(batcher, read);
         unsubmitted = command != null;

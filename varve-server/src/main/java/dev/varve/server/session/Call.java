@@ -121,6 +121,11 @@ public final class Call implements Context {
   }
 
   @Override
+  public boolean isFromValkey() {
+    return isFromSource() && service.following.followsValkey();
+  }
+
+  @Override
   public boolean isFromSource() {
     return service.following.runsIn(session);
   }

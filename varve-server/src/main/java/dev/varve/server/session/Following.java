@@ -1,5 +1,6 @@
 package dev.varve.server.session;
 
+import dev.varve.kv.LimitException;
 import dev.varve.kv.UsageException;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Fields;
@@ -13,6 +14,7 @@ import dev.varve.server.datatype.Databases;
 import dev.varve.server.migration.Bookmarks;
 import dev.varve.server.migration.Bookmarks.Position;
 import dev.varve.server.migration.SourceLink;
+import dev.varve.server.migration.TooLargeException;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import java.net.InetAddress;
@@ -176,7 +178,7 @@ public final class Following implements SourceLink.Destination {
   }
 
   @Override
-  public void apply(int database, Args args) {
+  public Reply apply(int database, Args args) {
     CommandTable.Entry entry = service.commands.find(args);
     String name = RdbReader.quote(args.get(0));
     if (entry == null || !entry.command().accepts(args.size()) || !isReplicated(entry)) {
@@ -196,9 +198,25 @@ public final class Following implements SourceLink.Destination {
     }
     session.database = database;
     Call call = new Call(session, entry, args);
-    if (service.dispatcher.run(call, timeOf(call)) instanceof Reply.Failure(String text)) {
-      throw CommandException.error("the source's command " + name + " failed here: " + text);
+    int savepoint = service.shard.view().savepoint();
+    Reply reply;
+    try {
+      reply = service.dispatcher.run(call, timeOf(call));
+    } catch (LimitException _) {
+      service.shard.view().rollback(savepoint);
+      throw new TooLargeException("the command " + name);
     }
+    if (reply instanceof Reply.Failure(String text)) {
+      throw text.startsWith("OOM ")
+          ? new TooLargeException("the command " + name)
+          : CommandException.error("the source's command " + name + " failed here: " + text);
+    }
+    return reply;
+  }
+
+  boolean followsValkey() {
+    SourceLink open = link;
+    return open != null && open.isValkey();
   }
 
   private static boolean isReplicated(CommandTable.Entry entry) {

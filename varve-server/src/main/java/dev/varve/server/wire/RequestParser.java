@@ -33,6 +33,7 @@ public final class RequestParser {
   }
 
   private final long bytesMax;
+  private boolean oversized;
   private State state = State.START;
   private boolean anonymous;
   private int cursor;
@@ -212,8 +213,14 @@ public final class RequestParser {
     state = State.BULK;
   }
 
+  /// Returns whether a request was rejected only for its size.
+  public boolean isOversized() {
+    return oversized;
+  }
+
   private void requireFits(long bytes, String problem) {
     if (bytes > bytesMax) {
+      oversized = true;
       throw malformed(problem + ": the request exceeds max-request, " + bytesMax + " bytes");
     }
   }

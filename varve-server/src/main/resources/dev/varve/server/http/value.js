@@ -59,13 +59,13 @@ const confirmDeletion = (name, action) => ask(`Delete ${shorten(name, 80)}?`, [n
 async function documentBody(db, key, act) {
   const length = Number((await run(db, ["JSON.DEBUG", "MEMORY", key]))[0].integer);
   const [value] = length > PIECE_BYTES ? [] : await run(db, ["JSON.GET", key]);
-  if (typeof value !== "string") return { size: bytes(length), body: note("The document is too large to show. Read its parts with JSON.GET.") };
+  if (typeof value !== "string") return { size: bytes(length), body: [note("The document is too large to show. Read its parts with JSON.GET.")] };
   return {
     size: bytes(length),
     action: act("Edit", () => askFor("Edit the document", ["Value"], [value], async ([changed]) => {
       if (!(await run(db, ["JSON.SET", key, "$", changed, "XX"]))[0]) throw new Error("The key no longer exists.");
     })),
-    body: contents(value, 1600),
+    body: [contents(value, 1600)],
   };
 }
 

@@ -11,6 +11,7 @@ import dev.varve.kv.StoreOptions;
 import dev.varve.server.TestClient;
 import dev.varve.server.TestServer;
 import dev.varve.server.command.Args;
+import dev.varve.server.compat.Contents;
 import dev.varve.server.wire.RequestParser;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -204,6 +205,92 @@ final class FollowingTest {
       awaitInfo(client, "master_link_error:the source sent the command 'BF.ADD'");
       client.expect("DBSIZE", "0");
       client.expectPart("SET b 1", "-READONLY");
+    }
+  }
+
+  private static String words(String format, int count) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> format.replace("#", "" + (10_000 + i)))
+        .collect(Collectors.joining(" "));
+  }
+
+  @Test
+  void commands_larger_than_a_batch_have_the_same_effect_in_steps() throws IOException {
+    String wide = "#" + "x".repeat(100);
+    List<String> commands = new ArrayList<>();
+    for (int i = 0; i < 80; i++) {
+      String members = words(i + 10 + wide, 100);
+      commands.add("SADD s" + i % 2 + " " + members);
+      commands.add("SADD all " + members);
+      commands.add("RPUSH list " + members);
+      commands.add("ZADD names " + words("0 " + (i + 10) + wide, 100));
+      commands.add("ZADD scores " + words(i + "# " + i + wide, 100));
+    }
+    for (int i = 1; i <= 3000; i++) {
+      commands.add("XADD stream " + i + " f " + "v".repeat(100));
+    }
+    commands.addAll(
+        List.of(
+            "SUNIONSTORE union s0 s1 none",
+            "SDIFFSTORE difference all s0",
+            "SINTERSTORE all all s1",
+            "MULTI",
+            "SADD many " + words("#", 2500),
+            "SADD more " + words("#", 2500),
+            "SUNIONSTORE s0 s0 s1",
+            "ZREMRANGEBYSCORE scores (500000 7700000",
+            "EXEC",
+            "ZREMRANGEBYLEX names [11 (88",
+            "ZPOPMAX names 150",
+            "LTRIM list 3000 -4000",
+            "XTRIM stream MINID 2900",
+            "SET last 1"));
+    try (TestServer server =
+            new TestServer("http-port=off", "max-client-buffer=256KiB", "max-request=128KiB");
+        TestServer direct = new TestServer("http-port=off")) {
+      TestClient client = follow(server);
+      accept();
+      snapshot("");
+      stream(commands.toArray(String[]::new));
+      var _ = direct.connect().call(commands.toArray(String[]::new));
+      awaitApplied(client);
+      client.expect("REPLICAOF NO ONE", "OK");
+      try (TestServer copy = Rdb.serve(Rdb.export(server))) {
+        assertEquals(Contents.of(direct.server.port()), Contents.of(copy.server.port()));
+      }
+    }
+  }
+
+  @Test
+  void a_large_command_without_steps_leads_to_a_new_snapshot() throws IOException {
+    try (TestServer server =
+        new TestServer("http-port=off", "max-client-buffer=256KiB", "max-request=128KiB")) {
+      TestClient client = follow(server);
+      accept();
+      snapshot("");
+      for (int i = 0; i < 8; i++) {
+        stream("SADD s " + words(i + "#", 1000));
+      }
+      awaitApplied(client);
+      stream("ZUNIONSTORE z 1 s");
+      assertEquals("PSYNC ? -1", accept().getLast());
+      client.expect("SCARD s", "8000");
+      snapshot("00 0161 0131");
+      TestServer.await(() -> client.call("GET a").equals("1"));
+      write("*3\r\n$3\r\nSET\r\n$1\r\nb\r\n$300000\r\n");
+      assertEquals("PSYNC ? -1", accept().getLast());
+    }
+  }
+
+  @Test
+  void a_followed_valkey_keeps_an_emptied_document() throws IOException {
+    try (TestServer server = new TestServer("http-port=off")) {
+      TestClient client = follow(server);
+      accept();
+      snapshot("");
+      stream("JSON.SET j . [1]", "JSON.DEL j [0]", "JSON.ARRAPPEND j . 2");
+      awaitApplied(client);
+      client.expect("JSON.GET j", "[2]");
     }
   }
 

@@ -187,7 +187,8 @@ final class JsonWrites {
     call.matches().forEach(edits::remove);
     if (!edits.isEmpty()) {
       Node rest = edits.apply();
-      if (rest.first() == null) {
+      // Redis removes an emptied document, and valkey-json keeps it.
+      if (rest.first() == null && !context.isFromValkey()) {
         call.delete();
       } else {
         call.save(rest);
