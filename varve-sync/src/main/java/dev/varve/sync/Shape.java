@@ -8,6 +8,7 @@ import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.storage.outbox.Outbox;
 import dev.varve.sql.storage.outbox.RowIdentity;
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.term.TermClasses;
 import dev.varve.sql.type.CollatedType;
 import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Names;
@@ -130,10 +131,11 @@ record Shape(
     return table.readableIndexes().stream()
         .filter(index -> !index.primary() && index.columns().size() <= PARTS_MAX)
         .filter(index -> index.isOrdered() || hasBuiltInTypes(table, index))
+        .filter(index -> index.isOrdered() || !TermClasses.hasScalars(table, index))
         .filter(
             index -> table.series() == null || !index.columns().equals(List.of(table.timeColumn())))
         .limit(INDEXES_MAX)
-        .map(Shape::lookup)
+        .map(index -> lookup(withoutExtensions(table, index)))
         .toList();
   }
 
@@ -141,6 +143,13 @@ record Shape(
     return index.columns().stream()
         .map(position -> table.columns().get(position).type())
         .allMatch(type -> !type.isArray() || sent(type).isArray());
+  }
+
+  /// The base may lack `btree_gist`, and a `btree` serves the same queries.
+  private static Index withoutExtensions(Table table, Index index) {
+    return TermClasses.hasScalars(table, index)
+        ? index.withShape(index.shape().using(null, Map.of()))
+        : index;
   }
 
   private static Lookup lookup(Index index) {

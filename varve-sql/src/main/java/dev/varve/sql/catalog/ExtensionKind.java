@@ -8,13 +8,16 @@ import org.jspecify.annotations.Nullable;
 /// The PostgreSQL extensions that Varve has. Their types and functions are built in, so they can
 /// also be used without `CREATE EXTENSION`.
 public enum ExtensionKind {
+  BTREE_GIN("btree_gin", "1.3", "scalar types in gin indexes"),
+  BTREE_GIST("btree_gist", "1.8", "scalar types in gist indexes"),
   CITEXT("citext", "1.8", "text that ignores case", "citext"),
   HSTORE("hstore", "1.8", "maps from text to text", "hstore"),
   PG_TRGM("pg_trgm", "1.6", "similarity of texts by their trigrams"),
-  PGCRYPTO("pgcrypto", "1.4", "digests and random bytes"),
+  PGCRYPTO("pgcrypto", "1.4", "digests, password hashes and random bytes"),
   /// Always installed. It has an entry only to hold a comment.
   PLPGSQL("plpgsql", "1.0", "the language PL/pgSQL"),
   POSTGIS("postgis", "3.6.0", "points, lines and polygons", "geometry"),
+  UNACCENT("unaccent", "1.1", "removal of accents from text"),
   UUID_OSSP("uuid-ossp", "1.1", "UUIDs of versions 1, 3, 4 and 5"),
   VECTOR("vector", "0.8.1", "vector types and their indexes", "vector", "halfvec", "sparsevec");
 
@@ -60,17 +63,22 @@ public enum ExtensionKind {
   /// Returns whether the extension's names were free in release 0.2, so that a database can have
   /// its own objects with those names.
   public boolean isRecent() {
-    return this == HSTORE;
+    return this == HSTORE || this == UNACCENT;
   }
 
   /// Returns whether users' functions come before the built-in ones with this name.
   public static boolean yieldsFunction(String name) {
     ExtensionKind kind = owning(name);
-    return kind != null && kind.isRecent();
+    return (kind != null && kind.isRecent()) || name.equals("crypt") || name.equals("gen_salt");
   }
 
   private String members() {
     return switch (this) {
+      case BTREE_GIN -> "";
+      case BTREE_GIST ->
+          "gist_(int\\d|float\\d|v?bit|bool|bpchar|bytea|cash|cidr|date|enum|inet|interval"
+              + "|macaddr|numeric|oid|text|time\\w*|uuid)_ops";
+      case UNACCENT -> "unaccent";
       case CITEXT -> "citext_\\w+";
       case HSTORE ->
           "(\\w+_)?hstore(_\\w+)?|hs_(concat|contains|contained)|[as](keys|vals)|each|delete|fetchval"

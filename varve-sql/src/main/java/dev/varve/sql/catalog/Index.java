@@ -43,7 +43,9 @@ public record Index(
     /// `UNIQUE`.
     UNIQUE,
     /// `PRIMARY KEY`. It has the role `UNIQUE` if it is deferrable or in a column table.
-    PRIMARY_KEY
+    PRIMARY_KEY,
+    /// `EXCLUDE`. It has the role `PLAIN`.
+    EXCLUSION
   }
 
   /// The constraint that an index enforces.
@@ -89,9 +91,37 @@ public record Index(
     return unique() && !isComputed() && !deferral.deferrable();
   }
 
-  /// Returns whether the index is listed as a primary key or unique constraint.
+  /// Returns whether the index is listed as a primary key, a unique or an exclusion constraint.
   public boolean isConstraint() {
-    return unique() && origin != Origin.INDEX;
+    return (unique() && origin != Origin.INDEX) || isExclusion();
+  }
+
+  /// Returns whether the index enforces an exclusion constraint.
+  public boolean isExclusion() {
+    return origin == Origin.EXCLUSION;
+  }
+
+  /// Returns the index with its parts in their declared order, for display only.
+  public Index asDeclared() {
+    Exclusion exclusion = shape.exclusion();
+    return exclusion == null ? this : rearranged(exclusion.declared(), exclusion.asDeclared());
+  }
+
+  /// Returns a copy with the listed parts in that order, and with their operators.
+  public Index rearranged(List<Integer> order, Exclusion operators) {
+    return new Index(
+        id,
+        name,
+        space,
+        kind,
+        role,
+        order.stream().map(columns::get).toList(),
+        order.stream().map(descending::get).toList(),
+        options,
+        ready,
+        shape.rearranged(order, operators),
+        origin,
+        deferral);
   }
 
   /// Returns the type of a part of the key.

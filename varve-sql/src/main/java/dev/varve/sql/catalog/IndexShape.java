@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param predicate the `WHERE` condition of a partial index
 /// @param method the declared access method, if the index's kind has another name
 /// @param classes the declared operator classes, by part
+/// @param exclusion null unless the index enforces an exclusion constraint
 public record IndexShape(
     Map<Integer, Expression> expressions,
     Set<Integer> nullsLow,
@@ -24,10 +26,11 @@ public record IndexShape(
     List<Integer> included,
     @Nullable String predicate,
     @Nullable String method,
-    Map<Integer, String> classes) {
+    Map<Integer, String> classes,
+    @Nullable Exclusion exclusion) {
   /// No optional clause.
   public static final IndexShape PLAIN =
-      new IndexShape(Map.of(), Set.of(), false, List.of(), null, null, Map.of());
+      new IndexShape(Map.of(), Set.of(), false, List.of(), null, null, Map.of(), null);
 
   /// A computed part of the key.
   public record Expression(String sql, SqlType type) {}
@@ -48,7 +51,33 @@ public record IndexShape(
   /// Returns a copy with another access method and operator classes.
   public IndexShape using(@Nullable String newMethod, Map<Integer, String> newClasses) {
     return new IndexShape(
-        expressions, nullsLow, nullsNotDistinct, included, predicate, newMethod, newClasses);
+        expressions,
+        nullsLow,
+        nullsNotDistinct,
+        included,
+        predicate,
+        newMethod,
+        newClasses,
+        exclusion);
+  }
+
+  /// See [Index#rearranged].
+  IndexShape rearranged(List<Integer> order, Exclusion operators) {
+    return new IndexShape(
+        moved(expressions, order),
+        nullsLow.stream().map(order::indexOf).collect(Collectors.toSet()),
+        nullsNotDistinct,
+        included,
+        predicate,
+        method,
+        moved(classes, order),
+        operators);
+  }
+
+  private static <T> Map<Integer, T> moved(Map<Integer, T> byPart, List<Integer> order) {
+    Map<Integer, T> moved = new HashMap<>();
+    byPart.forEach((part, value) -> moved.put(order.indexOf(part), value));
+    return moved;
   }
 
   /// Returns the text of the key's expressions and of the predicate.
@@ -61,7 +90,7 @@ public record IndexShape(
   /// Returns a copy with other included columns.
   public IndexShape withIncluded(List<Integer> value) {
     return new IndexShape(
-        expressions, nullsLow, nullsNotDistinct, value, predicate, method, classes);
+        expressions, nullsLow, nullsNotDistinct, value, predicate, method, classes, exclusion);
   }
 
   /// Returns a copy with other expressions and another predicate.
@@ -75,6 +104,7 @@ public record IndexShape(
         included,
         predicate == null ? null : change.apply(new Expression(predicate, SqlType.BOOLEAN)).sql(),
         method,
-        classes);
+        classes,
+        exclusion);
   }
 }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A constraint of a table or a domain: a row of `pg_constraint`.
 ///
-/// @param type `p`, `u`, `c`, `f`, or `n` for `NOT NULL`
+/// @param type `p`, `u`, `x`, `c`, `f`, or `n` for `NOT NULL`
 /// @param source the [Index], [Check], [ForeignKey] or [Column] that it stands for, or the [Domain]
 ///   that is `NOT NULL`
 public record PgConstraint(long oid, String name, char type, Entry entry, Object source) {
@@ -36,7 +36,8 @@ public record PgConstraint(long oid, String name, char type, Entry entry, Object
       addChecks(all, entry, table.checks());
       for (Index index : table.indexes()) {
         if (index.ready() && index.isConstraint()) {
-          char type = index.origin() == Index.Origin.PRIMARY_KEY ? 'p' : 'u';
+          char type =
+              index.origin() == Index.Origin.PRIMARY_KEY ? 'p' : index.isExclusion() ? 'x' : 'u';
           all.add(new PgConstraint(Oids.ofConstraint(index), index.name(), type, entry, index));
         }
       }
@@ -75,7 +76,7 @@ public record PgConstraint(long oid, String name, char type, Entry entry, Object
       return List.of();
     }
     return switch (source) {
-      case Index index -> index.columns();
+      case Index index -> index.asDeclared().columns();
       case ForeignKey key -> key.asDeclared(key.columns());
       case Check check -> columnsIn(table, check.sql());
       default -> List.of(table.columnIndex(((Column) source).name()));

@@ -160,7 +160,11 @@ public final class TableCodec {
         .text(11, shape.predicate())
         .choice(12, index.origin(), Index.Origin.UNKNOWN)
         .choice(13, index.deferral(), Deferral.NOT_DEFERRABLE)
-        .text(14, shape.method());
+        .text(14, shape.method())
+        .record(
+            30,
+            shape.exclusion(),
+            (o, e) -> o.text(1, String.join(" ", e.operators())).numbers(2, e.declared()));
   }
 
   private static Index readIndex(Reader in) {
@@ -200,7 +204,9 @@ public final class TableCodec {
             in.integers(10),
             in.optionalText(11),
             in.optionalText(14),
-            classes),
+            classes,
+            in.optionalRecord(
+                30, e -> new Exclusion(List.of(e.text(1).split(" ", -1)), e.integers(2)))),
         in.choice(12, Index.Origin.UNKNOWN),
         in.choice(13, Deferral.NOT_DEFERRABLE));
   }

@@ -1,5 +1,7 @@
 package dev.varve.sql.catalog;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.syntax.Identifiers;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +17,21 @@ public record TableSql(SqlText text) {
 
   /// Returns `CREATE INDEX`. `tableName` is SQL text.
   public String index(Table table, Index index, String tableName) {
+    String predicate = index.shape().predicate();
+    return (index.unique() ? "CREATE UNIQUE INDEX " : "CREATE INDEX ")
+        + text.name(index.name())
+        + " ON "
+        + tableName
+        + " USING "
+        + text.name(index.method())
+        + parts(table, index.asDeclared(), false)
+        + included(table, index)
+        + (index.shape().nullsNotDistinct() ? " NULLS NOT DISTINCT" : "")
+        + options(index)
+        + (predicate == null ? "" : " WHERE " + text.predicate(predicate, table.columns()));
+  }
+
+  private String parts(Table table, Index index, boolean withOperators) {
     StringJoiner parts = new StringJoiner(", ", " (", ")");
     for (int i = 0; i < index.columns().size(); i++) {
       String nulls = index.nullsFirst(i) ? " NULLS FIRST" : " NULLS LAST";
@@ -24,24 +41,22 @@ public record TableSql(SqlText text) {
                   ? " " + text.operatorClass(index.shape().classes().get(i))
                   : "")
               + (index.descending().get(i) ? " DESC" : "")
-              + (index.shape().nullsLow().contains(i) ? nulls : ""));
+              + (index.shape().nullsLow().contains(i) ? nulls : "")
+              + (withOperators ? " WITH " + operator(index, i) : ""));
     }
+    return parts.toString();
+  }
+
+  private static String operator(Index index, int part) {
+    return requireNonNull(index.shape().exclusion()).operators().get(part);
+  }
+
+  private String options(Index index) {
     StringJoiner options = new StringJoiner(", ", " WITH (", ")").setEmptyValue("");
     new TreeMap<>(index.options())
         .forEach(
             (name, value) -> options.add(text.name(name) + "='" + value.replace("'", "''") + "'"));
-    String predicate = index.shape().predicate();
-    return (index.unique() ? "CREATE UNIQUE INDEX " : "CREATE INDEX ")
-        + text.name(index.name())
-        + " ON "
-        + tableName
-        + " USING "
-        + text.name(index.method())
-        + parts
-        + included(table, index)
-        + (index.shape().nullsNotDistinct() ? " NULLS NOT DISTINCT" : "")
-        + options
-        + (predicate == null ? "" : " WHERE " + text.predicate(predicate, table.columns()));
+    return options.toString();
   }
 
   /// Returns a part of an index's key: a column, a call, or another expression in parentheses.
@@ -55,7 +70,8 @@ public record TableSql(SqlText text) {
   }
 
   /// Returns the name of each column of a key, or the text of its expression.
-  public static List<String> partNames(Table table, Index index) {
+  public static List<String> partNames(Table table, Index stored) {
+    Index index = stored.asDeclared();
     return IntStream.range(0, index.columns().size())
         .mapToObj(
             i ->
@@ -66,7 +82,8 @@ public record TableSql(SqlText text) {
   }
 
   /// Returns the columns of an index as a relation: the key, then the included columns.
-  public static List<Column> columns(Table table, Index index) {
+  public static List<Column> columns(Table table, Index stored) {
+    Index index = stored.asDeclared();
     List<Column> columns = new ArrayList<>();
     for (int i = 0; i < index.columns().size(); i++) {
       IndexShape.Expression computed = index.shape().expressions().get(i);
@@ -83,8 +100,18 @@ public record TableSql(SqlText text) {
     return columns;
   }
 
-  /// Returns a primary key or unique constraint.
+  /// Returns a primary key, a unique or an exclusion constraint.
   public String key(Table table, Index index) {
+    if (index.isExclusion()) {
+      String predicate = index.shape().predicate();
+      return "EXCLUDE USING "
+          + index.method()
+          + parts(table, index.asDeclared(), true)
+          + included(table, index)
+          + options(index)
+          + (predicate == null ? "" : " WHERE (" + text.predicate(predicate, table.columns()) + ")")
+          + index.deferral().sql();
+    }
     return (index.origin() == Index.Origin.PRIMARY_KEY ? "PRIMARY KEY " : "UNIQUE ")
         + (index.shape().nullsNotDistinct() ? "NULLS NOT DISTINCT " : "")
         + names(table, index.columns())

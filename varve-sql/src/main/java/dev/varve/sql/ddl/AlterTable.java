@@ -132,7 +132,9 @@ final class AlterTable {
       case Ddl.AddColumn _ -> Pass.ADD_COLUMN;
       case Ddl.AddConstraint(Ddl.NotNull _) -> Pass.ATTRIBUTE;
       case Ddl.AddConstraint(Ddl.Constraint added)
-          when added instanceof Ddl.Key || added instanceof Ddl.KeyFromIndex ->
+          when added instanceof Ddl.Key
+              || added instanceof Ddl.KeyFromIndex
+              || added instanceof Ddl.Exclude ->
           Pass.KEY;
       default -> Pass.OTHER;
     };

@@ -51,6 +51,7 @@ final class Constraints {
     switch (constraint) {
       case Ddl.NotNull spec -> addNotNull(draft, spec, true);
       case Ddl.Key key -> new IndexDefinitions(draft).addKey(key);
+      case Ddl.Exclude spec -> new IndexDefinitions(draft).addExclusion(spec);
       case Ddl.KeyFromIndex key ->
           throw error(
               SqlState.FEATURE_NOT_SUPPORTED,
@@ -101,6 +102,7 @@ final class Constraints {
         saveAndCheckNulls();
       }
       case Ddl.Key key -> build(new IndexDefinitions(draft).addKey(key), true);
+      case Ddl.Exclude spec -> build(new IndexDefinitions(draft).addExclusion(spec), true);
       case Ddl.KeyFromIndex key -> {
         Index index = new IndexDefinitions(draft).adopt(key);
         // The entries of a deferrable key have another form.
@@ -118,7 +120,7 @@ final class Constraints {
   }
 
   private void build(Index index, boolean empty) {
-    for (int position : index.columns()) {
+    for (int position : index.isExclusion() ? List.<Integer>of() : index.columns()) {
       Column old = table.columns().get(position);
       if (old.rejectsNull() && !old.notNull() && draft.columns.get(position).notNull()) {
         throw notValidated(old);
@@ -193,7 +195,9 @@ final class Constraints {
             table.checks().stream().filter(check -> check.name().equals(name)),
             table.foreignKeys().stream().filter(key -> key.name().equals(name)),
             table.columns().stream().filter(column -> name.equals(table.notNullName(column))),
-            table.indexes().stream().filter(index -> index.unique() && index.name().equals(name)))
+            table.indexes().stream()
+                .filter(
+                    index -> (index.unique() || index.isExclusion()) && index.name().equals(name)))
         .<Object>flatMap(found -> found)
         .findFirst()
         .orElse(null);
@@ -236,7 +240,9 @@ final class Constraints {
 
   /// Drops an index for `DROP INDEX`, unless a constraint needs it.
   void dropIndexAlone(Index index, boolean cascade) {
-    if (index.origin() == Index.Origin.PRIMARY_KEY || index.origin() == Index.Origin.UNIQUE) {
+    if (index.origin() == Index.Origin.PRIMARY_KEY
+        || index.origin() == Index.Origin.UNIQUE
+        || index.isExclusion()) {
       String name = Parser.quote(index.name());
       throw new SqlException(
               SqlState.DEPENDENT_OBJECTS_STILL_EXIST,

@@ -163,6 +163,9 @@ final class Distributing {
     if (distribution == null) {
       return;
     }
+    if (draft.indexes.stream().anyMatch(Index::isExclusion)) {
+      throw unsupported(draft.name, "cannot have an exclusion constraint");
+    }
     if (distribution.column() < 0) {
       if (draft.space.columnar() || draft.indexes.stream().noneMatch(Index::primary)) {
         throw unsupported(

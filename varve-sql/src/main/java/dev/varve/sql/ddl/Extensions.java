@@ -7,13 +7,16 @@ import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Domain;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.ExtensionKind;
+import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.InstalledExtension;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.term.TermClasses;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -128,7 +131,31 @@ record Extensions(DdlContext ddl) {
         targets.add(owned(name));
       }
     }
+    targets.forEach(extension -> dropIndexes(extension, drop.cascade()));
     new Drops(ddl, drop.cascade()).drop(targets);
+  }
+
+  /// Drops the indexes and exclusion constraints that need `btree_gin` or `btree_gist`.
+  private void dropIndexes(Entry extension, boolean cascade) {
+    for (Entry entry : List.copyOf(ddl.schema().forStoredText().entries())) {
+      if (!(entry.definition() instanceof Table table)) {
+        continue;
+      }
+      for (Index index : table.indexes()) {
+        if (IndexMethods.scalarExtension(index.method()).sqlName().equals(extension.name())
+            && TermClasses.hasScalars(table, index)) {
+          if (!cascade) {
+            throw new SqlException(
+                    SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+                    "cannot drop extension %s because index %s depends on it"
+                        .formatted(extension.name(), Names.quote(index.name())))
+                .withHint("Use DROP ... CASCADE to drop the index too.");
+          }
+          ddl.editor().lock(table);
+          new Constraints(ddl, table.id()).dropIndex(index, true);
+        }
+      }
+    }
   }
 
   private @Nullable Entry find(Name name) {

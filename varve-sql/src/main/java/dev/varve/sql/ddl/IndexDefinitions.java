@@ -4,6 +4,7 @@ import static dev.varve.sql.ddl.DdlContext.at;
 import static dev.varve.sql.ddl.DdlContext.error;
 
 import dev.varve.sql.catalog.Deferral;
+import dev.varve.sql.catalog.Exclusion;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.IndexShape;
 import dev.varve.sql.catalog.Space;
@@ -62,12 +63,20 @@ record IndexDefinitions(TableDraft draft) {
     return add(index, key.primary());
   }
 
+  /// Adds an exclusion constraint, and returns its index.
+  Index addExclusion(Ddl.Exclude spec) {
+    Deferral deferral = Constraints.deferral(spec.checking());
+    Index index = define(spec.index(), Index.Role.PLAIN, Index.Origin.EXCLUSION, deferral, "excl");
+    return add(validate(ExclusionDefinitions.arrange(index, spec.operators())), false);
+  }
+
   /// Turns a unique index into a constraint, and returns its new definition.
   Index adopt(Ddl.KeyFromIndex key) {
     Name name = key.index();
     Index old = find(name);
     IndexShape shape = old.shape();
-    if (old.origin() == Index.Origin.UNIQUE
+    if (old.isExclusion()
+        || old.origin() == Index.Origin.UNIQUE
         || old.origin() == Index.Origin.PRIMARY_KEY
         || !old.ready()) {
       throw error(
@@ -113,19 +122,30 @@ record IndexDefinitions(TableDraft draft) {
         source.withPositions(columns -> columns.stream().map(i -> i < 0 ? i : i + offset).toList());
     boolean primary = source.origin() == Index.Origin.PRIMARY_KEY;
     Index.Origin origin =
-        source.isConstraint() ? origin(primary, new Name(source.name(), -1)) : Index.Origin.INDEX;
+        source.isExclusion()
+            ? source.origin()
+            : source.isConstraint()
+                ? origin(primary, new Name(source.name(), -1))
+                : Index.Origin.INDEX;
     Index.Role role = source.unique() ? role(origin, source.deferral()) : Index.Role.PLAIN;
     List<String> words = new ArrayList<>();
+    Index declared = moved.asDeclared();
     for (int i = 0; i < moved.columns().size(); i++) {
-      IndexShape.Expression computed = moved.shape().expressions().get(i);
+      IndexShape.Expression computed = declared.shape().expressions().get(i);
       words.add(
           computed == null
-              ? draft.columns.get(moved.columns().get(i)).name()
+              ? draft.columns.get(declared.columns().get(i)).name()
               : Identifiers.word(computed.sql()));
     }
     Space space = role == Index.Role.PRIMARY ? draft.space : draft.indexSpace(source.kind());
     String name =
-        name(null, words, moved.shape(), primary ? "pkey" : source.isConstraint() ? "key" : "idx");
+        name(
+            null,
+            words,
+            moved.shape(),
+            primary
+                ? "pkey"
+                : source.isExclusion() ? "excl" : source.isConstraint() ? "key" : "idx");
     return add(
         new Index(
             space.id(),
@@ -204,10 +224,13 @@ record IndexDefinitions(TableDraft draft) {
       }
     }
     if (IndexMethods.has(draft.ddl, kind)) {
-      IndexShape.Expression first = shape.expressions().get(0);
-      SqlType type = first == null ? draft.columns.get(positions.getFirst()).type() : first.type();
+      List<SqlType> types = new ArrayList<>();
+      for (int i = 0; i < parts.size(); i++) {
+        IndexShape.Expression computed = shape.expressions().get(i);
+        types.add(computed == null ? draft.columns.get(positions.get(i)).type() : computed.type());
+      }
       options = IndexMethods.withoutHints(kind, options);
-      kind = IndexMethods.kind(kind, type, classes.get(0));
+      kind = IndexMethods.kind(kind, types, classes);
       shape = shape.using(kind.equals(create.kind()) ? null : create.kind(), classes);
     } else if (IndexMethods.isVector(draft.ddl, kind)) {
       shape = shape.using(kind.equals("vector") ? null : kind, classes);
@@ -258,7 +281,8 @@ record IndexDefinitions(TableDraft draft) {
         create.included().stream().map(draft::position).toList(),
         create.predicate() == null ? null : draft.definition(create.predicate()),
         null,
-        Map.of());
+        Map.of(),
+        null);
   }
 
   private IndexShape.Expression typed(String sql) {
@@ -296,6 +320,10 @@ record IndexDefinitions(TableDraft draft) {
       draft.condition(index.shape().predicate(), "WHERE");
     }
     Table table = draft.build();
+    Exclusion exclusion = index.shape().exclusion();
+    if (exclusion != null) {
+      ExclusionDefinitions.validate(table, index, exclusion);
+    }
     String problem = null;
     if (IntStream.range(0, draft.columns.size())
         .anyMatch(i -> draft.columns.get(i).isVirtual() && draft.uses(index, i))) {
@@ -327,7 +355,7 @@ record IndexDefinitions(TableDraft draft) {
       throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, problem);
     }
     if (IndexMethods.has(draft.ddl, index.method())) {
-      IndexMethods.validate(table, index);
+      IndexMethods.validate(draft.ddl.schema(), table, index);
     }
     return index;
   }

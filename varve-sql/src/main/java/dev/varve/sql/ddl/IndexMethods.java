@@ -10,14 +10,17 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.spatial.SpatialKind;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.term.ScalarTerms;
 import dev.varve.sql.term.TermClass;
 import dev.varve.sql.term.TermClasses;
+import dev.varve.sql.type.CollatedType;
 import dev.varve.sql.type.InetType;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.RangeType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -64,12 +67,36 @@ final class IndexMethods {
         || (method.equals("ivfflat") && !ddl.editor().hasIndexKind(method));
   }
 
-  /// Returns the kind of index that serves a method for the type and class of the first part.
-  static String kind(String method, SqlType type, @Nullable String operatorClass) {
-    if (method.equals("gin") || TermClasses.find(method, operatorClass, type) != null) {
+  /// Returns the kind of index that serves a method for the types and classes of the parts.
+  static String kind(String method, List<SqlType> types, Map<Integer, String> classes) {
+    boolean inverted = method.equals("gin");
+    for (int part = 0; part < types.size(); part++) {
+      TermClass terms =
+          TermClasses.find(method, classes.get(part), CollatedType.plain(types.get(part)));
+      inverted |= terms != null && !(terms instanceof ScalarTerms);
+    }
+    if (inverted) {
       return Index.INVERTED;
     }
-    return method.endsWith("gist") && SpatialKind.accepts(type) ? "spatial" : Index.ORDERED;
+    return method.endsWith("gist") && SpatialKind.accepts(types.getFirst())
+        ? "spatial"
+        : Index.ORDERED;
+  }
+
+  /// Returns the extension that gives `gin` or `gist` its classes for scalar types.
+  static ExtensionKind scalarExtension(String method) {
+    return method.equals("gin") ? ExtensionKind.BTREE_GIN : ExtensionKind.BTREE_GIST;
+  }
+
+  private static void requireExtension(Schema schema, String method, SqlType type) {
+    ExtensionKind kind = scalarExtension(method);
+    if (kind.find(schema) == null) {
+      throw new SqlException(
+              SqlState.UNDEFINED_OBJECT,
+              "data type %s has no default operator class for access method %s"
+                  .formatted(type, Names.quote(method)))
+          .withHint("Run CREATE EXTENSION " + kind.sqlName() + ".");
+    }
   }
 
   /// Returns the options that have an effect.
@@ -90,7 +117,7 @@ final class IndexMethods {
   }
 
   /// Checks an index of one of these methods against its table.
-  static void validate(Table table, Index index) {
+  static void validate(Schema schema, Table table, Index index) {
     String method = index.method();
     if (!method.equals(Index.ORDERED)
         && (index.unique()
@@ -114,14 +141,19 @@ final class IndexMethods {
               + Names.quote(index.options().keySet().iterator().next()));
     }
     for (int part = 0; part < index.columns().size(); part++) {
-      validatePart(index, index.type(table, part), index.shape().classes().get(part));
+      SqlType type = index.type(table, part);
+      String name = index.shape().classes().get(part);
+      validatePart(index, type, name);
+      if (TermClasses.find(method, name, CollatedType.plain(type)) instanceof ScalarTerms) {
+        requireExtension(schema, method, type);
+      }
     }
   }
 
   private static void validatePart(Index index, SqlType type, @Nullable String name) {
     String method = index.method();
     TermClass terms = TermClasses.find(method, name, type);
-    if (terms != null && !terms.accepts(type)) {
+    if (terms != null && !terms.accepts(index.isOrdered() ? CollatedType.plain(type) : type)) {
       throw new SqlException(
           SqlState.DATATYPE_MISMATCH,
           "operator class "
@@ -147,6 +179,10 @@ final class IndexMethods {
   }
 
   private static boolean isOrdered(String method, SqlType type, @Nullable String name) {
+    if (method.equals("gist")
+        && TermClasses.find(method, name, CollatedType.plain(type)) instanceof ScalarTerms) {
+      return true;
+    }
     if (name != null) {
       return name.matches(ORDERED_CLASSES.getOrDefault(method, ""));
     }

@@ -333,7 +333,9 @@ public final class Privileges {
             default -> List.of();
           };
       added.forEach(this::reference);
-      if (change instanceof Ddl.RenameTo || added.stream().anyMatch(Ddl.Key.class::isInstance)) {
+      if (change instanceof Ddl.RenameTo
+          || added.stream()
+              .anyMatch(each -> each instanceof Ddl.Key || each instanceof Ddl.Exclude)) {
         newName(schema.findOccupant(false, alter.name()));
       }
     }

@@ -30,7 +30,7 @@ public final class TableText {
         new ArrayList<>(table.columns().stream().map(c -> column(schema, table, c)).toList());
     StringBuilder after = new StringBuilder();
     for (Index index : table.finishedIndexes()) {
-      if (index.isConstraint() && !index.descending().contains(true)) {
+      if (index.isExclusion() || (index.isConstraint() && !index.descending().contains(true))) {
         parts.add(constraint(index.name()) + TableSql.AS_WRITTEN.key(table, index));
       } else {
         after

@@ -3,6 +3,7 @@ package dev.varve.sql.function;
 import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.sql.function.crypt.Crypt;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -13,7 +14,7 @@ import java.util.List;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// The digests and random values of the extension `pgcrypto`.
+/// The digests, password hashes and random values of the extension `pgcrypto`.
 final class CryptoFunctions {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final int RANDOM_BYTES_MAX = 1024;
@@ -27,6 +28,11 @@ final class CryptoFunctions {
           a -> BytesFunctions.digest(algorithm(a.text(1)), bytes(a, 0)));
       f.add("hmac(" + type + ", " + type + ", text) bytea", CryptoFunctions::hmac);
     }
+    f.add("crypt(text, text) text", a -> Crypt.hash(a.text(0), a.text(1)));
+    f.add(
+        "gen_salt(text, int?) text",
+        a -> Crypt.salt(a.text(0), a.count() > 1 ? a.integer(1) : 0),
+        VOLATILE);
     f.add("gen_random_bytes(int) bytea", a -> random(a.integer(0)), VOLATILE);
   }
 

@@ -108,7 +108,7 @@ final class DefinitionFunctions {
       return "";
     }
     return column <= index.columns().size()
-        ? sql.part(table, index, (int) column - 1)
+        ? sql.part(table, index.asDeclared(), (int) column - 1)
         : Spelling.name(relation.columns().get((int) column - 1).name());
   }
 

@@ -45,6 +45,7 @@ enum FunctionGroup {
   LIST_TEXT,
   SHAPE_OVERLAP,
   HSTORE,
+  UNACCENT,
   GENERAL;
 
   /// Declares the group's functions, and returns them by name.
@@ -92,6 +93,7 @@ enum FunctionGroup {
       case LIST_TEXT -> ListTextFunctions.addTo(table);
       case SHAPE_OVERLAP -> ShapeFunctions.addOverlap(table);
       case HSTORE -> HstoreFunctions.addTo(table);
+      case UNACCENT -> UnaccentFunctions.addTo(table);
       case GENERAL -> table.addGeneral();
     }
     return table.table;

@@ -95,10 +95,19 @@ final class TextSearchFunctions {
     addInspection(f);
   }
 
+  /// The dictionary `unaccent` knows only the words that it changes.
+  private static @Nullable ArrayValue unaccented(Arguments a) {
+    String plain = UnaccentFunctions.unaccent(a, a.text(1));
+    return plain.equals(a.text(1)) ? null : ArrayValue.of(SqlType.TEXT, List.of(plain));
+  }
+
   private static void addInspection(Builtins f) {
     f.add(
         "ts_lexize(regdictionary, text) text[]",
-        a -> lexemes(analyzer(given(a), a).lexeme(given(a), a.text(1))));
+        a ->
+            a.get(0).equals(LanguageType.UNACCENT)
+                ? unaccented(a)
+                : lexemes(analyzer(given(a), a).lexeme(given(a), a.text(1))));
     f.add(
         "ts_token_type(any) text",
         TableFunction.rows(

@@ -23,7 +23,7 @@ final class IndexRows {
         "pg_index",
         (rows, entry) -> {
           if (entry.definition() instanceof Table table) {
-            table.indexes().forEach(index -> index(rows, table, index));
+            table.indexes().forEach(index -> index(rows, table, index.asDeclared()));
           }
         });
     catalog.perEntry("information_schema.indexes", IndexRows::summaries);
@@ -43,7 +43,8 @@ final class IndexRows {
     }
     rows.add(
         "indexrelid indrelid indnatts indnkeyatts indisunique indnullsnotdistinct indisprimary"
-            + " indimmediate indisvalid indkey indcollation indclass indoption indexprs indpred",
+            + " indisexclusion indimmediate indisvalid indkey indcollation indclass indoption"
+            + " indexprs indpred",
         Oids.of(index),
         Oids.of(table.id()),
         columns.size(),
@@ -51,6 +52,7 @@ final class IndexRows {
         index.unique(),
         shape.nullsNotDistinct(),
         index.origin() == Index.Origin.PRIMARY_KEY,
+        index.isExclusion(),
         !index.deferral().deferrable(),
         index.ready(),
         AttributeRows.numbers(table, columns),

@@ -2,6 +2,7 @@ package dev.varve.sql.plan;
 
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.type.ObjectIdType;
+import dev.varve.sql.type.RangeType;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TimeArithmetic;
 import java.util.List;
@@ -24,6 +25,7 @@ public final class Immutability {
           !call.type().isNumeric()
               && !isTemporal(call.type())
               && !call.type().isArray()
+              && !(call.type().definition() instanceof RangeType)
               && !call.type().equals(SqlType.BOOLEAN);
       // Text and JSON that are made from a value show its labels and the names of its fields.
       boolean writesText =

@@ -2,13 +2,18 @@ package dev.varve.sql.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Exclusion;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.term.TermClasses;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.RangeType;
+import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -32,6 +37,13 @@ public final class IndexKeys {
   /// Where [#source] has the parts of the key.
   private final List<Integer> positions;
 
+  /// Whether the index excludes only overlaps of its last part, a range. The ranges of rows that
+  /// are equal in the other parts are then disjoint.
+  final boolean isDisjoint;
+
+  /// The operators of an exclusion constraint after those with `=`, each on a row of two values.
+  private final List<RowRules.Expression> operators = new ArrayList<>();
+
   IndexKeys(Table table, Index index, RowRules.Compiler compiler) {
     this.table = table;
     this.index = index;
@@ -45,6 +57,40 @@ public final class IndexKeys {
         .forEach(
             (part, value) -> expressions[part] = compiler.compile(value.sql(), table.columns()));
     positions = parts == 0 ? index.columns() : IntStream.range(0, parts).boxed().toList();
+    Exclusion exclusion = index.shape().exclusion();
+    for (int i = exclusion == null ? 0 : exclusion.equalParts();
+        exclusion != null && i < positions.size();
+        i++) {
+      SqlType type = index.type(table, i);
+      operators.add(
+          compiler.compile(
+              "a " + exclusion.operators().get(i) + " b",
+              List.of(new Column("a", type, 0), new Column("b", type, 1))));
+    }
+    isDisjoint =
+        exclusion != null
+            && operators.size() == 1
+            && exclusion.operators().getLast().equals("&&")
+            && index.type(table, positions.size() - 1).definition() instanceof RangeType;
+  }
+
+  /// Encodes the first parts of a key.
+  byte[] prefix(@Nullable Object[] values, int parts) {
+    return Keys.of(table, index, values, IntStream.range(0, parts).boxed().toList());
+  }
+
+  /// Returns whether an exclusion constraint forbids two keys that are equal in its parts with `=`.
+  boolean conflict(StatementContext context, @Nullable Object[] a, @Nullable Object[] b) {
+    int part = a.length - operators.size();
+    for (RowRules.Expression operator : operators) {
+      if (!(operator.evaluate(context, new @Nullable Object[] {a[part], b[part]})
+              instanceof Boolean holds
+          && holds)) {
+        return false;
+      }
+      part++;
+    }
+    return true;
   }
 
   /// Returns the row itself or its computed key, or null if the index leaves the row out.

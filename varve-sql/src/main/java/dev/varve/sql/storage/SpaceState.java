@@ -49,6 +49,9 @@ public final class SpaceState extends SharedSpace {
   /// The online index builds on this table.
   final List<IndexBackfill> backfills = new CopyOnWriteArrayList<>();
 
+  /// Empty unless the space is the index of an exclusion constraint.
+  final ExclusionClaims claims = new ExclusionClaims();
+
   private final @Nullable SeriesView series;
 
   private final StagedCommits staged;
@@ -133,6 +136,7 @@ public final class SpaceState extends SharedSpace {
 
   @Override
   protected void leaving(WriteSet writes) {
+    claims.removeAll(writes);
     backfills.forEach(backfill -> backfill.note(writes));
     Consumer<WriteSet> listener = onLeave;
     if (listener != null) {

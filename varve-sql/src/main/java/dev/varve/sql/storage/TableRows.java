@@ -197,6 +197,12 @@ public final class TableRows {
     return value != null;
   }
 
+  /// Returns whether an exclusion constraint would reject a new row.
+  public boolean isExcluded(StatementContext context, IndexKeys keys, @Nullable Object[] row) {
+    ExclusionCheck check = ExclusionCheck.of(context, this, keys, row);
+    return check != null && check.collides(context);
+  }
+
   /// Locks the row's key in a unique index, and returns the key of the row that has it, if any.
   public byte @Nullable [] owner(StatementContext context, IndexKeys keys, @Nullable Object[] row) {
     byte[] key = keys.uniqueKey(context, row);
@@ -334,8 +340,15 @@ public final class TableRows {
       recordChange(index, rowKey);
       return;
     }
-    // An online build may add an entry twice, and a deferrable key is read back at once.
-    WriteSet packable = index.ready() && !index.deferral().deferrable() ? writes(index) : null;
+    ExclusionCheck check = ExclusionCheck.of(context, this, keys, row);
+    if (check != null) {
+      check.enforce(context, rowKey, existing);
+    }
+    // An online build may add an entry twice. A deferrable key or an exclusion reads entries back.
+    WriteSet packable =
+        index.ready() && !index.isExclusion() && !index.deferral().deferrable()
+            ? writes(index)
+            : null;
     for (byte[] key : keys.entries(context, row, rowKey)) {
       if ((packable == null || !pack(context, packable, key, rowKey, index.unique()))
           && !addEntry(context, index, key, rowKey)) {
@@ -409,7 +422,8 @@ public final class TableRows {
     lockDeferrable(context, keys, row);
     WriteSet set = writes(index);
     for (byte[] key : keys.entries(context, row, rowKey)) {
-      Node node = set.space.lock(set, key, index.unique() ? WriteSet.WRITE : 0);
+      Node node =
+          set.space.lock(set, key, index.unique() || index.isExclusion() ? WriteSet.WRITE : 0);
       // While a unique index is being built, the entry may belong to a duplicate of this row.
       if (index.ready() || !index.unique() || Arrays.equals(set.latest(node), rowKey)) {
         transaction.write(node, null, 0);

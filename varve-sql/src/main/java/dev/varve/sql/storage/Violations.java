@@ -1,5 +1,7 @@
 package dev.varve.sql.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
@@ -83,6 +85,31 @@ public record Violations(StatementContext context, Table table) {
         IntStream.range(0, values.length).mapToObj(i -> index.type(table, i)).toList();
     return error.withDetail(
         key(parts, types, values) + (existing ? " is duplicated." : " already exists."));
+  }
+
+  /// @param existing whether the rows were there before the constraint
+  SqlException excluded(
+      Index index, @Nullable Object[] one, @Nullable Object[] other, boolean existing) {
+    String message =
+        existing
+            ? "could not create exclusion constraint %s"
+            : "conflicting key value violates exclusion constraint %s";
+    String conflicts = existing ? " conflicts with key" : " conflicts with existing key";
+    return error(SqlState.EXCLUSION_VIOLATION, message, index.name())
+        .withConstraint(index.name())
+        .withDetail(
+            mayRead(table, index.columns())
+                ? "Key" + declared(index, one) + conflicts + declared(index, other) + "."
+                : existing ? "Key conflicts exist." : "Key" + conflicts + ".");
+  }
+
+  private String declared(Index index, @Nullable Object[] values) {
+    List<Integer> order = requireNonNull(index.shape().exclusion()).declared();
+    return key(
+            order.stream().map(i -> TableSql.AS_WRITTEN.part(table, index, i)).toList(),
+            order.stream().map(i -> index.type(table, i)).toList(),
+            Keys.pick(values, order))
+        .substring("Key".length());
   }
 
   public SqlException noParent(ForeignKey key, @Nullable Object[] row) {

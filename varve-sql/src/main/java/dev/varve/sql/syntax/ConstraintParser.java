@@ -1,6 +1,7 @@
 package dev.varve.sql.syntax;
 
 import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -52,8 +53,8 @@ final class ConstraintParser {
       in.expect(")");
       return new Ddl.Check(name, condition, checking("CHECK", false, true, true));
     }
-    if (in.at("exclude")) {
-      throw in.unsupported("an exclusion constraint");
+    if (column == null && in.accept("exclude")) {
+      return exclude(name);
     }
     if (column == null) {
       in.expect("foreign", "key");
@@ -95,6 +96,47 @@ final class ConstraintParser {
         nullsNotDistinct,
         options,
         checking(kind, true, false, false));
+  }
+
+  private Ddl.Constraint exclude(@Nullable Name name) {
+    String method = in.accept("using") ? in.name().text() : "btree";
+    List<String> operators = new ArrayList<>();
+    List<Ddl.IndexColumn> parts =
+        in.parenthesized(
+            () -> {
+              Ddl.IndexColumn part = new IndexParser(in, exprs, tables).part();
+              in.expect("with");
+              operators.add(operator());
+              return part;
+            });
+    List<Name> included = included();
+    Map<String, String> options = in.accept("with") ? tables.optionList() : Map.of();
+    if (in.accept("using", "index") && !tables.tablespace()) {
+      throw in.expected("TABLESPACE");
+    }
+    Ddl.Source predicate = in.accept("where") ? tables.parenthesizedExpression() : null;
+    return new Ddl.Exclude(
+        name,
+        new Ddl.CreateIndex(
+            name,
+            false,
+            parts.getFirst().name(),
+            parts,
+            false,
+            method,
+            options,
+            included,
+            false,
+            predicate),
+        operators,
+        checking("EXCLUDE", true, false, false));
+  }
+
+  private String operator() {
+    if (!in.peek().text().matches("[-+*/<>=~!@#%^&|?]+") || !in.at(in.peek().text())) {
+      throw in.expected("an operator");
+    }
+    return in.next().text().replace("!=", "<>");
   }
 
   private Ddl.Constraint references(@Nullable Name name, List<Name> columns) {

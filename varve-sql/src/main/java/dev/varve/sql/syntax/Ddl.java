@@ -79,6 +79,10 @@ public sealed interface Ddl extends Statement {
       Checking checking)
       implements Constraint {}
 
+  /// `EXCLUDE`, with an operator for each part of its index.
+  record Exclude(@Nullable Name name, CreateIndex index, List<String> operators, Checking checking)
+      implements Constraint {}
+
   /// `PRIMARY KEY` or `UNIQUE` with `USING INDEX`.
   record KeyFromIndex(@Nullable Name name, boolean primary, Name index, Checking checking)
       implements Constraint {}

@@ -20,9 +20,13 @@ final class IndexParser {
   private final TableParser tables;
 
   IndexParser(Tokens in, QueryParser queries) {
+    this(in, queries.exprs, new TableParser(in, queries));
+  }
+
+  IndexParser(Tokens in, ExprParser exprs, TableParser tables) {
     this.in = in;
-    exprs = queries.exprs;
-    tables = new TableParser(in, queries);
+    this.exprs = exprs;
+    this.tables = tables;
   }
 
   /// Parses what follows `CREATE ... INDEX`.
@@ -90,7 +94,7 @@ final class IndexParser {
       }
     }
     Name operatorClass = null;
-    if (in.atName() && !in.at("nulls")) {
+    if (in.atName() && !in.at("nulls") && !in.at("with")) {
       operatorClass = in.tableName();
       if (in.at("(")) {
         // Parameters of operator classes only tune PostgreSQL's own pages.

@@ -4,22 +4,28 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.type.CollatedType;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The operator classes of the inverted index.
 public final class TermClasses {
   /// All classes.
   public static final List<TermClass> ALL =
-      List.of(
-          // One on each line.
-          new ArrayTerms(),
-          new HstoreTerms(),
-          new JsonbTerms(true),
-          new JsonbTerms(false),
-          new LexemeTerms(),
-          new TrigramTerms());
+      Stream.concat(
+              Stream.of(
+                  // One on each line.
+                  new ArrayTerms(),
+                  new HstoreTerms(),
+                  new JsonbTerms(true),
+                  new JsonbTerms(false),
+                  new LexemeTerms(),
+                  new TrigramTerms()),
+              ScalarTerms.all().stream())
+          .toList();
 
   private TermClasses() {}
 
@@ -33,6 +39,18 @@ public final class TermClasses {
       }
     }
     return null;
+  }
+
+  /// Returns whether an index needs `btree_gin` or `btree_gist`.
+  public static boolean hasScalars(Table table, Index index) {
+    return IntStream.range(0, index.columns().size())
+        .anyMatch(
+            i ->
+                find(
+                        index.method(),
+                        index.shape().classes().get(i),
+                        CollatedType.plain(index.type(table, i)))
+                    instanceof ScalarTerms);
   }
 
   /// Returns the class of a part of an inverted index.

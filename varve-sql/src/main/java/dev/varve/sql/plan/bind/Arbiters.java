@@ -30,14 +30,25 @@ final class Arbiters {
     if (clause.constraint() != null) {
       found = List.of(named(table, clause.constraint()));
     } else if (clause.key().isEmpty()) {
-      found = table.indexes().stream().filter(Index::unique).toList();
+      found =
+          table.indexes().stream()
+              .filter(
+                  index ->
+                      index.unique() || (index.isExclusion() && clause.assignments().isEmpty()))
+              .toList();
     } else {
       found = inferred(clause, binder, target, scope);
     }
     if (found.stream().anyMatch(index -> index.deferral().deferrable())) {
       throw new SqlException(
               SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-              "ON CONFLICT does not support deferrable unique constraints as arbiters")
+              "ON CONFLICT does not support deferrable unique or exclusion constraints as arbiters")
+          .at(clause.position());
+    }
+    if (!clause.assignments().isEmpty() && found.stream().anyMatch(Index::isExclusion)) {
+      throw new SqlException(
+              SqlState.WRONG_OBJECT_TYPE,
+              "ON CONFLICT DO UPDATE does not support exclusion constraints")
           .at(clause.position());
     }
     return found;
@@ -45,7 +56,7 @@ final class Arbiters {
 
   private static Index named(Table table, Name name) {
     for (Index index : table.finishedIndexes()) {
-      if (index.unique() && index.name().equals(name.text())) {
+      if ((index.unique() || index.isExclusion()) && index.name().equals(name.text())) {
         return index;
       }
     }

@@ -243,7 +243,9 @@ public final class TableWriter implements StatementWriter {
     long locks = context.transaction().lockCount();
     for (Index index : arbiters) {
       IndexKeys keys = rows.rules.keys(index);
-      if (rows.isCommitted(context, keys, row) || rows.owner(context, keys, row) != null) {
+      if (rows.isCommitted(context, keys, row)
+          || rows.isExcluded(context, keys, row)
+          || rows.owner(context, keys, row) != null) {
         context.generatedId(lastId);
         context.transaction().unlockAfter(locks);
         return false;

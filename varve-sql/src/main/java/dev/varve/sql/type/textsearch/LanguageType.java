@@ -17,6 +17,9 @@ public final class LanguageType extends DataType {
   public static final LanguageType REGCONFIG = new LanguageType("regconfig", 3734, 3735);
   public static final LanguageType REGDICTIONARY = new LanguageType("regdictionary", 3769, 3770);
 
+  /// The dictionary of the extension `unaccent`, which belongs to no language.
+  public static final Value UNACCENT = new Value(REGDICTIONARY, 16_119);
+
   /// An object identifier, which need not belong to anything.
   public record Value(LanguageType definition, int oid) implements Datum {
     private @Nullable Language find() {
@@ -46,7 +49,7 @@ public final class LanguageType extends DataType {
     public String toString() {
       Language language = find();
       if (language == null) {
-        return oid == 0 ? "-" : Integer.toUnsignedString(oid);
+        return oid == 0 ? "-" : equals(UNACCENT) ? "unaccent" : Integer.toUnsignedString(oid);
       }
       return definition.dictionary ? language.dictionaryName() : language.name();
     }
@@ -83,6 +86,9 @@ public final class LanguageType extends DataType {
     Language language = Language.find(text, dictionary);
     if (language != null) {
       return of(language);
+    }
+    if (dictionary && text.matches("(?i)(\\w+\\.)?unaccent")) {
+      return UNACCENT;
     }
     if (!text.matches("-|\\d{1,18}")) {
       throw missing(text);

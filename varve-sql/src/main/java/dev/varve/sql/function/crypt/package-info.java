@@ -1,0 +1,6 @@
+/// The password hashes of `pgcrypto`. Their cost is chosen by the caller and can be days, so unlike
+/// those of libraries they check for cancellation.
+@NullMarked
+package dev.varve.sql.function.crypt;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,58 @@
+package dev.varve.sql.storage;
+
+import dev.varve.sql.txn.WriteSet;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The values that open transactions have added to the index of an exclusion constraint. A claim
+/// counts only while its transaction holds its lock, so a rollback need not remove it.
+///
+/// @threads safe
+final class ExclusionClaims {
+  /// @param group the key of the parts in which conflicting rows are equal
+  /// @param lock a key that no entry or other claim has
+  @SuppressWarnings("ArrayRecordComponent") // Claims are equal only to themselves.
+  record Claim(WriteSet owner, byte[] group, byte[] lock, @Nullable Object[] values) {}
+
+  private final Map<WriteSet, List<Claim>> claims = new HashMap<>();
+  private long lastNumber;
+
+  synchronized long nextNumber() {
+    return ++lastNumber;
+  }
+
+  synchronized int count(WriteSet owner) {
+    return claims.getOrDefault(owner, List.of()).size();
+  }
+
+  /// Adds a claim and returns null, or returns another transaction's claim that conflicts with it.
+  synchronized @Nullable Claim add(Claim claim, Predicate<@Nullable Object[]> conflicts) {
+    for (Map.Entry<WriteSet, List<Claim>> each : claims.entrySet()) {
+      if (each.getKey() != claim.owner) {
+        for (Claim other : each.getValue()) {
+          if (Arrays.equals(other.group, claim.group) && conflicts.test(other.values)) {
+            return other;
+          }
+        }
+      }
+    }
+    claims.computeIfAbsent(claim.owner, _ -> new ArrayList<>()).add(claim);
+    return null;
+  }
+
+  synchronized void remove(Claim claim) {
+    List<Claim> list = claims.get(claim.owner);
+    if (list != null) {
+      list.remove(claim);
+    }
+  }
+
+  synchronized void removeAll(WriteSet owner) {
+    claims.remove(owner);
+  }
+}

@@ -1,0 +1,96 @@
+package dev.varve.sql.session;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class ExclusionTest {
+  private static final String OVERLAPS =
+      "SELECT count(*) FROM t a JOIN t b ON a.id < b.id AND a.room = b.room AND a.r && b.r";
+
+  @TempDir Path directory;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "DEFERRABLE", "DEFERRABLE INITIALLY DEFERRED"})
+  void concurrent_transactions_never_commit_an_overlap(String deferral) throws Exception {
+    try (Connection db = connect();
+        Statement sql = db.createStatement();
+        ExecutorService pool = Executors.newFixedThreadPool(4)) {
+      sql.execute("CREATE EXTENSION btree_gist");
+      sql.execute(
+          "CREATE TABLE t (id serial PRIMARY KEY, room int, r int4range,"
+              + " EXCLUDE USING gist (r WITH &&, room WITH =) "
+              + deferral
+              + ")");
+      List<Future<Integer>> commits = new ArrayList<>();
+      for (int seed = 0; seed < 4; seed++) {
+        Random random = new Random(seed);
+        commits.add(pool.submit(() -> write(random, deferral.isEmpty())));
+      }
+      int total = 0;
+      for (Future<Integer> each : commits) {
+        total += each.get();
+      }
+      assertTrue(total > 0);
+    }
+  }
+
+  private Connection connect() throws SQLException {
+    return DriverManager.getConnection("jdbc:varve:" + directory);
+  }
+
+  private int write(Random random, boolean immediate) throws SQLException {
+    int commits = 0;
+    try (Connection db = connect();
+        Statement sql = db.createStatement()) {
+      db.setAutoCommit(false);
+      for (int i = 0; i < 150; i++) {
+        try {
+          for (int n = random.nextInt(3); n >= 0; n--) {
+            sql.execute(change(random, immediate));
+          }
+          db.commit();
+          commits++;
+        } catch (SQLException e) {
+          assertTrue(
+              Set.of("23P01", "40P01", "40001", "55P03").contains(e.getSQLState()), e::toString);
+          db.rollback();
+        }
+        try (ResultSet overlaps = sql.executeQuery(OVERLAPS)) {
+          assertTrue(overlaps.next());
+          assertEquals(0, overlaps.getInt(1));
+        }
+        db.commit();
+      }
+    }
+    return commits;
+  }
+
+  private static String change(Random random, boolean immediate) {
+    int from = random.nextInt(100);
+    String range = "int4range(" + from + ", " + (from + random.nextInt(25)) + ")";
+    String insert = "INSERT INTO t (room, r) VALUES (" + random.nextInt(2) + ", " + range + ")";
+    return switch (random.nextInt(5)) {
+      case 0 -> "DELETE FROM t WHERE r && " + range;
+      case 1 -> "UPDATE t SET r = " + range + " WHERE r @> " + random.nextInt(100);
+      case 2 -> insert + (immediate ? " ON CONFLICT DO NOTHING" : "");
+      default -> insert;
+    };
+  }
+}
