@@ -76,9 +76,10 @@ final class SparkTest {
       DATA.forEach(statement -> TableBackupTest.sql(cluster, statement));
       cluster.awaitBalanced();
       try (Connection connection = TableBackupTest.connect(cluster, 0)) {
+        SqlNodes.run(connection, "SET max_cross_shard_join_size = 0");
         SQLException refusal =
             assertThrows(SQLException.class, () -> SqlNodes.run(connection, ROWS.formatted(JOIN)));
-        assertEquals("0A000", refusal.getSQLState());
+        assertEquals("54000", refusal.getSQLState());
       }
 
       submit(TableBackupTest.url(cluster.node(1).pgPort().orElseThrow()));

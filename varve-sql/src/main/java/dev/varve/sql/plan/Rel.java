@@ -68,6 +68,8 @@ public sealed interface Rel {
   /// @param change if not null, the shards apply it to the fragment's rows
   /// @param writes whether the statement changes or locks rows of the fragment
   /// @param changesSettings whether the statement may change a setting while it reads the rows
+  /// @param crossesShards whether the statement joins off the distribution columns, which limits
+  ///   the rows that it may fetch
   record Gather(
       Rel fragment,
       List<Scalar> operands,
@@ -76,6 +78,7 @@ public sealed interface Rel {
       @Nullable RemoteChange change,
       boolean writes,
       boolean changesSettings,
+      boolean crossesShards,
       FunctionRegistry functions)
       implements Rel {}
 

@@ -50,6 +50,10 @@ public final class SettingTable {
   /// The number of candidates that a vector search keeps; 0 leaves it to the index.
   public static final Setting<Integer> EF_SEARCH = add("ef_search", 0, integer(0, 10_000));
 
+  /// The most that a statement with a join off the distribution columns fetches of one input.
+  public static final Setting<Long> MAX_CROSS_SHARD_JOIN_SIZE =
+      add("max_cross_shard_join_size", 1L << 20, KILOBYTES);
+
   /// The most threads that help the statement's own with one scan.
   public static final Setting<Integer> MAX_PARALLEL_WORKERS_PER_GATHER =
       add(

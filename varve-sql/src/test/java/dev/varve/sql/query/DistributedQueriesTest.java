@@ -35,17 +35,12 @@ final class DistributedQueriesTest {
           cluster, new TestDatabase(cluster.coordinator()), new TestDatabase(), new Random(seed));
     }
 
-    /// Returns false if the sharded database rejects a join that needs a shuffle.
-    boolean agree(String sql) {
+    void agree(String sql) {
       List<String> actual = outcome(sharded, sql);
-      if (actual.equals(List.of("shuffle"))) {
-        return false;
-      }
       assertEquals(
           outcome(single, sql),
           actual,
           () -> sql + "\n" + String.join("\n", outcome(sharded, "EXPLAIN " + sql)));
-      return true;
     }
 
     void moveSomeSlots() {
@@ -68,7 +63,7 @@ final class DistributedQueriesTest {
       if (e.state() == SqlState.INTERNAL_ERROR) {
         throw new AssertionError(sql, e);
       }
-      return List.of(e.reason().contains("joined only on") ? "shuffle" : e.state().code());
+      return List.of(e.state().code());
     }
   }
 
@@ -98,7 +93,7 @@ final class DistributedQueriesTest {
       String plan = db.sharded.text(parts[0]);
       assertTrue(plan.contains(parts[1]), line + " gave " + plan);
     } else {
-      assertTrue(db.agree(line), line);
+      db.agree(line);
       if (line.startsWith("SELECT")
           && outcome(db.single, line).stream().anyMatch(row -> row.matches("42..."))) {
         throw new AssertionError("invalid: " + line);
@@ -169,18 +164,37 @@ final class DistributedQueriesTest {
   }
 
   @Test
+  void a_join_off_the_distribution_columns_fetches_each_input_once() {
+    try (Twins db = Twins.open(1)) {
+      db.agree("CREATE TABLE t (k int PRIMARY KEY, v int) DISTRIBUTE BY (k)");
+      db.agree("INSERT INTO t SELECT g, g * 7 % 500 FROM generate_series(1, 1000) g");
+      for (String sql :
+          List.of(
+              "SELECT count(*) FROM t a JOIN t b ON a.v = b.v",
+              "SELECT count(*) FROM t a JOIN t b ON a.v < b.v AND b.k % 100 = 0",
+              "SELECT count(*) FROM t a WHERE NOT EXISTS (SELECT FROM t b WHERE b.v = a.k)",
+              "SELECT sum((SELECT max(k) FROM t b WHERE b.v = a.v)) FROM t a",
+              "SELECT sum((SELECT k FROM t b WHERE b.v = a.v ORDER BY k LIMIT 1)) FROM t a",
+              "SELECT sum(x.k) FROM t a, LATERAL (SELECT k FROM t b WHERE b.v = a.v) x")) {
+        long before = db.cluster.messages.get();
+        db.agree(sql);
+        long messages = db.cluster.messages.get() - before;
+        assertTrue(messages < 100, sql + " took " + messages + " messages");
+      }
+    }
+  }
+
+  @Test
   void random_statements_agree_while_slots_move() {
     for (long seed = 0; seed < Long.getLong("varve.seeds", 2); seed++) {
       try (Twins db = Twins.open(seed)) {
         fill(db);
-        int ran = 0;
         for (int i = 0; i < 200; i++) {
-          ran += db.agree(new Generator(db.random).statement()) ? 1 : 0;
+          db.agree(new Generator(db.random).statement());
           if (i % 50 == 49) {
             db.moveSomeSlots();
           }
         }
-        assertTrue(ran > 120, ran + " statements ran");
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.varve.sql.exec.operator;
 
+import static dev.varve.sql.setting.SettingTable.MAX_CROSS_SHARD_JOIN_SIZE;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Table;
@@ -14,6 +15,7 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.distribute.FragmentWriter;
+import dev.varve.sql.setting.Settings;
 import dev.varve.sql.shard.MessageReader;
 import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.ShardAccess;
@@ -74,6 +76,7 @@ public final class Gather extends Operator {
   private int left;
   private long expected;
   private long changed;
+  private long receivedBytes;
 
   /// Creates the operator that returns these values of a fragment.
   public Gather(
@@ -288,6 +291,10 @@ public final class Gather extends Operator {
     StatementContext context = environment.statement();
     ShardAccess shards = context.shards();
     byte[] bytes = shards.await(stream.reply != null ? stream.reply : more(stream));
+    receivedBytes += bytes.length;
+    if (plan.crossesShards()) {
+      checkJoinSize(context.settings());
+    }
     context.chargeScratch(2L * bytes.length);
     MessageReader reply = new MessageReader(bytes, context.schema().catalog());
     changed += reply.number();
@@ -300,6 +307,19 @@ public final class Gather extends Operator {
     left = reply.integer();
     rows = new MessageReader(reply.bytes(), context.schema().catalog());
     return true;
+  }
+
+  private void checkJoinSize(Settings settings) {
+    if (Math.ceilDiv(receivedBytes, 1024) > settings.get(MAX_CROSS_SHARD_JOIN_SIZE)) {
+      throw new SqlException(
+              SqlState.PROGRAM_LIMIT_EXCEEDED,
+              "a join off the distribution columns would fetch more than "
+                  + settings.show(MAX_CROSS_SHARD_JOIN_SIZE)
+                  + " of one input")
+          .withHint(
+              "Raise max_cross_shard_join_size, filter or group the input first, make it a"
+                  + " reference table, or run the join in Apache Spark.");
+    }
   }
 
   private CompletableFuture<byte[]> more(Incoming stream) {
@@ -319,5 +339,6 @@ public final class Gather extends Operator {
     streams.clear();
     rows = null;
     left = 0;
+    receivedBytes = 0;
   }
 }

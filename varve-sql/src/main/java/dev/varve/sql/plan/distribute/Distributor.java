@@ -63,6 +63,12 @@ public final class Distributor {
   /// The columns that hold their rows' distribution values, wherever those rows are by now.
   final Set<Var> keys = new HashSet<>();
 
+  /// Whether the statement joins the rows of all shards off their distribution columns.
+  boolean crossesShards;
+
+  /// The columns of enclosing rows that must not reach a shard; see [#placeUncorrelated].
+  final Set<Var> withheld = new HashSet<>();
+
   private Distributor(
       StatementContext context,
       Binder binder,
@@ -91,8 +97,17 @@ public final class Distributor {
       boolean hasSideEffects,
       Predicate<Command> firesTriggers) {
     boolean changesSettings = hasSideEffects && SideEffects.changesSettings(command, firesTriggers);
-    return new Distributor(context, binder, estimator, hasSideEffects, changesSettings)
-        .distribute(command, true);
+    Distributor first =
+        new Distributor(context, binder, estimator, hasSideEffects, changesSettings);
+    Command placed = first.distribute(command, true);
+    if (!first.crossesShards) {
+      return placed;
+    }
+    // The gathers that were made before the join was found need its limit too.
+    Distributor second =
+        new Distributor(context, binder, estimator, hasSideEffects, changesSettings);
+    second.crossesShards = true;
+    return second.distribute(command, true);
   }
 
   /// @param whole whether the command is the statement, and not a change in its `WITH`
@@ -183,6 +198,18 @@ public final class Distributor {
       placed.put(rel, known);
     }
     return known;
+  }
+
+  /// Places a plan that would read all shards for each enclosing row. The shards get no column of
+  /// that row, so that the coordinator can fetch their rows once and index them.
+  Placed placeUncorrelated(Rel rel) {
+    crossesShards = true;
+    List<Var> added = Rels.correlation(rel).stream().filter(withheld::add).toList();
+    try {
+      return place(rel);
+    } finally {
+      added.forEach(withheld::remove);
+    }
   }
 
   Placed place(Rel rel) {
@@ -445,6 +472,7 @@ public final class Distributor {
         change,
         hasRowKeys(rows.plan()),
         changesSettings,
+        crossesShards,
         functions);
   }
 
@@ -458,12 +486,16 @@ public final class Distributor {
   Scalar central(Scalar value, boolean wide) {
     if (value instanceof Subquery query) {
       Placed rows = placeOnce(query.logical());
-      if (wide && !query.correlation().isEmpty() && readsAllShards(central(rows))) {
-        throw Joins.needsShuffle();
-      }
       List<Scalar> args = central(query.args(), wide);
-      return subqueries.computeIfAbsent(
-          query, _ -> new Subquery(query.kind(), central(rows), query.columns(), query.op(), args));
+      Subquery known = subqueries.get(query);
+      if (known == null) {
+        if (wide && !query.correlation().isEmpty() && readsAllShards(central(rows))) {
+          rows = placeUncorrelated(query.logical());
+        }
+        known = new Subquery(query.kind(), central(rows), query.columns(), query.op(), args);
+        subqueries.put(query, known);
+      }
+      return known;
     }
     if (value instanceof Scalar.Call call) {
       requireSupported(call);
@@ -570,6 +602,7 @@ public final class Distributor {
         condition ->
             gather.change() == null
                 && !(gather.changesSettings() && SideEffects.observes(condition))
+                && !(gather.crossesShards() && readsOtherRows(condition, gather))
                 && !Scalars.any(
                     condition,
                     part ->
@@ -589,6 +622,12 @@ public final class Distributor {
         null,
         gather.writes(),
         gather.changesSettings(),
+        gather.crossesShards(),
         functions);
+  }
+
+  private static boolean readsOtherRows(Scalar condition, Rel.Gather gather) {
+    Set<Var> own = Rels.columns(gather.fragment());
+    return Scalars.any(condition, part -> part instanceof Var column && !own.contains(column));
   }
 }

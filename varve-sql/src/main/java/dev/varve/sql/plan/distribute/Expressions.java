@@ -4,6 +4,7 @@ import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Route;
 import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.type.HashSlots;
@@ -28,7 +29,9 @@ final class Expressions {
 
   /// Returns the expressions as a shard evaluates them, or null if it cannot evaluate all.
   @Nullable List<Scalar> ship(List<Scalar> values) {
-    return planner.changesSettings && values.stream().anyMatch(SideEffects::observes)
+    return (planner.changesSettings && values.stream().anyMatch(SideEffects::observes))
+            || (!planner.withheld.isEmpty()
+                && values.stream().anyMatch(value -> Scalars.reads(value, planner.withheld)))
         ? null
         : shipAll(values);
   }

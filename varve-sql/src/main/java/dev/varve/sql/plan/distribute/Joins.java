@@ -8,8 +8,6 @@ import dev.varve.sql.plan.Route;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
-import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Places joins. Two distributed inputs are joined on the shards if their distribution values are
 /// equal, and a small input is sent to the shards. If an input had to leave the shards, the
-/// coordinator joins on those values. Any other join of two distributed inputs is rejected.
+/// coordinator joins on those values. For any other join it fetches both inputs, up to a limit.
 record Joins(Distributor planner) {
 
   /// Places a tree of inner joins and filters. Its inputs are regrouped, since the order in which
@@ -140,6 +138,7 @@ record Joins(Distributor planner) {
                           : null;
                   case 3 -> equatesKeys(a, b, conditions) ? central(a, b, conditions) : null;
                   case 4 -> onShards(a, b);
+                  case 5 -> isLinked(a, b, conditions) ? central(a, b, conditions) : null;
                   default -> central(a, b, conditions);
                 };
         if (merged != null) {
@@ -208,20 +207,8 @@ record Joins(Distributor planner) {
   }
 
   private boolean isWide(Placed a, Placed b, List<Scalar> conditions) {
-    if (a.isWide() && b.isWide() && !equatesKeys(a, b, conditions)) {
-      throw needsShuffle();
-    }
+    planner.crossesShards |= a.isWide() && b.isWide() && !equatesKeys(a, b, conditions);
     return a.isWide() || b.isWide();
-  }
-
-  static SqlException needsShuffle() {
-    return new SqlException(
-            SqlState.FEATURE_NOT_SUPPORTED,
-            "distributed tables can be joined only on their distribution columns, since any other"
-                + " join would move rows between shards")
-        .withHint(
-            "Add that equality, restrict one table to some distribution values, group it first,"
-                + " make it a reference table, or run the join in Apache Spark.");
   }
 
   /// Places an outer, semi or anti join.
@@ -308,8 +295,9 @@ record Joins(Distributor planner) {
           join.type().returnsPairs() ? Routes.padded(host.route(), guest.route()) : host.route(),
           Rels.concat(host.inputs(), guest.inputs()));
     }
+    Placed each = left.isWide() && right.isWide() ? planner.placeUncorrelated(join.right()) : right;
     return new Placed.Central(
-        new Rel.LoopJoin(join.type(), planner.central(left), planner.central(right)),
-        isWide(left, right, List.of()));
+        new Rel.LoopJoin(join.type(), planner.central(left), planner.central(each)),
+        left.isWide() || right.isWide());
   }
 }

@@ -238,7 +238,13 @@ public final class Optimizer {
               leaf(r, r.calls().stream().mapToDouble(Optimizer::rows).max().orElse(1), filters);
           case Rel.Returned r ->
               withLookup(r.columns(), filters, applied -> leaf(r, UNKNOWN_LIMIT, applied));
-          case Rel.Gather r -> gather(r, filters);
+          case Rel.Gather r ->
+              r.crossesShards()
+                      && !r.writes()
+                      && !Rels.isVolatile(r.fragment())
+                      && Rels.correlation(r).isEmpty()
+                  ? withLookup(Distributor.visible(r), filters, applied -> gather(r, applied))
+                  : gather(r, filters);
           case Rel.CopyScan r -> leaf(r, UNKNOWN_ROWS, filters);
           case Rel.WorkScan r -> leaf(r, 1, filters);
           case Rel.FileScan r ->
@@ -298,6 +304,7 @@ public final class Optimizer {
             r.change(),
             r.writes(),
             r.changesSettings(),
+            r.crossesShards(),
             r.functions());
     double rows = Distributor.estimate(r);
     return estimates.filter(
