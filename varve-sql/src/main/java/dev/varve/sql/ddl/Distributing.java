@@ -58,7 +58,7 @@ final class Distributing {
 
   /// Applies the options of a new table.
   static void define(TableDraft draft, Map<String, String> options) {
-    String column = options.get(COLUMN);
+    String column = columnOf(options);
     if (isOn(options, REPLICATED)) {
       if (column != null) {
         throw draft.invalid("cannot be both distributed and replicated");
@@ -74,6 +74,12 @@ final class Distributing {
     }
   }
 
+  /// Returns the distribution column that the options name. An empty name stands for none.
+  private static @Nullable String columnOf(Map<String, String> options) {
+    String column = options.get(COLUMN);
+    return column == null || column.isEmpty() ? null : column;
+  }
+
   /// Applies the options of `ALTER TABLE`, and returns whether the rows must be placed again.
   static boolean alter(TableDraft draft, Map<String, String> options) {
     if (!mentions(options)) {
@@ -81,9 +87,15 @@ final class Distributing {
     }
     Integer before = draft.distribution;
     define(draft, options);
-    if (!options.containsKey(COLUMN) && !isOn(options, REPLICATED)) {
-      throw unsupported(
-          draft.name, "cannot stop being distributed; copy its rows into a new table");
+    if (columnOf(options) == null && !isOn(options, REPLICATED)) {
+      if (!options.containsKey(COLUMN) && before != null && before >= 0) {
+        throw unsupported(draft.name, "is distributed by a column, not replicated")
+            .withHint("Use DISTRIBUTE BY NONE.");
+      }
+      draft.distribution = null;
+      if (before == null) {
+        return false;
+      }
     }
     Schema schema = draft.ddl.schema();
     if (schema.entry(draft.original.id()).source() != null) {
@@ -178,7 +190,7 @@ final class Distributing {
     String named = "distribution column " + Names.quote(column.name());
     if (!HashSlots.accepts(column.type())) {
       throw unsupported(draft.name, "cannot have a " + named + " of type " + column.type())
-          .withHint("Use an integer, text, uuid, bytea, date or timestamp column.");
+          .withHint("Use an integer, numeric, text, uuid, bytea, date or timestamp column.");
     }
     if (!column.notNull() || column.generatedSql() != null) {
       throw unsupported(draft.name, "needs its " + named + " to be NOT NULL, and not generated");

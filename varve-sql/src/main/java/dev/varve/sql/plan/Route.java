@@ -56,6 +56,7 @@ public record Route(Set<Var> keys, Set<Var> nullableKeys, List<Scalar> pins, Lis
   public static Scalar plain(Scalar value) {
     return value.is(Op.CAST)
             && value.type().precision() == 0
+            && (!value.type().isInteger() || value.arg(0).type().isInteger())
             && HashSlots.agree(value.arg(0).type(), value.type())
         ? plain(value.arg(0))
         : value;

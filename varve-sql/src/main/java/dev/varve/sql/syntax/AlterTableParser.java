@@ -98,7 +98,14 @@ final class AlterTableParser {
     }
     if (in.accept("reset")) {
       Map<String, String> options = new LinkedHashMap<>(tables.optionList());
-      options.replaceAll((name, _) -> name.equals("engine") ? "btree" : "none");
+      options.replaceAll(
+          (name, _) ->
+              switch (name) {
+                case "engine" -> "btree";
+                case "distribute_by" -> "";
+                case "replicated" -> "false";
+                default -> "none";
+              });
       return new Ddl.SetOptions(options);
     }
     if (in.at("of") || in.accept("not", "of")) {

@@ -143,6 +143,10 @@ final class TableParser {
       options.put("replicated", "true");
       return;
     }
+    if (in.accept("none")) {
+      options.put("distribute_by", "");
+      return;
+    }
     var _ = in.accept("hash");
     in.expect("(");
     options.put("distribute_by", in.name().text());

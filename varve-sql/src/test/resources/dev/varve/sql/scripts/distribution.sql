@@ -2,7 +2,7 @@
 SELECT varve_slot(1), varve_slot(1::bigint), varve_slot('robot-7'), varve_slot(NULL::int) => @varve 535|535|8632|NULL
 SELECT varve_slot(date '2026-01-02'), varve_slot(timestamp '2026-01-02 03:04:05.678'), varve_slot('\x01'::bytea), varve_slot('00112233-4455-6677-8899-aabbccddeeff'::uuid) => @varve 11965|8418|2442|8450
 SELECT count(DISTINCT varve_slot(n) / 1024) FROM generate_series(1, 200) n => @varve 16
-SELECT varve_slot(1.5) => @varve error 42804
+SELECT varve_slot(1.5::float8) => @varve error 42804
 
 ## Definition
 CREATE TABLE kinds (name text PRIMARY KEY) DISTRIBUTE BY REPLICATION => @varve ok
