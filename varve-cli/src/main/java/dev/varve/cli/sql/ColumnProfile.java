@@ -32,17 +32,22 @@ final class ColumnProfile {
   private static final Pattern VERSION_NAME =
       Pattern.compile("(.*_)?(ver|rev|revision|release|firmware)|.*(?<!con|in|di|re)version");
   private static final Pattern NANOSECONDS = Pattern.compile(":\\d\\d\\.\\d{6}0*[1-9]");
+  private static final Set<String> MISSING_NUMBERS = Set.of("NA", "N/A", "n/a", "#N/A");
 
   final String name;
   private final @Nullable SqlType declared;
   private final @Nullable CsvDialect csv;
   private final Consumer<String> notes;
-  private final boolean isDecimalGiven;
   private final List<Reading> readings = new ArrayList<>();
   private @Nullable Structure structure;
   private @Nullable SqlType structured;
   private @Nullable String ambiguous;
   private @Nullable String outlier;
+
+  /// The first mark for a missing number, with its line.
+  private @Nullable String missing;
+
+  private boolean isDecimalGiven;
   private long values;
   private int sampled;
   private int sampledTyped;
@@ -88,6 +93,10 @@ final class ColumnProfile {
       sample(text, kind);
       return;
     }
+    if (isMissingNumber(text)) {
+      missing = missing != null ? missing : Values.describe(text) + " in line " + line;
+      return;
+    }
     values++;
     hasUnquoted |= kind != Kind.QUOTED;
     hasMarked = hasMarked || (kind == Kind.QUOTED && CsvDialect.isMarked(text));
@@ -116,6 +125,11 @@ final class ColumnProfile {
       outlier =
           "column " + name + " stays text because of " + Values.describe(text) + " in line " + line;
     }
+  }
+
+  /// JSON has a null of its own.
+  private boolean isMissingNumber(String text) {
+    return csv != null && MISSING_NUMBERS.contains(text.strip());
   }
 
   /// Checks whether a first value that is text is typical of its column.
@@ -167,7 +181,9 @@ final class ColumnProfile {
     long most = readings.stream().mapToLong(r -> r.matches).max().orElse(0);
     readings.removeIf(r -> r.matches < most || most == 0);
     if (declared == null && !readings.isEmpty()) {
-      if (csv != null && csv.marksText() && hasMarked && !hasUnquoted) {
+      if (missing != null && !readings.getFirst().notation.isNumber()) {
+        stayText("of " + missing);
+      } else if (csv != null && csv.marksText() && hasMarked && !hasUnquoted) {
         stayText("its values are in quotes");
       } else if (csv != null
           && (readings.getFirst().hasShortYear
@@ -184,6 +200,14 @@ final class ColumnProfile {
     return readings.size() == 1
         && readings.getFirst().notation == Notation.COMMA
         && (declared != null || !readings.getFirst().mayBeList(false));
+  }
+
+  /// Chooses the decimal point, unless the user has chosen.
+  void assumePoint() {
+    if (!isDecimalGiven) {
+      isDecimalGiven = true;
+      readings.removeIf(r -> r.notation == Notation.COMMA);
+    }
   }
 
   /// Returns the order of day and month if only one fits the column's dates.
@@ -220,9 +244,15 @@ final class ColumnProfile {
     if (outlier != null && !nested && (values > 1 || 2 * sampledTyped > sampled)) {
       notes.accept(outlier);
     }
-    if (readings.isEmpty()) {
-      return;
+    if (!readings.isEmpty()) {
+      checkReadings(fileHasCommas);
     }
+    if (missing != null && type().isNumeric()) {
+      notes.accept("column " + name + ": read " + missing + " as NULL");
+    }
+  }
+
+  private void checkReadings(boolean fileHasCommas) {
     Reading first = readings.getFirst();
     boolean comma = first.notation == Notation.COMMA;
     if (readings.size() > 1 && ambiguous != null && declared == null && first.hasShortYear) {
@@ -285,6 +315,9 @@ final class ColumnProfile {
   @Nullable Object convert(String text, Kind kind) {
     SqlType type = type();
     if (csv != null && (type.isString() ? text.isEmpty() && !csv.isString(kind) : text.isBlank())) {
+      return null;
+    }
+    if (type.isNumeric() && isMissingNumber(text)) {
       return null;
     }
     if (csv == null && kind == Kind.TEXT && type.isJson()) {

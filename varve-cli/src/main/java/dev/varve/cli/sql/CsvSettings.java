@@ -100,7 +100,9 @@ record CsvSettings(
     if (decimal != null && !decimal.matches("[.,]")) {
       throw FileOptions.invalid("decimal_separator", "must be a point or a comma");
     }
-    all.remove(",".equals(decimal) ? Notation.POINT : Notation.COMMA);
+    if (decimal != null) {
+      all.remove(decimal.equals(",") ? Notation.POINT : Notation.COMMA);
+    }
     Set<Notation> orders = EnumSet.noneOf(Notation.class);
     for (String option : List.of("dateformat", "timestampformat")) {
       String format = options.text(option);

@@ -54,6 +54,8 @@ public final class CsvTables implements FileFormat {
     return message
         .replace("--dates dmy", "dateformat = '%d/%m/%Y'")
         .replace("--dates mdy", "dateformat = '%m/%d/%Y'")
+        .replace("--decimal point", "decimal_separator = '.'")
+        .replace("--decimal comma", "decimal_separator = ','")
         .replaceAll("--text (\\S+?)(?=\\. |$)", "types = {'$1': 'text'}")
         .replace(". Nothing was loaded", "")
         .replace("--no-header", "header = false")
@@ -162,6 +164,10 @@ public final class CsvTables implements FileFormat {
             : profiles.keySet().stream().noneMatch(key.toString()::equalsIgnoreCase)) {
           throw FileOptions.invalid("types", "has the column " + key + ", which the file lacks");
         }
+      }
+      // A query does not fail for `1,234` unless another column has decimal commas.
+      if (profiles.values().stream().noneMatch(ColumnProfile::finish)) {
+        profiles.values().forEach(ColumnProfile::assumePoint);
       }
       ProfiledInput.settle(List.copyOf(profiles.values()));
       profiles.values().forEach(ColumnProfile::widen);

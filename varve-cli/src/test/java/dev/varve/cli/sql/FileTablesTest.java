@@ -3,6 +3,7 @@ package dev.varve.cli.sql;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
@@ -67,9 +68,10 @@ class FileTablesTest {
   void types_are_inferred_or_given() throws IOException {
     assertEquals(
         "[1, 2024-01-02, x, y, 1.5][2, 2024-01-03, null, null]",
-        text("SELECT * FROM read_csv('a.csv', nullstr = 'NA')"));
+        text("SELECT * FROM read_csv('a.csv')"));
+    assertEquals("[0]", text("SELECT count(note) FROM read_csv('a.csv', nullstr = 'x, y')"));
     assertEquals(
-        "[bigint, date, text]",
+        "[bigint, date, numeric]",
         text(
             "SELECT DISTINCT pg_typeof(id)::text, pg_typeof(day)::text, pg_typeof(price)::text FROM"
                 + " read_csv('a.csv')"));
@@ -78,6 +80,11 @@ class FileTablesTest {
         text(
             "SELECT \"Id\" || '!' FROM read_csv('a.csv', types => {'id': 'VARCHAR', price:"
                 + " 'DOUBLE'}, ignore_errors = true) WHERE price > 0"));
+    assertEquals(
+        "[2]",
+        text(
+            "SELECT id FROM read_csv('a.csv', types = {note: 'INT'}, ignore_errors = true)"
+                + " WHERE note IS NULL"));
     try (OutputStream out =
         new GZIPOutputStream(Files.newOutputStream(directory.resolve("c.gz")))) {
       out.write("1|02/03/2024|1,5\n".getBytes(StandardCharsets.UTF_8));
@@ -88,6 +95,15 @@ class FileTablesTest {
             "SELECT * FROM read_csv('c.gz', delim = '|', header = false, dateformat = '%d/%m/%Y',"
                 + " decimal_separator = ',', columns = {'a': 'INT', 'b': 'DATE', 'c':"
                 + " 'DECIMAL(4,2)'})"));
+    write("thousands.csv", "id;n\n1;1,234\n");
+    assertEquals("[1234]", text("SELECT n FROM read_csv('thousands.csv')"));
+    write("unclear.csv", "price;n\n1,5;1.234\n");
+    String unclear =
+        assertThrows(SqlException.class, () -> text("SELECT n FROM read_csv('unclear.csv')"))
+            .getMessage();
+    assertTrue(unclear.contains("add decimal_separator = '.' or decimal_separator"), unclear);
+    write("gap.csv", "n\n1\n2\nNA\n");
+    assertEquals("[1][2][null]", text("SELECT n FROM read_csv('gap.csv', sample_size = 2)"));
     write("late.csv", "n\n1\n2\nthree\n");
     assertEquals("22P02", failure("SELECT * FROM read_csv('late.csv', sample_size = 2)"));
     assertEquals("[3]", text("SELECT count(n) FROM read_csv('late.csv', sample_size = -1)"));

@@ -41,8 +41,48 @@ final class TableNotationsTest {
 
   @Test
   void names_an_outlier_in_the_first_row() throws IOException {
-    String notes = load("id,price,name\n1,n/a,x\n2,1.5,y\n3,2,4\n").err();
-    assertTrue(notes.contains("column price stays text because of 'n/a' in line 2"), notes);
+    String notes = load("id,price,name\n1,tbd,x\n2,1.5,y\n3,2,4\n").err();
+    assertTrue(notes.contains("column price stays text because of 'tbd' in line 2"), notes);
     assertFalse(notes.contains("column name"), notes);
+  }
+
+  private List<String> query(String sql) {
+    return Ran.varve("-d", temporary.resolve("store").toString(), "sql", "--csv", sql).lines();
+  }
+
+  @Test
+  void marks_for_missing_numbers_are_null_only_in_numeric_columns() throws IOException {
+    String notes =
+        load("""
+        id,price,region,land,day
+        1,n/a,NA,NA,NA
+        2,1.5,EU,NA,2026-01-02
+        NA, N/A ,n/a,NA,2026-01-03
+        """)
+            .err();
+    assertTrue(notes.contains("column price: read 'n/a' in line 2 as NULL"), notes);
+    assertTrue(notes.contains("column day stays text because of 'NA' in line 2"), notes);
+    load("id,price,region\n4,#N/A,NA\n");
+    assertEquals(
+        List.of("ids,prices,total,regions,lands,days", "3,1,1.5,4,3,3"),
+        query(
+            "SELECT count(id) ids, count(price) prices, sum(price) total, count(region) regions,"
+                + " count(land) lands, count(day) days FROM t"));
+  }
+
+  @Test
+  void read_csv_and_load_read_a_file_alike() throws IOException {
+    String csv =
+        """
+        id;price;total;stock;note;code
+        1;1234,50;1.234,50;NA;NA;007
+        2;n/a;7;12;x;12
+        """;
+    load(csv);
+    Path file = Files.writeString(temporary.resolve("same.csv"), csv);
+    String columns = "SELECT price + 1 AS p, total + 1 AS t, stock + 1 AS s, note, length(code) c";
+    List<String> expected = List.of("p,t,s,note,c", "1235.50,1235.50,,NA,3", ",8,13,x,2");
+    assertEquals(expected, query(columns + " FROM t ORDER BY id"));
+    assertEquals(expected, query(columns + " FROM read_csv('" + file + "') ORDER BY id"));
   }
 }
