@@ -201,7 +201,7 @@ public final class Branches implements Participant {
           if (cancellable) {
             session.check();
             waited = true;
-            waits.waitsElsewhere(session, blockers());
+            noteWait(waits, session);
           }
         }
       }
@@ -219,6 +219,23 @@ public final class Branches implements Participant {
       for (Notice notice = notices.poll(); notice != null; notice = notices.poll()) {
         session.notices().add(notice);
       }
+    }
+  }
+
+  /// The victim of a deadlock keeps its locks until the shards have ended its waits. Otherwise the
+  /// survivor would go on, find the same cycle on a shard, and fail too.
+  private void noteWait(LockWaits waits, Interrupts session) {
+    try {
+      waits.waitsElsewhere(session, blockers());
+    } catch (SqlException deadlock) {
+      waits.waitsElsewhere(session, List.of());
+      CompletableFuture.allOf(
+              branches.values().stream()
+                  .map(RemoteBranch::cancel)
+                  .toArray(CompletableFuture<?>[]::new))
+          .completeOnTimeout(null, RemoteBranch.PATIENCE_NANOS, TimeUnit.NANOSECONDS)
+          .join();
+      throw deadlock;
     }
   }
 

@@ -50,6 +50,8 @@ final class RemoteBranch {
   private CompletableFuture<?> tail = CompletableFuture.completedFuture(true);
   private volatile int state;
   private volatile boolean lost;
+  private long exchanges;
+  private volatile long cancelledThrough;
 
   // Used by one message at a time.
   private int sequence;
@@ -81,6 +83,12 @@ final class RemoteBranch {
 
   /// Returns a future that completes when all messages so far have ended.
   CompletableFuture<?> idle() {
+    return tail;
+  }
+
+  /// Cancels the calls so far, and returns a future that completes when all messages have ended.
+  CompletableFuture<?> cancel() {
+    cancelledThrough = exchanges;
     return tail;
   }
 
@@ -117,6 +125,7 @@ final class RemoteBranch {
   /// One message, until its final reply.
   private final class Exchange {
     private final CompletableFuture<byte[]> result = new CompletableFuture<>();
+    private final long number = ++exchanges;
     private final byte[] body;
     private final Delivery delivery;
     private final @Nullable StatementShards statement;
@@ -201,7 +210,8 @@ final class RemoteBranch {
     }
 
     private boolean isCancelled() {
-      return statement == null ? owner.isAbandoned() : statement.closed;
+      return (delivery == Delivery.PATIENT && number <= cancelledThrough)
+          || (statement == null ? owner.isAbandoned() : statement.closed);
     }
 
     /// Others wait while a commit is repeated, so it gets time in proportion to the work that its

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -204,9 +205,33 @@ class ShardTransactionTest {
     assertEquals(10_004, total(session));
   }
 
+  @Test
+  void a_deadlock_over_a_reference_row_and_a_distributed_row_has_one_victim() {
+    run(session, "CREATE TABLE rates (id int PRIMARY KEY, v int) DISTRIBUTE BY REPLICATION");
+    run(session, "INSERT INTO rates VALUES (1, 0)");
+    for (int id : on) {
+      Session other = shards.session();
+      session.begin();
+      other.begin();
+      run(session, "UPDATE rates SET v = v + 1");
+      add(other, id, 1);
+      var first =
+          CompletableFuture.supplyAsync(
+              () -> finish(other, () -> run(other, "UPDATE rates SET v = v + 1")));
+      assertEquals(
+          List.of("", "40P01"), Stream.of(finish(session, id), first.join()).sorted().toList());
+    }
+    assertEquals(10_003, total(session));
+    assertEquals(3, number(session, "SELECT v FROM rates"));
+  }
+
   private static String finish(Session session, int id) {
+    return finish(session, () -> add(session, id, 1));
+  }
+
+  private static String finish(Session session, Runnable change) {
     try {
-      add(session, id, 1);
+      change.run();
       session.commit();
       return "";
     } catch (SqlException e) {
