@@ -25,11 +25,14 @@ import dev.varve.server.reply.CommandException;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.Shard;
 import dev.varve.server.shard.Vitals;
+import dev.varve.server.sql.RedisTables;
 import dev.varve.server.sql.SqlService;
 import dev.varve.server.stats.Lookups;
 import dev.varve.server.stats.ServerStats;
 import dev.varve.server.tuning.Shortcut;
 import dev.varve.server.tuning.Tuning;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,6 +61,7 @@ public final class Service implements AutoCloseable {
   final Buffers buffers;
   public final Scripting scripting;
   public final Following following;
+  final RedisTables redisTables;
   public final @Nullable Partitions partitions;
   final @Nullable Routing routing;
   final @Nullable Spreading spreading;
@@ -156,8 +160,19 @@ public final class Service implements AutoCloseable {
           cluster.backups());
     }
     following = new Following(this);
+    redisTables = new RedisTables(store, this::confirmRedisData);
     housekeeping = new Housekeeping(this, store.memoryReservation());
     reconfigure(config);
+  }
+
+  /// A replica applies only committed entries, so only a standalone server has to wait.
+  private void confirmRedisData() {
+    if (partitions == null) {
+      shard.whenAppliedIsDurable().join();
+    } else if (partitions.isSharded()) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED, "SQL cannot read the Redis data of several shards");
+    }
   }
 
   private static BackupReport backUpAllShards(

@@ -11,16 +11,21 @@ import dev.varve.server.config.Setting;
 import dev.varve.server.sql.Principal;
 import dev.varve.sql.catalog.Accounts;
 import dev.varve.sql.catalog.Role;
+import dev.varve.sql.function.FunctionContext;
+import dev.varve.sql.function.RedisAccess;
 import dev.varve.sql.plan.Access;
+import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.util.Iterator;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A user's SQL role. The ACL rule `+sql` allows SQL. A user who may also run `ACL SETUSER` could
 /// obtain any privilege anyway, and is an administrator.
-public final class SqlPrincipal implements Principal, Accounts {
+public final class SqlPrincipal implements Principal, Accounts, RedisAccess {
   private final ClientSession session;
   private final String storedName;
   private final String name;
@@ -101,6 +106,27 @@ public final class SqlPrincipal implements Principal, Accounts {
       case USER -> Access.USER;
       case ADMINISTRATOR -> Access.ADMINISTRATOR;
     };
+  }
+
+  /// A role that logged in through SQL gains nothing from an ACL user of the same name.
+  @Override
+  public Iterator<@Nullable Object[]> read(
+      FunctionContext context, Source source, long database, byte[] key, @Nullable String option) {
+    if (!(context instanceof StatementContext statement)) {
+      throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "Redis data cannot be read here");
+    }
+    Service service = session.service;
+    String caller = statement.caller().user();
+    User user =
+        !caller.equals(name)
+            ? service.users.cached(Texts.wire(caller))
+            : roleId == 0 ? service.users.cached(storedName) : null;
+    Predicate<Args> allowed =
+        args ->
+            user != null
+                && user.check(requireNonNull(service.commands.named(args.word(0))).command(), args)
+                    == null;
+    return service.redisTables.read(statement, allowed, source, database, key, option);
   }
 
   @Override

@@ -17,6 +17,7 @@ enum FunctionGroup {
   TYPE_MODIFIER,
   SIZE,
   PIN,
+  REDIS,
   SEQUENCE,
   SESSION,
   ACTIVITY,
@@ -65,6 +66,7 @@ enum FunctionGroup {
       case TYPE_MODIFIER -> TypeModifierFunctions.addTo(table);
       case SIZE -> SizeFunctions.addTo(table);
       case PIN -> PinFunctions.addTo(table);
+      case REDIS -> RedisFunctions.addTo(table);
       case SEQUENCE -> SequenceFunctions.addTo(table);
       case SESSION -> SessionFunctions.addTo(table);
       case ACTIVITY -> ActivityFunctions.addTo(table);
@@ -109,6 +111,7 @@ enum FunctionGroup {
           TYPE_MODIFIER,
           SIZE,
           PIN,
+          REDIS,
           SEQUENCE,
           SESSION,
           ACTIVITY,

@@ -35,7 +35,7 @@ public final class ReadView {
   public final Map<Space, StagedCommit> staged;
 
   private final SqlStore store;
-  private final Snapshot snapshot;
+  final Snapshot snapshot;
   private int users = 1;
 
   /// The number of open views of the snapshot, if there has been more than this one.

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
+import dev.varve.kv.Snapshot;
 import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Column;
@@ -309,6 +310,11 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     if (!isNested()) {
       caller().checkReturned(row);
     }
+  }
+
+  /// Returns the store's snapshot, for reading another layer's data. The caller must not close it.
+  public Snapshot snapshot() {
+    return view.snapshot;
   }
 
   /// Returns the actions that run when the context closes.

@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The options and results of one call of `SCAN`, `HSCAN`, `SSCAN` or `ZSCAN`.
-final class ScanPage {
+public final class ScanPage {
   private static final long MATCH_STEPS_MAX = 1 << 26;
 
   private final List<Reply> items = new ArrayList<>();
@@ -37,7 +37,7 @@ final class ScanPage {
   }
 
   /// Matches a name, unless the worst case would stall the shard for seconds.
-  static boolean matches(byte[] pattern, byte[] name) {
+  public static boolean matches(byte[] pattern, byte[] name) {
     if ((long) pattern.length * name.length > MATCH_STEPS_MAX) {
       throw error("pattern is too long to match against a name of " + name.length + " bytes");
     }

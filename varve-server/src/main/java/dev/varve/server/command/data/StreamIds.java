@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Parses stream ids and the bounds of ranges.
-final class StreamIds {
+public final class StreamIds {
   private static final int LENGTH_MAX = 127;
 
   private StreamIds() {}
@@ -55,7 +55,7 @@ final class StreamIds {
   }
 
   /// Parses a bound, which `(` makes exclusive, and returns the inclusive equivalent.
-  static StreamId bound(Args args, int at, boolean upper) {
+  public static StreamId bound(Args args, int at, boolean upper) {
     String text = args.text(at);
     if (!text.startsWith("(")) {
       return inclusive(text, upper ? -1 : 0);
