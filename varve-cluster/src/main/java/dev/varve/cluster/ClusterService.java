@@ -138,6 +138,11 @@ final class ClusterService implements Cluster {
   }
 
   @Override
+  public boolean isBoundByQuota() {
+    return replica.isBoundByQuota();
+  }
+
+  @Override
   public List<ReplicaStatus> replicas() {
     return status.all();
   }

@@ -124,7 +124,7 @@ final class OperationFaultsTest {
   }
 
   @Test
-  void a_store_at_its_bound_rejects_writes_and_can_be_emptied() {
+  void a_store_at_its_bound_rejects_writes_and_can_be_emptied() throws IOException {
     try (TestCluster cluster = new TestCluster(root, Tuning.DEFAULTS)) {
       cluster.disk = "8MiB";
       cluster.add(0, false);
@@ -136,6 +136,7 @@ final class OperationFaultsTest {
       }
       assertTrue(reply.startsWith("-NOSPACE") && keys > 50, keys + ": " + reply);
       assertEquals("" + (keys - 1), cluster.call(0, "DBSIZE"));
+      assertEquals("200", readiness(cluster, 0).substring(0, 3), "deletes must reach it");
 
       assertEquals("OK", cluster.call(0, "FLUSHALL"));
       String value = noise(random, 500_000);

@@ -43,8 +43,6 @@ public final class Replica implements AutoCloseable {
   /// of the snapshot.
   private static final int CATCH_UP_FACTOR = 16;
 
-  private static final Duration RECLAIM_INTERVAL = Duration.ofSeconds(5);
-
   private final int shard;
   private final Member self;
   private final Tuning tuning;
@@ -63,7 +61,7 @@ public final class Replica implements AutoCloseable {
   private final AtomicBoolean probing = new AtomicBoolean();
   private CompletableFuture<?> compaction = CompletableFuture.completedFuture(true);
   private long compactedBelow;
-  private long nextReclaim = System.nanoTime();
+  private final ReclaimPace reclaims = new ReclaimPace(System.nanoTime());
 
   /// Opens the shard's data.
   public Replica(
@@ -174,9 +172,9 @@ public final class Replica implements AutoCloseable {
   public void tick(boolean peerIsCatchingUp, List<Quota> quotas) {
     proposer.advance();
     probeFreshness();
-    boolean reclaims = measureSpace(quotas);
+    boolean reclaiming = measureSpace(quotas);
     copies.sweep(false);
-    if (isSnapshotDue(peerIsCatchingUp) || (reclaims && !peerIsCatchingUp)) {
+    if (isSnapshotDue(peerIsCatchingUp) || (reclaiming && !peerIsCatchingUp)) {
       node.snapshot(_ -> {});
     }
     if (compaction.isDone() && compactedBelow != log.getFirstLogIndex()) {
@@ -222,8 +220,10 @@ public final class Replica implements AutoCloseable {
       return false; // A snapshot is replacing the store.
     }
     if ((data().isNearlyFull() || own.isTight() || others.stream().anyMatch(Quota::isTight))
-        && System.nanoTime() - nextReclaim > 0) {
-      nextReclaim = System.nanoTime() + RECLAIM_INTERVAL.toNanos();
+        && reclaims.begin(
+            System.nanoTime(),
+            data().applied(),
+            own.usedBytes() + others.stream().mapToLong(Quota::usedBytes).sum())) {
       proposer.appendEntry();
       return own.isTight();
     }
@@ -323,6 +323,11 @@ public final class Replica implements AutoCloseable {
   /// Returns the node that this one follows, or null.
   public @Nullable PeerId leader() {
     return machine.leader;
+  }
+
+  /// Returns whether the node has a [Quota] on a volume with space, so that only that can stop it.
+  public boolean isBoundByQuota() {
+    return space.quota().boundBytes() > 0 && !space.isVolumeLow();
   }
 
   /// Returns whether the data is within the staleness bound.

@@ -41,6 +41,12 @@ public interface Cluster {
   /// Returns whether the local data is within the staleness bound.
   boolean isFresh();
 
+  /// Returns whether this node can lack space only because of its own bound. No other node would
+  /// then take the writes to its shards either.
+  default boolean isBoundByQuota() {
+    return false;
+  }
+
   /// Returns the last known state of all replicas.
   List<ReplicaStatus> replicas();
 

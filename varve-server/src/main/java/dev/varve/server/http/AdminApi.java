@@ -28,7 +28,7 @@ final class AdminApi {
     Optional<Health.Counts> counts = health.counts();
     Map<String, Object> status = new LinkedHashMap<>();
     status.put("time", System.nanoTime() / 1e9);
-    status.put("problems", health.notReadyReasons(counts));
+    status.put("problems", health.problems(counts));
     status.put("keys", counts.map(Health.Counts::keys).orElse(List.of()));
     status.put("calls", stats.calls());
     status.put("clients", stats.connectedClients.get());

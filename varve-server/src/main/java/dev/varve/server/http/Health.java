@@ -54,24 +54,35 @@ final class Health {
     return notReadyReasons(counts());
   }
 
+  /// A node at its disk bound stays ready, or a load balancer would keep the deletes from it.
   List<String> notReadyReasons(Optional<Counts> counts) {
-    List<String> reasons = clusterProblem().map(List::of).orElseGet(service::notReadyReasons);
+    return problems(counts, !service.isBoundByQuota());
+  }
+
+  /// Returns what an operator should know, also if the server is ready.
+  List<String> problems(Optional<Counts> counts) {
+    return problems(counts, true);
+  }
+
+  private List<String> problems(Optional<Counts> counts, boolean withSpace) {
+    List<String> reasons =
+        clusterProblem(withSpace).map(List::of).orElseGet(service::notReadyReasons);
     return reasons.isEmpty() && counts.isEmpty()
         ? List.of("commands fail or take more than " + SHARD_SECONDS + " seconds")
         : reasons;
   }
 
-  private Optional<String> clusterProblem() {
+  private Optional<String> clusterProblem(boolean withSpace) {
     List<ReplicaStatus> replicas = service.replicas();
     return replicas.stream()
         .filter(ReplicaStatus::self)
-        .map(own -> problem(own, replicas))
+        .map(own -> problem(own, replicas, withSpace ? own.problem() : ""))
         .filter(problem -> !problem.isEmpty())
         .findFirst();
   }
 
   /// A rolling restart must not go on to the next node while a voter is behind its leader.
-  private static String problem(ReplicaStatus own, List<ReplicaStatus> replicas) {
+  private static String problem(ReplicaStatus own, List<ReplicaStatus> replicas, String otherwise) {
     boolean behind =
         own.shard() != 0
             && own.role().equals("follower")
@@ -79,8 +90,8 @@ final class Health {
     return switch (own.state()) {
       case "forming" -> "the cluster is forming";
       case "stopping" -> "the node is stopping";
-      case "syncing" -> behind ? "shard " + own.shard() + " is catching up" : own.problem();
-      default -> own.problem();
+      case "syncing" -> behind ? "shard " + own.shard() + " is catching up" : otherwise;
+      default -> otherwise;
     };
   }
 

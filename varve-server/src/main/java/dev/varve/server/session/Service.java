@@ -362,8 +362,14 @@ public final class Service implements AutoCloseable {
     if (routing != null && !routing.cluster.isFresh()) {
       return List.of("the node has no leader or is catching up");
     }
-    Throwable rejection = shard.lastRejection();
-    return rejection instanceof DiskFullException ? List.of("the disk is full") : List.of();
+    // A node reports its own lack of space. The rejection may have been for another node's.
+    boolean full = routing == null && shard.lastRejection() instanceof DiskFullException;
+    return full ? List.of("the disk is full") : List.of();
+  }
+
+  /// Returns whether this is a cluster's node whose own bound is its only limit of disk space.
+  public boolean isBoundByQuota() {
+    return routing != null && routing.cluster.isBoundByQuota();
   }
 
   /// Returns a future that completes on `SHUTDOWN` or [#drain].
