@@ -23,7 +23,7 @@ final class ArchitectureTest {
   private static final List<String> ORDER =
       List.of(
           (".text .console .input .workbook .load .sql .sqlite .command .transfer .query"
-                  + " .maintenance .diagnosis .backup .encryption .server .cluster .plugin"
+                  + " .maintenance .diagnosis .backup .encryption .record .server .cluster .plugin"
                   + " .bench .quickstart ")
               .split(" ", -1));
 

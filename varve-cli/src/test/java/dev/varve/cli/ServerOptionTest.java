@@ -131,6 +131,7 @@ final class ServerOptionTest {
             "changes --consumer c --after 999999",
             "get -k t a --at s",
             "serve",
+            "record mqtt://127.0.0.1:1 --topic t",
             "quickstart",
             "bench",
             "plugins")) {

@@ -5,6 +5,8 @@ import dev.varve.cli.command.ExitCode;
 import dev.varve.cli.command.VarveCommand;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.JsonLine;
+import dev.varve.cli.record.Recorder;
+import dev.varve.cli.record.Subscription;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.UsageException;
@@ -33,6 +35,7 @@ final class ServeCommand implements Callable<Integer> {
   private final VarveCommand root;
 
   @Mixin private ServerOptions options = new ServerOptions();
+  @Mixin private RecordChoice.Prefixed record = new RecordChoice.Prefixed();
   @Mixin private SyncChoice.Prefixed sync = new SyncChoice.Prefixed();
 
   ServeCommand(VarveCommand root) {
@@ -48,12 +51,19 @@ final class ServeCommand implements Callable<Integer> {
     ServerOptions.useOneLineLogs();
     ServerConfig config = options.config(ServerConfig.defaults(), directory, root.console());
     Sync.Builder toBase = sync.builder(root.console());
+    Subscription subscription = record.subscription(root.console());
+    Recorder recorder;
     try (Store store = open(directory, config);
         VarveServer server = VarveServer.start(store, config);
+        Recorder recording = subscription == null ? null : new Recorder(store, subscription);
         Database tables = toBase == null ? null : Database.on(store);
         Sync sending = toBase == null || tables == null ? null : toBase.open(tables)) {
       if (sending != null) {
         sending.start();
+      }
+      recorder = recording;
+      if (recorder != null) {
+        recorder.start();
       }
       announce(directory, config, server);
       while (server.isRunning() && !root.console().interruption().isAsked()) {
@@ -62,8 +72,14 @@ final class ServeCommand implements Callable<Integer> {
           root.console().error(server.failure().orElseThrow() + " and restart the server");
           return ExitCode.FAILED;
         }
+        if (RecordCommand.hasFailed(recorder, root.console())) {
+          return ExitCode.FAILED;
+        }
         LockSupport.parkNanos(POLL_NANOS);
       }
+    }
+    if (recorder != null) {
+      RecordCommand.print(recorder.counts(), root.console());
     }
     root.console().note("stopped");
     root.console().interruption().succeed();

@@ -7,7 +7,10 @@ import java.util.List;
 public final class ServerCommands {
   /// In the order that help lists them.
   public static final List<Subcommand> ALL =
-      List.of(new Subcommand("serve", ServeCommand::new), new Subcommand("sync", SyncCommand::new));
+      List.of(
+          new Subcommand("serve", ServeCommand::new),
+          new Subcommand("record", RecordCommand::new),
+          new Subcommand("sync", SyncCommand::new));
 
   private ServerCommands() {}
 }

@@ -1,0 +1,20 @@
+package dev.varve.cli.record;
+
+import java.io.IOException;
+
+/// The protocol of one connection to a ROS bridge. A malformed frame is counted as dropped.
+///
+/// @threads one at a time
+interface Bridge {
+  /// Sends text frames.
+  interface Sender {
+    void send(String text) throws IOException, InterruptedException;
+  }
+
+  /// Runs at the start, and then every few seconds.
+  default void tick() throws IOException, InterruptedException {}
+
+  void text(String frame) throws IOException, InterruptedException;
+
+  void binary(byte[] frame) throws InterruptedException;
+}

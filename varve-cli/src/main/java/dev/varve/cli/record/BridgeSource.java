@@ -1,0 +1,170 @@
+package dev.varve.cli.record;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/// Connects to a ROS bridge by WebSocket. A server that accepts one of Foxglove's subprotocols is a
+/// Foxglove bridge, and any other is rosbridge.
+final class BridgeSource implements Source {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TICK = Duration.ofSeconds(2);
+
+  private final Subscription subscription;
+  private final Inbox inbox;
+  private final Tally tally;
+  private final HttpClient http;
+
+  BridgeSource(Subscription subscription, Inbox inbox, Tally tally) {
+    this.subscription = subscription;
+    this.inbox = inbox;
+    this.tally = tally;
+    Path trusted = subscription.trusted();
+    HttpClient.Builder builder = HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY);
+    http = (trusted == null ? builder : builder.sslContext(Trust.context(trusted))).build();
+  }
+
+  @Override
+  public void receive(Runnable connected) throws IOException, InterruptedException {
+    Frames frames = new Frames();
+    WebSocket socket =
+        await(
+            http.newWebSocketBuilder()
+                .connectTimeout(TIMEOUT.dividedBy(3))
+                .subprotocols("foxglove.sdk.v1", "foxglove.websocket.v1")
+                .buildAsync(subscription.address(), frames));
+    try {
+      Topics topics = new Topics(subscription.topics());
+      Bridge.Sender sender = text -> await(socket.sendText(text, true));
+      Bridge bridge =
+          socket.getSubprotocol().isEmpty()
+              ? new Rosbridge(topics, subscription.binary(), sender, inbox, tally)
+              : new Foxglove(topics, subscription.binary(), sender, inbox, tally);
+      connected.run();
+      run(socket, frames, bridge);
+    } finally {
+      socket.abort();
+    }
+  }
+
+  private static void run(WebSocket socket, Frames frames, Bridge bridge)
+      throws IOException, InterruptedException {
+    long nextTick = System.nanoTime();
+    while (true) {
+      long now = System.nanoTime();
+      if (now - nextTick >= 0) {
+        if (now - frames.heardAt > TIMEOUT.toNanos()) {
+          throw new IOException("the bridge was silent for " + TIMEOUT.toSeconds() + " seconds");
+        }
+        nextTick = now + TICK.toNanos();
+        bridge.tick();
+        await(socket.sendPing(ByteBuffer.allocate(0)));
+      }
+      Object event = frames.events.poll(nextTick - now, TimeUnit.NANOSECONDS);
+      switch (event) {
+        case null -> {
+          continue;
+        }
+        case String text -> bridge.text(text);
+        case byte[] bytes -> bridge.binary(bytes);
+        default -> throw new IOException((Throwable) event);
+      }
+      frames.heardAt = System.nanoTime();
+      socket.request(1);
+    }
+  }
+
+  private static <T> T await(Future<T> future) throws IOException, InterruptedException {
+    try {
+      return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    } catch (ExecutionException e) {
+      throw new IOException(null, e.getCause());
+    } catch (TimeoutException e) {
+      throw new IOException("the bridge does not respond", e);
+    }
+  }
+
+  /// Joins the parts of a frame. After a whole one, the socket is not read until it is handled.
+  private final class Frames implements WebSocket.Listener {
+    /// Each is a `String`, a `byte[]` or the `Throwable` that ended the connection.
+    final BlockingQueue<Object> events = new LinkedBlockingQueue<>();
+
+    volatile long heardAt = System.nanoTime();
+    private ByteArrayOutputStream parts = new ByteArrayOutputStream();
+    private long size;
+
+    @Override
+    public @Nullable CompletionStage<?> onText(WebSocket socket, CharSequence text, boolean last) {
+      add(socket, text.toString().getBytes(UTF_8), last, true);
+      return null;
+    }
+
+    @Override
+    public @Nullable CompletionStage<?> onBinary(WebSocket socket, ByteBuffer data, boolean last) {
+      byte[] bytes = new byte[data.remaining()];
+      data.get(bytes);
+      add(socket, bytes, last, false);
+      return null;
+    }
+
+    private void add(WebSocket socket, byte[] part, boolean last, boolean isText) {
+      heardAt = System.nanoTime();
+      size += part.length;
+      boolean fits = size <= inbox.messageBytesMax;
+      if (fits) {
+        parts.writeBytes(part);
+      }
+      if (!last) {
+        socket.request(1);
+        return;
+      }
+      Object frame = !fits ? null : isText ? parts.toString(UTF_8) : parts.toByteArray();
+      long whole = size;
+      parts = new ByteArrayOutputStream();
+      size = 0;
+      if (frame != null) {
+        events.add(frame);
+      } else {
+        inbox.skip(whole);
+        socket.request(1);
+      }
+    }
+
+    @Override
+    public @Nullable CompletionStage<?> onPong(WebSocket socket, ByteBuffer data) {
+      heardAt = System.nanoTime();
+      socket.request(1);
+      return null;
+    }
+
+    @Override
+    public @Nullable CompletionStage<?> onClose(WebSocket socket, int status, String reason) {
+      events.add(new IOException("the bridge closed the connection with status " + status));
+      return null;
+    }
+
+    @Override
+    public void onError(WebSocket socket, Throwable error) {
+      events.add(error);
+    }
+  }
+
+  @Override
+  public void close() {
+    http.shutdownNow();
+  }
+}

@@ -1,0 +1,228 @@
+package dev.varve.cli.record;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
+
+import com.hivemq.client.mqtt.MqttClient;
+import com.hivemq.client.mqtt.MqttClientBuilder;
+import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.datatypes.MqttTopic;
+import com.hivemq.client.mqtt.mqtt3.Mqtt3AsyncClient;
+import com.hivemq.client.mqtt.mqtt3.Mqtt3ClientBuilder;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5RetainHandling;
+import dev.varve.kv.Durability;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.Store;
+import dev.varve.mcap.message.Decoder;
+import dev.varve.mcap.message.JsonDecoder;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Subscribes with QoS 1 in a persistent session, so that the broker keeps each message until the
+/// recorder acknowledges it.
+final class MqttSource implements Source {
+  private static final String KEYSPACE = "record:clients";
+  private static final int KEEP_ALIVE_SECONDS = 30;
+  private static final int DISCONNECT_SECONDS = 3;
+  private static final long SESSION_SECONDS = TimeUnit.DAYS.toSeconds(7);
+  private static final int UNACKNOWLEDGED_MAX = 8192;
+
+  /// The calls that differ between the versions of the protocol.
+  private record Client(
+      Supplier<CompletableFuture<?>> connect,
+      Function<String, CompletableFuture<?>> subscribe,
+      Supplier<CompletableFuture<?>> disconnect) {}
+
+  private final Subscription subscription;
+  private final Inbox inbox;
+  private final @Nullable Decoder decoder;
+  private final EventLoopGroup loop;
+  private final Client client;
+  private volatile CompletableFuture<Void> lost = new CompletableFuture<>();
+
+  MqttSource(Subscription subscription, Store store, Inbox inbox) {
+    this.subscription = subscription;
+    this.inbox = inbox;
+    decoder = subscription.binary() ? null : new JsonDecoder();
+    URI address = subscription.address();
+    boolean tls = address.getScheme().equals("mqtts");
+    MqttClientBuilder builder =
+        MqttClient.builder()
+            .identifier(clientId(store))
+            .serverHost(address.getHost())
+            .serverPort(address.getPort() >= 0 ? address.getPort() : tls ? 8883 : 1883)
+            .addDisconnectedListener(context -> lost.completeExceptionally(context.getCause()));
+    if (tls) {
+      Path trusted = subscription.trusted();
+      builder =
+          builder
+              .sslConfig()
+              .trustManagerFactory(trusted == null ? null : Trust.managers(trusted))
+              .applySslConfig();
+    }
+    loop =
+        new MultiThreadIoEventLoopGroup(
+            1, new DefaultThreadFactory("varve-mqtt", true), NioIoHandler.newFactory());
+    builder = builder.executorConfig().nettyExecutor(loop).applyExecutorConfig();
+    client =
+        subscription.mqtt5()
+            ? version5(builder.useMqttVersion5())
+            : version3(builder.useMqttVersion3());
+  }
+
+  /// Each set of topics has its own session, because a session keeps its earlier subscriptions.
+  private String clientId(Store store) {
+    String given = subscription.clientId();
+    if (given != null) {
+      return given;
+    }
+    Keyspace ids = store.keyspace(KEYSPACE);
+    String topics = String.join("\n", new TreeSet<>(subscription.topics()));
+    byte[] key = ("1:" + UUID.nameUUIDFromBytes(topics.getBytes(UTF_8))).getBytes(UTF_8);
+    byte[] id = ids.get(key);
+    if (id == null) {
+      byte[] random = new byte[9];
+      new SecureRandom().nextBytes(random);
+      id = ("varve" + HexFormat.of().formatHex(random)).getBytes(UTF_8);
+      ids.put(key, id, Durability.SYNC);
+    }
+    return new String(id, UTF_8);
+  }
+
+  private byte[] password() {
+    return requireNonNullElse(subscription.password(), "").getBytes(UTF_8);
+  }
+
+  private Client version5(Mqtt5ClientBuilder builder) {
+    String user = subscription.user();
+    Mqtt5AsyncClient mqtt =
+        (user == null
+                ? builder
+                : builder.simpleAuth().username(user).password(password()).applySimpleAuth())
+            .buildAsync();
+    mqtt.publishes(
+        MqttGlobalPublishFilter.ALL,
+        each -> accept(each.getTopic(), each.getPayload(), each.getQos(), each::acknowledge),
+        Runnable::run,
+        true);
+    return new Client(
+        () ->
+            mqtt.connectWith()
+                .cleanStart(false)
+                .sessionExpiryInterval(SESSION_SECONDS)
+                .keepAlive(KEEP_ALIVE_SECONDS)
+                .restrictions()
+                .receiveMaximum(UNACKNOWLEDGED_MAX)
+                .maximumPacketSize(4 * inbox.messageBytesMax)
+                .applyRestrictions()
+                .send(),
+        topic ->
+            mqtt.subscribeWith()
+                .topicFilter(topic)
+                .qos(MqttQos.AT_LEAST_ONCE)
+                .retainHandling(Mqtt5RetainHandling.SEND_IF_SUBSCRIPTION_DOES_NOT_EXIST)
+                .send(),
+        mqtt::disconnect);
+  }
+
+  private Client version3(Mqtt3ClientBuilder builder) {
+    String user = subscription.user();
+    Mqtt3AsyncClient mqtt =
+        (user == null
+                ? builder
+                : builder.simpleAuth().username(user).password(password()).applySimpleAuth())
+            .buildAsync();
+    mqtt.publishes(
+        MqttGlobalPublishFilter.ALL,
+        each -> accept(each.getTopic(), each.getPayload(), each.getQos(), each::acknowledge),
+        Runnable::run,
+        true);
+    return new Client(
+        () -> mqtt.connectWith().cleanSession(false).keepAlive(KEEP_ALIVE_SECONDS).send(),
+        topic -> mqtt.subscribeWith().topicFilter(topic).qos(MqttQos.AT_LEAST_ONCE).send(),
+        mqtt::disconnect);
+  }
+
+  /// Runs on the event loop, and blocks it while the inbox is full. The client's own queue would be
+  /// bounded only by a number of messages, and would drop some without a count.
+  private void accept(
+      MqttTopic topic, Optional<ByteBuffer> payload, MqttQos qos, Runnable acknowledgement) {
+    int size = payload.map(ByteBuffer::remaining).orElse(0);
+    if (size > inbox.messageBytesMax) {
+      inbox.skip(size);
+      acknowledgement.run();
+      return;
+    }
+    byte[] bytes = new byte[size];
+    payload.ifPresent(buffer -> buffer.get(bytes));
+    boolean once = qos == MqttQos.AT_MOST_ONCE;
+    if (once) {
+      acknowledgement.run(); // This sends nothing, and lets the client forget the message.
+    }
+    try {
+      inbox.put(
+          new Message(
+              topic.toString(), Instant.now(), bytes, decoder, once ? null : acknowledgement));
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void receive(Runnable connected) throws IOException, InterruptedException {
+    lost = new CompletableFuture<>();
+    try {
+      client.connect().get().get();
+      for (String topic : subscription.topics()) {
+        CompletableFuture<?> subscribed = client.subscribe().apply(topic);
+        // In a persistent session, a subscription would wait for the next connection.
+        CompletableFuture.anyOf(subscribed, lost).get();
+      }
+      connected.run();
+      lost.get();
+    } catch (ExecutionException e) {
+      disconnect();
+      throw new IOException(e.getCause());
+    }
+  }
+
+  private void disconnect() throws InterruptedException {
+    try {
+      client.disconnect().get().get(DISCONNECT_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException _) {
+      // It is not connected, or the broker does not read.
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      disconnect();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
+  }
+}

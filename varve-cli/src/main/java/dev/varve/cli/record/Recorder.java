@@ -1,0 +1,265 @@
+package dev.varve.cli.record;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.varve.kv.Store;
+import dev.varve.kv.StoreFailedException;
+import dev.varve.sql.ingest.Reading;
+import dev.varve.sql.ingest.SeriesWriter;
+import dev.varve.sql.session.Database;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.storage.Cancellation;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Stores the messages of one source. One thread receives and reconnects. Another commits batches,
+/// and acknowledges their messages once they are durable.
+///
+/// @lifetime until [#close], which must precede that of the store
+public final class Recorder implements AutoCloseable {
+  private static final long DEFAULT_MAX_SIZE = 1L << 30;
+  private static final long RETRY_MILLIS_MIN = 100;
+  private static final long RETRY_MILLIS_MAX = 5_000;
+  private static final int MEMORY_ATTEMPTS = 5;
+  private static final Duration CLOSING = Duration.ofSeconds(5);
+
+  /// The numbers of messages. Those that are `undecoded` also count as stored or dropped.
+  public record Counts(long stored, long undecoded, long dropped) {}
+
+  private final Subscription subscription;
+  private final Tally tally = new Tally();
+  private final Inbox inbox = new Inbox(Runtime.getRuntime().maxMemory(), tally);
+  private final Readings readings;
+  private final Database database;
+  private final Session session;
+  private final SeriesWriter writer;
+  private final Source source;
+
+  /// The tables that have been given `--max-size`.
+  private final Set<String> capped = new HashSet<>();
+
+  private final CountDownLatch closing = new CountDownLatch(1);
+  private final Thread receiving = thread("varve-record-receive", this::receive);
+  private final Thread writing = thread("varve-record-write", this::write);
+  private volatile @Nullable Throwable failure;
+
+  /// Creates the tables whose names are known, so that a sync can open them. Does not connect.
+  public Recorder(Store store, Subscription subscription) {
+    this.subscription = subscription;
+    readings = new Readings(subscription.table(), subscription.timeField(), tally);
+    database = Database.on(store);
+    try {
+      session = database.session();
+      long maxSize = requireNonNullElse(subscription.maxSize(), DEFAULT_MAX_SIZE);
+      writer = new SeriesWriter(session, maxSize, () -> new Cancellation(0));
+      for (String table : knownTables()) {
+        writer.create(table);
+        cap(table);
+      }
+      source =
+          subscription.isMqtt()
+              ? new MqttSource(subscription, store, inbox)
+              : new BridgeSource(subscription, inbox, tally);
+    } catch (RuntimeException e) {
+      database.close();
+      throw e;
+    }
+  }
+
+  private List<String> knownTables() {
+    String table = subscription.table();
+    return table != null
+        ? List.of(table)
+        : new Topics(subscription.topics()).literals().stream().map(Readings::plain).toList();
+  }
+
+  private Thread thread(String name, Task task) {
+    return Thread.ofPlatform()
+        .daemon()
+        .name(name)
+        .uncaughtExceptionHandler((_, e) -> failure = e)
+        .unstarted(
+            () -> {
+              try {
+                task.run();
+              } catch (InterruptedException _) {
+                // The recorder is closing.
+              }
+            });
+  }
+
+  private interface Task {
+    void run() throws InterruptedException;
+  }
+
+  /// Connects in the background, and again whenever the connection is lost.
+  public void start() {
+    writing.start();
+    receiving.start();
+  }
+
+  /// Returns the counts since the start.
+  public Counts counts() {
+    return tally.counts();
+  }
+
+  /// Returns what has ended the recording, or null.
+  public @Nullable Throwable failure() {
+    return failure;
+  }
+
+  /// Spaces out the attempts after a failure, and logs each new reason once.
+  private final class Retry {
+    private long millis = RETRY_MILLIS_MIN;
+    private @Nullable String reason;
+
+    /// Returns false if the recorder is closing.
+    boolean after(String problem) throws InterruptedException {
+      if (!problem.equals(reason)) {
+        Tally.warn(problem + "; retrying");
+      }
+      reason = problem;
+      long pause = millis;
+      millis = Math.min(RETRY_MILLIS_MAX, 2 * millis);
+      return !closing.await(pause, TimeUnit.MILLISECONDS);
+    }
+
+    void reset() {
+      millis = RETRY_MILLIS_MIN;
+      reason = null;
+    }
+  }
+
+  private void receive() throws InterruptedException {
+    Retry retry = new Retry();
+    Runnable connected =
+        () -> {
+          retry.reset();
+          Tally.LOG.log(System.Logger.Level.INFO, "recording from " + subscription);
+        };
+    while (true) {
+      try {
+        source.receive(connected);
+      } catch (IOException e) {
+        if (!retry.after("cannot record from " + subscription + ": " + reason(e))) {
+          return;
+        }
+      }
+    }
+  }
+
+  /// Returns the innermost message, because the clients wrap their exceptions.
+  private static String reason(Throwable error) {
+    String reason = "the connection failed";
+    for (Throwable each = error; each != null; each = each.getCause()) {
+      reason = requireNonNullElse(each.getMessage(), reason);
+    }
+    return reason;
+  }
+
+  private void write() throws InterruptedException {
+    while (!inbox.isFinished()) {
+      List<Message> batch = inbox.take();
+      if (!batch.isEmpty()) {
+        store(batch, batch.stream().map(readings::of).toList());
+      }
+      tally.report(false);
+    }
+  }
+
+  /// Retries until the batch is durable, or the recorder closes. MQTT requires acknowledgements in
+  /// order, so the messages that can never be stored are acknowledged too.
+  private void store(List<Message> batch, List<Reading> rows) throws InterruptedException {
+    Retry retry = new Retry();
+    for (int attempt = 1; ; attempt++) {
+      try {
+        commit(rows);
+        break;
+      } catch (SqlException e) {
+        int half = batch.size() / 2;
+        if (e.getCause() instanceof StoreFailedException failed) {
+          throw failed; // Only reopening the store helps.
+        } else if (e.state() == SqlState.OUT_OF_MEMORY && half > 0) {
+          store(batch.subList(0, half), rows.subList(0, half));
+          store(batch.subList(half, batch.size()), rows.subList(half, batch.size()));
+          return;
+        } else if (e.state() == SqlState.OUT_OF_MEMORY && attempt >= MEMORY_ATTEMPTS) {
+          tally.dropped(1, e.reason());
+          break;
+        }
+        inbox.stall(true);
+        tally.report(false);
+        if (!retry.after("cannot store messages: " + e.reason())) {
+          long lost = batch.stream().filter(each -> each.acknowledgement == null).count();
+          if (lost > 0) {
+            tally.dropped(lost, e.reason());
+          }
+          return;
+        }
+      }
+    }
+    inbox.stall(false);
+    List<Runnable> waiting =
+        batch.stream().map(each -> each.acknowledgement).filter(Objects::nonNull).toList();
+    if (!waiting.isEmpty()) {
+      database.store().sync();
+      waiting.forEach(Runnable::run);
+    }
+  }
+
+  private void commit(List<Reading> rows) {
+    rows.forEach(row -> cap(row.table()));
+    SeriesWriter.Outcome outcome = writer.write(rows);
+    tally.stored(outcome.written());
+    if (outcome.reason() != null) {
+      tally.dropped(outcome.rejected(), outcome.reason());
+    }
+  }
+
+  /// Applies `--max-size` to an existing time series, once.
+  private void cap(String name) {
+    Long maxSize = subscription.maxSize();
+    if (maxSize == null || capped.contains(name)) {
+      return;
+    }
+    var table = session.schema().findTable(name);
+    if (table != null && table.timeColumn() >= 0) {
+      String size = maxSize == 0 ? "none" : "'" + maxSize + "'";
+      session
+          .execute("ALTER TABLE " + Names.quote(name) + " SET (max_size = " + size + ")")
+          .close();
+      capped.add(name);
+    }
+  }
+
+  /// Stores and acknowledges what has arrived, and disconnects.
+  @Override
+  public void close() {
+    closing.countDown();
+    inbox.close();
+    receiving.interrupt();
+    try {
+      // The writer may be waiting for another session's lock.
+      while (writing.isAlive() && !writing.join(CLOSING)) {
+        session.cancel();
+      }
+      receiving.join();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } finally {
+      source.close();
+      database.close();
+      tally.report(true);
+    }
+  }
+}

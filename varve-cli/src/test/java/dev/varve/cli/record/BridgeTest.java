@@ -1,0 +1,221 @@
+package dev.varve.cli.record;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.cli.Ran;
+import dev.varve.cli.Running;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `varve record ws://...`, against servers that follow the protocols' specifications.
+@Timeout(300)
+final class BridgeTest {
+  private static final String VECTOR =
+      "{'op':'advertise','channels':[{'id':%d,'topic':'%s','encoding':'cdr',"
+          + "'schemaName':'geometry_msgs/msg/Vector3','schema':'','schemaEncoding':'ros2idl'}]}";
+  private static final String IMAGE =
+      "{'op':'advertise','channels':[{'id':8,'topic':'/other','encoding':'json'},"
+          + "{'id':9,'topic':'/arm/Image','encoding':'cdr','schemaName':'a/msg/Image',"
+          + "'schema':'float32 gain\\nuint8[] data'}]}";
+
+  @TempDir Path directory;
+
+  private Running varve(String line) {
+    List<String> arguments = new ArrayList<>(List.of("-d", directory.toString(), "--json"));
+    arguments.addAll(List.of(line.split(" ", -1)));
+    return new Running(Map.of(), arguments);
+  }
+
+  private List<String> rows(String sql) {
+    Ran ran = Ran.varve("-d", directory.toString(), "sql", "--csv", sql);
+    assertEquals(0, ran.code(), ran::toString);
+    return ran.lines().stream().skip(1).toList();
+  }
+
+  private static ByteBuffer cdr(int subscription, long second, int bytes) {
+    return ByteBuffer.allocate(17 + bytes)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .put((byte) 1)
+        .putInt(subscription)
+        .putLong(second * 1_000_000_000)
+        .put(new byte[] {0, 1, 0, 0});
+  }
+
+  private static byte[] vector(int subscription, long second) {
+    return cdr(subscription, second, 24).putDouble(1).putDouble(2).putDouble(9.81).array();
+  }
+
+  @Test
+  void foxglove_messages_are_decoded_and_counted_across_a_reconnection() throws Exception {
+    try (FakeBridge bridge = new FakeBridge("foxglove.sdk.v1");
+        Running recorder = varve("record " + bridge.url() + " --topic /imu --topic arm/+")) {
+      bridge.accept();
+      bridge.send(VECTOR.formatted(7, "/imu"));
+      bridge.await("{\"id\":1,\"channelId\":7}");
+      bridge.send(IMAGE);
+      bridge.await("{\"id\":2,\"channelId\":9}");
+      bridge.send(vector(1, 10));
+      bridge.send(cdr(1, 11, 3).array());
+      bridge.send(cdr(2, 12, 8 + 300_000).putFloat(0.5f).putInt(300_000).array());
+      bridge.send(cdr(2, 13, 32 << 20).array());
+      bridge.send("{'op':'unadvertise','channelIds':[7]}");
+      bridge.send(vector(1, 14));
+      bridge.send("{'op':");
+      bridge.send(VECTOR.formatted(20, "/arm/first"));
+      bridge.await("\"channelId\":20");
+      bridge.disconnect();
+
+      bridge.accept();
+      bridge.send(VECTOR.formatted(3, "/imu"));
+      bridge.await("{\"id\":1,\"channelId\":3}");
+      bridge.send(vector(1, 15));
+      bridge.send(VECTOR.formatted(21, "/arm/last"));
+      bridge.await("\"channelId\":21");
+      Ran ran = recorder.stop();
+      assertEquals(0, ran.code(), ran::toString);
+      assertEquals(List.of("{\"stored\":4,\"undecoded\":1,\"dropped\":3}"), ran.lines());
+    }
+    assertEquals(
+        List.of("10,/imu,9.81,", "11,/imu,,7", "15,/imu,9.81,"),
+        rows("SELECT extract(epoch FROM ts)::int, topic, z, length(raw) FROM imu ORDER BY ts"));
+    assertEquals(
+        List.of("0.5,real,300000"),
+        rows("SELECT gain, pg_typeof(gain), length(data) FROM arm_image"));
+  }
+
+  @Test
+  void rosbridge_is_asked_for_topics_inside_the_server() throws Exception {
+    rows("CREATE TABLE log (ts TIMESTAMPTZ, level INT CHECK (level < 9)) TIMESERIES(ts)");
+    try (FakeBridge bridge = new FakeBridge(null);
+        Running server =
+            varve(
+                "serve --port 0 --http-port off --record-topic /arm/# --record-table log"
+                    + " --record-max-size 3MiB --record-time-field header.stamp --record "
+                    + bridge.url())) {
+      bridge.accept();
+      bridge.await("/rosapi/topics");
+      String list = "{'op':'service_response','result':true,'values':{'topics':%s,'types':%s}}";
+      bridge.send(list.formatted("['/leg','/arm/a/b']", "['x/msg/Y','x/msg/Z']"));
+      assertTrue(bridge.await("subscribe").endsWith("\"/arm/a/b\",\"type\":\"x/msg/Z\"}"));
+      String message =
+          "{'op':'publish','topic':'/arm/a/b','msg':{'header':{'stamp':{'sec':60,'nanosec':"
+              + "500000000}},'level':%d,'note':'é😀','ranges':[1,null]}}";
+      bridge.send(message.formatted(2));
+      bridge.send(message.formatted(10));
+      bridge.send(list.formatted("['/arm/a/b','/arm/c']", "['x/msg/Z','x/msg/Z']"));
+      assertTrue(bridge.await("subscribe").contains("/arm/c"));
+      Ran ran = server.stop();
+      assertEquals("{\"stored\":1,\"undecoded\":0,\"dropped\":1}", ran.lines().getLast());
+    }
+    assertEquals(
+        List.of("60.5,2,é😀,1"),
+        rows("SELECT extract(epoch FROM ts)::float, level, note, (ranges ->> 0)::int FROM log"));
+    String options = rows("SELECT reloptions FROM pg_class WHERE relname = 'log'").getFirst();
+    assertTrue(options.contains("max_size=3"), options);
+  }
+
+  @Test
+  void the_first_command_of_the_robot_guide_records() throws Exception {
+    String command =
+        Files.readAllLines(Path.of("../docs/search/robots.md")).stream()
+            .filter(line -> line.startsWith("varve "))
+            .findFirst()
+            .orElseThrow();
+    try (FakeBridge bridge = new FakeBridge("foxglove.websocket.v1");
+        Running recorder =
+            varve(
+                command
+                    .replaceFirst("varve -d robot (record) ws://\\S+", "$1 " + bridge.url())
+                    .replace("'", ""))) {
+      bridge.accept();
+      bridge.send(VECTOR.formatted(1, "/odom"));
+      bridge.await("\"channelId\":1");
+      bridge.send(vector(1, 1));
+      bridge.send(VECTOR.formatted(2, "/camera/left"));
+      bridge.await("\"channelId\":2");
+      assertEquals(0, recorder.stop().code());
+    }
+    assertEquals(List.of("9.81"), rows("SELECT z FROM odom"));
+  }
+
+  @Test
+  void invalid_options_are_rejected_before_a_store_is_created() {
+    Path store = directory.resolve("new");
+    for (String line :
+        List.of(
+            "record mqtt://127.0.0.1:1",
+            "record http://u:hidden@127.0.0.1:1 --topic a",
+            "record mqtt://u:hidden@127.0.0.1:1/a --topic a",
+            "record mqtt://u:hidden^@127.0.0.1:1 --topic a",
+            "record mqtt://127.0.0.1:1 --topic a/#/b",
+            "record mqtt://127.0.0.1:1 --topic a --max-size 1KiB",
+            "record mqtt://127.0.0.1:1 --topic a --mqtt-version 4",
+            "record mqtt://127.0.0.1:1 --topic a --tls-ca ca.pem",
+            "record mqtt://127.0.0.1:1 --topic a --binary --time-field t",
+            "record ws://127.0.0.1:1 --topic a --client-id c",
+            "record ws://127.0.0.1:1 --topic /a/*",
+            "serve --record-topic a",
+            "serve --record mqtt://127.0.0.1:1")) {
+      Ran ran =
+          Ran.varve(
+              Stream.concat(Stream.of("-d", store.toString()), Stream.of(line.split(" ", -1)))
+                  .toArray(String[]::new));
+      assertEquals(2, ran.code(), line + ran);
+      assertFalse(ran.err().contains("hidden") || Files.exists(store), line + ran);
+    }
+  }
+
+  @Test
+  void mutated_frames_throw_nothing() throws Exception {
+    List<String> frames =
+        List.of(
+            VECTOR.formatted(1, "/a"),
+            IMAGE,
+            "{'op':'advertise','channels':[{'id':4,'topic':'p','encoding':'protobuf',"
+                + "'schemaName':'a.B','schema':'CgUKAWEiAA=='},[],1]}",
+            "{'op':'unadvertise','channelIds':[1,9,4]}",
+            "{'op':'publish','topic':'/a','msg':{'t':1e3,'t_sec':1e99,'t_nanosec':2,'c':'\\ud800'}}",
+            "{'op':'service_response','values':{'topics':['/a',null],'types':[1,{}]}}",
+            "['op']");
+    Random random = new Random(1);
+    Tally tally = new Tally();
+    Readings readings = new Readings(null, "t", tally);
+    int decoded = 0;
+    for (int round = 0; round < 1000; round++) {
+      Inbox inbox = new Inbox(1L << 30, tally);
+      Topics all = new Topics(List.of("#"));
+      Bridge bridge =
+          random.nextBoolean()
+              ? new Foxglove(all, false, _ -> {}, inbox, tally)
+              : new Rosbridge(all, false, _ -> {}, inbox, tally);
+      for (String frame : frames) {
+        bridge.text(new String(mutate(frame.replace('\'', '"').getBytes(UTF_8), random), UTF_8));
+        bridge.binary(mutate(vector(1 + random.nextInt(4), 1), random));
+      }
+      inbox.close();
+      decoded += inbox.take().stream().map(readings::of).toList().size();
+    }
+    assertTrue(decoded > 100 && tally.counts().dropped() > 100 && tally.counts().undecoded() > 100);
+  }
+
+  private static byte[] mutate(byte[] bytes, Random random) {
+    for (int left = random.nextInt(3); left > 0; left--) {
+      bytes[random.nextInt(bytes.length)] =
+          random.nextBoolean() ? bytes[random.nextInt(bytes.length)] : (byte) random.nextInt();
+    }
+    return bytes;
+  }
+}

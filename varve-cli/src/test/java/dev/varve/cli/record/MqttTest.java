@@ -1,0 +1,199 @@
+package dev.varve.cli.record;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.hivemq.client.mqtt.MqttClient;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
+import dev.varve.cli.FreePorts;
+import dev.varve.cli.Main;
+import dev.varve.cli.Ran;
+import dev.varve.cli.Running;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Records from Mosquitto.
+@Tag("acceptance")
+@Timeout(600)
+final class MqttTest {
+  @TempDir Path directory;
+
+  private final int brokerPort = FreePorts.next();
+  private final int serverPort = FreePorts.next();
+  private final List<Process> processes = new ArrayList<>();
+
+  @AfterEach
+  void stopProcesses() {
+    processes.forEach(process -> process.destroyForcibly().onExit().join());
+  }
+
+  private Process start(String log, List<String> command) throws IOException {
+    processes.add(
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(Redirect.appendTo(directory.resolve(log).toFile()))
+            .start());
+    return processes.getLast();
+  }
+
+  private Process startBroker() throws Exception {
+    Path settings = directory.resolve("mosquitto.conf");
+    Files.write(
+        settings,
+        List.of(
+            "listener " + brokerPort + " 127.0.0.1",
+            "allow_anonymous true",
+            "user " + System.getProperty("user.name"),
+            "max_queued_messages 0",
+            "persistence true",
+            "persistence_location " + directory + "/",
+            "log_type subscribe",
+            "log_type information"));
+    long before = logged("broker.log", " running");
+    Process broker = start("broker.log", List.of("mosquitto", "-c", settings.toString()));
+    await(() -> logged("broker.log", " running") > before);
+    return broker;
+  }
+
+  private long logged(String log, String part) throws IOException {
+    Path file = directory.resolve(log);
+    return Files.exists(file)
+        ? Files.readAllLines(file).stream().filter(line -> line.contains(part)).count()
+        : 0;
+  }
+
+  private static void await(Callable<Boolean> condition) throws Exception {
+    while (!condition.call()) {
+      Thread.sleep(20);
+    }
+  }
+
+  private List<String> arguments(String store, String line) {
+    List<String> all = new ArrayList<>(List.of("-d", directory.resolve(store).toString()));
+    all.addAll(List.of(line.formatted(serverPort, brokerPort).split(" ", -1)));
+    return all;
+  }
+
+  private Process startVarve(List<String> arguments) throws IOException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    String path = System.getProperty("java.class.path");
+    command.addAll(List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", path));
+    command.add(Main.class.getName());
+    command.addAll(arguments);
+    return start("varve.log", command);
+  }
+
+  private void publish(String topic, MqttQos qos, List<String> payloads) {
+    Mqtt5AsyncClient client =
+        MqttClient.builder()
+            .serverHost("127.0.0.1")
+            .serverPort(brokerPort)
+            .useMqttVersion5()
+            .buildAsync();
+    client.connect().join();
+    List<CompletableFuture<?>> sent = new ArrayList<>();
+    for (String payload : payloads) {
+      sent.add(client.publishWith().topic(topic).qos(qos).payload(payload.getBytes(UTF_8)).send());
+    }
+    sent.forEach(CompletableFuture::join);
+    client.disconnect().join();
+  }
+
+  private void publishNumbers(int from, int to) {
+    List<String> payloads = IntStream.range(from, to).mapToObj(n -> "{\"n\":" + n + "}").toList();
+    publish("r/" + from, MqttQos.AT_LEAST_ONCE, payloads);
+  }
+
+  /// Returns the row of a query, or the empty string if it fails.
+  private String query(String sql) {
+    Ran ran = Ran.varve("--server", "127.0.0.1:" + serverPort, "sql", "--csv", sql);
+    return ran.code() == 0 ? ran.lines().getLast() : "";
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"5", "3.1.1"})
+  void no_message_is_lost_when_the_recorder_is_killed_or_the_broker_restarts(String version)
+      throws Exception {
+    List<String> serve =
+        arguments(
+            "robot",
+            "serve --port %d --http-port off --record mqtt://127.0.0.1:%d --record-topic r/#"
+                + " --record-table t --record-mqtt-version "
+                + version);
+    Process recorder = startVarve(serve);
+    Process broker = startBroker();
+    await(() -> logged("varve.log", "recording from") > 0);
+    publishNumbers(0, 100);
+    await(() -> query("SELECT count(n) FROM t").equals("100"));
+
+    // The lock keeps the next messages from being stored, so they must not be acknowledged.
+    var holder =
+        CompletableFuture.supplyAsync(
+            () -> query("BEGIN; LOCK TABLE t IN EXCLUSIVE MODE; SELECT pg_sleep(600)"),
+            task -> new Thread(task).start());
+    await(() -> query("SELECT count(*) FROM pg_locks WHERE mode = 'ExclusiveLock'").equals("1"));
+    publishNumbers(100, 200);
+    await(() -> query("SELECT count(*) FROM pg_locks WHERE NOT granted").equals("1"));
+    recorder.destroyForcibly().waitFor();
+    holder.join();
+    publishNumbers(200, 300);
+
+    startVarve(serve);
+    await(() -> query("SELECT count(DISTINCT n) FROM t").equals("300"));
+    publishNumbers(300, 600);
+    broker.destroy();
+    broker.waitFor();
+    startBroker();
+    publishNumbers(600, 700);
+    await(() -> query("SELECT count(DISTINCT n) FROM t").equals("700"));
+  }
+
+  @Test
+  void each_topic_gets_a_table_that_reaches_the_base() throws Exception {
+    startBroker();
+    int pgPort = FreePorts.next();
+    List<String> record =
+        arguments(
+            "robot",
+            "record mqtt://127.0.0.1:%2$d --topic arm/imu --topic +/image --sync-as r1"
+                + " --sync-table arm_imu --sync-interval-ms 20 --sync-to"
+                + " postgresql://default@127.0.0.1:"
+                + pgPort);
+    try (Running _ =
+            new Running(
+                Map.of(),
+                arguments("base", "serve --port %d --http-port off --pg-port " + pgPort));
+        Running recorder = new Running(Map.of(), record)) {
+      await(() -> logged("broker.log", "+/image") > 0);
+      publish("arm/image", MqttQos.EXACTLY_ONCE, List.of("\0\1\2"));
+      publish("arm/other", MqttQos.AT_LEAST_ONCE, List.of("1"));
+      publish("arm/imu", MqttQos.AT_MOST_ONCE, List.of("{\"ax\":1}"));
+      await(() -> query("SELECT count(ax) FROM arm_imu").equals("1"));
+      publish("arm/imu", MqttQos.AT_LEAST_ONCE, List.of("{\"ax\":1.5,\"ok\":true}"));
+      await(() -> query("SELECT min(device), sum(ax), count(ok) FROM arm_imu").equals("r1,2.5,1"));
+      assertEquals(
+          List.of("messages: 3 stored, 1 not fully decoded, 0 dropped"), recorder.stop().lines());
+    }
+    String robot = directory.resolve("robot").toString();
+    Ran image = Ran.varve("-d", robot, "sql", "--csv", "SELECT encode(raw, 'hex') FROM arm_image");
+    assertTrue(image.lines().contains("000102"), image::toString);
+  }
+}
