@@ -292,8 +292,13 @@ final class Constraints {
         draft.checks.set(draft.checks.indexOf(check), valid);
         save(valid);
       }
-      case ForeignKey key when key.validity().enforced() ->
-          replace(key, key.withChecking(key.deferral(), Validity.VALID));
+      case ForeignKey key when key.validity() == Validity.NOT_VALID -> {
+        ddl.editor().lockForValidation(ddl.schema().table(key.parentId()));
+        ForeignKey valid = key.withChecking(key.deferral(), Validity.VALID);
+        draft.foreignKeys.set(draft.foreignKeys.indexOf(key), valid);
+        ddl.editor().findOrphans(draft.save(), valid);
+      }
+      case ForeignKey key when key.validity() == Validity.VALID -> {}
       case Index _ ->
           throw error(
               SqlState.WRONG_OBJECT_TYPE,

@@ -219,7 +219,9 @@ public final class DdlExecutor {
     } else if (ddl.schema().findIndexOwner(name) == null
         && (alter.kind() == Ddl.ObjectKind.TABLE
             || (entry != null && alter.changes().getFirst() instanceof Ddl.RenameTo))) {
-      new AlterTable(ddl, ddl.lock(name).id()).apply(alter.changes());
+      boolean validates =
+          alter.changes().stream().allMatch(Ddl.ValidateConstraint.class::isInstance);
+      new AlterTable(ddl, ddl.lock(name, validates).id()).apply(alter.changes());
     } else {
       new AlterTable(ddl, ddl.editor().lock(indexOwner(name)).id())
           .applyToIndex(name, alter.changes());

@@ -2,6 +2,7 @@ package dev.varve.sql.storage;
 
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.column.SeriesEntries;
+import dev.varve.sql.storage.column.WholeSegment;
 import dev.varve.sql.storage.row.BatchDecoder;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.RowCodec;
@@ -9,6 +10,7 @@ import dev.varve.sql.storage.row.ZoneBound;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.ColumnVector;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Reads chosen columns of a table, row by row or in batches.
@@ -58,6 +60,13 @@ public final class RowCursor implements AutoCloseable {
   /// Stores a deferred column of some rows of the last batch at the start of a cleared vector.
   public void fill(int column, int[] chosen, int count, ColumnVector into) {
     ((SeriesEntries) rows).fill(column, chosen, count, into);
+  }
+
+  /// Lets a scan of the column store skip the whole segments that a summary accepts.
+  public void summarize(Predicate<WholeSegment> accepts) {
+    if (rows instanceof SeriesEntries series) {
+      series.summarize(accepts);
+    }
   }
 
   /// Adds a bound to those of [#narrow(List)] while the scan runs.

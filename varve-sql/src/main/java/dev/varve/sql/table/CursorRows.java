@@ -3,10 +3,12 @@ package dev.varve.sql.table;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.storage.RowCursor;
+import dev.varve.sql.storage.column.WholeSegment;
 import dev.varve.sql.storage.row.ZoneBound;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,7 @@ class CursorRows implements RowSource.Rows {
 
   private @Nullable RowCursor cursor;
   private boolean @Nullable [] deferred;
+  private @Nullable Predicate<WholeSegment> summary;
 
   CursorRows(@Nullable RowCursor first) {
     cursor = first;
@@ -38,6 +41,14 @@ class CursorRows implements RowSource.Rows {
     }
   }
 
+  @Override
+  public void summarize(Predicate<WholeSegment> accepts) {
+    summary = accepts;
+    if (cursor != null) {
+      cursor.summarize(accepts);
+    }
+  }
+
   /// Opens the cursor that follows the current one, if any.
   @Nullable RowCursor following() {
     return null;
@@ -53,6 +64,9 @@ class CursorRows implements RowSource.Rows {
     cursor = next.get();
     if (cursor != null && deferred != null) {
       var _ = cursor.defer(deferred);
+    }
+    if (summary != null) {
+      summarize(summary);
     }
   }
 

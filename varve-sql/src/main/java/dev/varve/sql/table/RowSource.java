@@ -1,8 +1,10 @@
 package dev.varve.sql.table;
 
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.column.WholeSegment;
 import dev.varve.sql.storage.row.ZoneBound;
 import dev.varve.sql.type.ColumnVector;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A way to read rows. The optimizer creates it with the filters and the order that it takes over,
@@ -40,9 +42,13 @@ public interface RowSource {
       throw new IllegalStateException("no column was deferred");
     }
 
-    /// Lets the source skip later rows that are null or outside a bound, as a top-k sort finds them
-    /// useless. It replaces the bound of an earlier call.
+    /// Lets the source skip later rows that fail a bound, as a top-k sort finds them useless. It
+    /// replaces the bound of an earlier call.
     default void narrow(ZoneBound bound) {}
+
+    /// Asks, before the first read, to be offered whole segments. The source leaves out the rows of
+    /// those that are accepted.
+    default void summarize(Predicate<WholeSegment> accepts) {}
 
     /// Returns whether the source gave up its index for a full scan.
     default boolean abandonedIndex() {

@@ -36,6 +36,8 @@ public enum Shortcut {
   TOP_ROWS,
   /// A scan of the column store reads some columns only for the rows that pass.
   DEFERRED_COLUMNS,
+  /// `count`, `min`, `max` and a top-k sort read the headers of segments.
+  SEGMENT_HEADERS,
   /// A lookup by key, or an insert of one row, runs without operators.
   DIRECT_EXECUTION,
   /// An expression of a routine runs without a query.

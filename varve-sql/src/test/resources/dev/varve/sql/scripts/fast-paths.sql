@@ -159,3 +159,8 @@ SELECT twice(3) => 6
 SELECT count(*) FROM (SELECT 1 AS side UNION ALL SELECT 2) u WHERE side = 2 => 1
 WITH s AS (SELECT i FROM generate_series(1, 6) i) SELECT a.i + b.i FROM s a, s b WHERE a.i = 1 AND b.i = 2 => 3
 SELECT k, sum(n) FROM t GROUP BY ROLLUP (k) ORDER BY k => 0|12; 1|9; NULL|21
+
+## Segment headers answer count, min and max
+CREATE TABLE t (n integer) WITH (engine = columnar) => @varve ok
+INSERT INTO t SELECT nullif(i, 9) FROM generate_series(1, 9) i => @varve ok 9
+SELECT count(*), count(n), min(n), max(n) FROM t => @varve 9|8|1|8

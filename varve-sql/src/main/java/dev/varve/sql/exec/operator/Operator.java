@@ -48,6 +48,14 @@ public abstract class Operator implements Source {
   /// Lets the operator skip later rows that are outside a bound, until it is closed.
   void narrow(int column, RowBound bound) {}
 
+  /// Returns, after [#open], a value that a column reaches in at least `count` rows, or null if
+  /// none is known without reading them.
+  ///
+  /// @param greatest whether those rows are at or above the value, and not at or below it
+  @Nullable Object reached(int column, boolean greatest, int count) {
+    return null;
+  }
+
   /// Returns the size of a first batch. Later ones grow, so that a limit wastes little work.
   static int firstBatch(long expectedRows) {
     return expectedRows > 128 ? 16 : (int) Math.max(1, expectedRows);
@@ -101,6 +109,11 @@ public abstract class Operator implements Source {
     @Override
     void narrow(int column, RowBound bound) {
       input.narrow(column, bound);
+    }
+
+    @Override
+    @Nullable Object reached(int column, boolean greatest, int count) {
+      return input.reached(column, greatest, count);
     }
   }
 }

@@ -2,7 +2,6 @@ package dev.varve.sql.exec.operator;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.sql.catalog.Column;
 import dev.varve.sql.exec.batch.RowOrder;
 import dev.varve.sql.exec.batch.Source;
 import dev.varve.sql.exec.batch.Spool;
@@ -56,6 +55,7 @@ public final class OperatorBuilder {
   private final Map<CommonTable, StoredTable> commonTables = new HashMap<>();
   private final Map<Subquery, Operator> subqueries = new HashMap<>();
   private final IdentityHashMap<Rel, SubqueryEvaluator> uncorrelated = new IdentityHashMap<>(0);
+  private final IdentityHashMap<Rel, SegmentTotals> totals = new IdentityHashMap<>(0);
   private final List<Gather> gathers = new ArrayList<>(0);
 
   /// The join filters whose scans have not been built yet, from the outermost join inwards.
@@ -246,10 +246,9 @@ public final class OperatorBuilder {
   private Node scan(Rel.Scan scan, List<Var> layout) {
     int[] columns = layout.stream().mapToInt(Var::ordinal).toArray();
     Access access = scan.access();
-    List<Column> declared = scan.table().columns();
     return new Node(
         new SourceScan(environment, access.source(scan.table()), layout, columns, operands(access))
-            .withRequired(c -> c >= 0 && c < declared.size() && declared.get(c).notNull()),
+            .withTotals(totals.remove(scan)),
         layout);
   }
 
@@ -428,18 +427,33 @@ public final class OperatorBuilder {
         calls.stream()
             .map(call -> call.inputs().stream().mapToInt(inputs::lastIndexOf).toArray())
             .toList();
+    SegmentTotals headers = totalsOf(aggregate, calls);
     Operator input = select(aggregate.input(), inputs);
     UnaryOperator<Operator> group =
         rows -> new HashAggregate(environment, rows, aggregate.keys().size(), calls, arguments);
     List<Var> layout = Rels.concat(aggregate.keys(), Rels.results(calls));
     if (aggregate.presorted().isEmpty()) {
-      return new Node(group.apply(input), layout);
+      Operator groups = group.apply(input);
+      return new Node(headers == null ? groups : headers.over(checked(groups)), layout);
     }
     // The keys lead both layouts. A hash table keeps no order, so each chunk's groups are sorted.
     RowOrder order = RowOrder.of(aggregate.presorted(), layout);
     return new Node(
         Incremental.of(input, order, rows -> sorted(checked(group.apply(rows)), order, false)),
         layout);
+  }
+
+  /// Returns the totals for the scan below an aggregate, if its segments' headers can help.
+  private @Nullable SegmentTotals totalsOf(Rel.Aggregate aggregate, List<SetCall> calls) {
+    if (!(aggregate.input() instanceof Rel.Scan scan)
+        || !aggregate.keys().isEmpty()
+        || !scan.table().space().columnar()
+        || !calls.stream().allMatch(call -> SegmentTotals.answers(call, scan.columns()))
+        || !environment.tuning.allows(Shortcut.SEGMENT_HEADERS)) {
+      return null;
+    }
+    totals.put(scan, new SegmentTotals(scan.table(), calls));
+    return totals.get(scan);
   }
 
   private Node sort(Rel.Sort sort, Set<Var> needed, boolean limited) {

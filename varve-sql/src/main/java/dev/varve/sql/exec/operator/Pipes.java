@@ -81,6 +81,11 @@ final class Pipes {
     }
 
     @Override
+    @Nullable Object reached(int column, boolean greatest, int count) {
+      return onlyReorders() ? input.reached(values[column].column(), greatest, count) : null;
+    }
+
+    @Override
     public @Nullable Batch next() {
       failure.raise();
       Batch batch = input.next();
@@ -274,6 +279,9 @@ final class Pipes {
         candidates.reset(expectedRows);
       }
       input.open(ALL_ROWS);
+      if (candidates != null) {
+        candidates.seed();
+      }
       input.forEach(sorter::add);
       input.close();
       sorted = sorter.sorted();

@@ -2,30 +2,39 @@ package dev.varve.sql.exec.operator;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.storage.RowCursor;
+import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.row.ZoneBound;
+import dev.varve.sql.table.IndexRanges;
 import dev.varve.sql.table.RowSource;
 import dev.varve.sql.table.WholeTable;
 import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
+import java.util.Comparator;
 import java.util.List;
-import java.util.function.IntPredicate;
+import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /// Reads some columns of a [RowSource] in batches that grow.
 sealed class SourceScan extends Operator {
+  /// A top-k sort reads the headers first if the table has this many rows for each wanted one.
+  private static final int RANKED_ROWS = 16 << 10;
 
   private final Environment environment;
   private final RowSource source;
   private final int[] columns;
   private final Evaluator[] operands;
   private final Batch out;
-  private IntPredicate neverNull = _ -> false;
+  private @Nullable SegmentTotals totals;
   private RowSource.@Nullable Request request;
   private RowSource.@Nullable Rows rows;
   private boolean @Nullable [] deferred;
@@ -58,9 +67,9 @@ sealed class SourceScan extends Operator {
     out = new Batch(types);
   }
 
-  /// Declares which positions of the source hold no nulls.
-  SourceScan withRequired(IntPredicate positions) {
-    neverNull = positions;
+  /// Leaves out the segments that the totals take.
+  SourceScan withTotals(@Nullable SegmentTotals taker) {
+    totals = taker;
     return this;
   }
 
@@ -91,6 +100,9 @@ sealed class SourceScan extends Operator {
     rows = opened;
     wanted = firstBatch;
     deferred = null;
+    if (totals != null) {
+      opened.summarize(totals::add);
+    }
   }
 
   @Override
@@ -117,7 +129,7 @@ sealed class SourceScan extends Operator {
       this.whole = whole;
       this.pieces = pieces;
       this.lane = lane;
-      withRequired(whole.neverNull);
+      withTotals(whole.totals);
       whole.threads = Math.max(whole.threads, lane.number + 1);
     }
 
@@ -155,9 +167,42 @@ sealed class SourceScan extends Operator {
 
   @Override
   void narrow(int column, RowBound bound) {
-    if (rows != null && (!bound.nulls() || neverNull.test(columns[column]))) {
-      rows.narrow(new ZoneBound(columns[column], bound.upper(), bound.value()));
+    if (rows != null) {
+      rows.narrow(new ZoneBound(columns[column], bound.upper(), bound.value(), bound.nulls()));
     }
+  }
+
+  @Override
+  @Nullable Object reached(int column, boolean greatest, int count) {
+    StatementContext statement = environment.statement();
+    if (!(source instanceof WholeTable(Table table, List<IndexRanges.Zone> zones))
+        || !table.space().columnar()
+        || !zones.isEmpty()
+        || columns[column] == Table.ROW_KEY
+        || table.columns().get(columns[column]).isVirtual()
+        || types.get(column).layout() == SqlType.Layout.OBJECT
+        || statement.rowCount(table) < (long) count * RANKED_ROWS
+        || !environment.tuning.allows(Shortcut.SEGMENT_HEADERS)) {
+      return null;
+    }
+    Column ranked = table.columns().get(columns[column]);
+    Comparator<Object> order = Values::compare;
+    PriorityQueue<Object> best = new PriorityQueue<>(greatest ? order : order.reversed());
+    try (RowCursor cursor = statement.scan(table, new int[0])) {
+      cursor.summarize(
+          segment -> {
+            Object extreme = segment.extreme(ranked, greatest);
+            if (extreme != null && best.add(extreme) && best.size() > count) {
+              best.remove();
+            }
+            return true;
+          });
+      ColumnVector[] none = {};
+      while (cursor.nextBatch(none, Batch.MAX_ROWS) > 0) {
+        // The rows of changed segments can only improve on the bound.
+      }
+    }
+    return best.size() == count ? best.peek() : null;
   }
 
   @Override

@@ -60,6 +60,13 @@ final class TopCandidates extends Operator.Pipe {
     best.clear();
   }
 
+  /// Starts from a bound that the opened input knows in advance.
+  void seed() {
+    if (limit > 0) {
+      shared.compareAndSet(null, input.reached(key.column(), key.descending(), limit));
+    }
+  }
+
   @Override
   public void open(long expectedRows) {
     super.open(expectedRows);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// Consecutive rows of the column store. A column is fetched when it is first read.
 ///
 /// @threads one at a time
-public final class Segment implements SortedRows {
+public final class Segment implements SortedRows, WholeSegment {
   /// Reads the entries that a segment has besides its header.
   public interface Source {
     ColumnChunk chunk(SegmentHeader header, int part);
@@ -150,17 +150,48 @@ public final class Segment implements SortedRows {
 
   /// Returns whether the zone map shows that no row satisfies the bound.
   public boolean excludes(Column column, ZoneBound bound) {
+    Object limit = limit(column, !bound.upper());
+    if (limit == null) {
+      return !bound.nulls() && hasOnlyNulls(column);
+    }
+    int order = Values.compare(limit, bound.value());
+    return (bound.upper() ? order > 0 : order < 0) && !(bound.nulls() && mayHaveNulls(column));
+  }
+
+  /// Returns an end of a column's zone map, or null if it has none.
+  private @Nullable Object limit(Column column, boolean upper) {
     if (column.slot() >= slots()) {
-      return false;
+      return null;
     }
     Part part = header.parts[FIRST_SLOT + column.slot()];
     part = part.kind() == ColumnChunk.TIME && header.first != null ? header.parts[TIMES] : part;
-    if (part.kind() != ColumnChunk.LONGS && part.kind() != ColumnChunk.DOUBLES) {
-      return part.kind() == ColumnChunk.NULLS;
+    return part.kind() == ColumnChunk.LONGS || part.kind() == ColumnChunk.DOUBLES
+        ? ColumnReader.box(column.type(), upper ? part.max() : part.min())
+        : null;
+  }
+
+  /// Only the current format promises that some row has each end of a zone map. A NaN with its sign
+  /// bit set would be at the wrong end.
+  @Override
+  public @Nullable Object extreme(Column column, boolean greatest) {
+    return header.first == null || (limit(column, false) instanceof Double least && least.isNaN())
+        ? null
+        : limit(column, greatest);
+  }
+
+  @Override
+  public boolean hasOnlyNulls(Column column) {
+    return column.slot() < slots()
+        && header.parts[FIRST_SLOT + column.slot()].kind() == ColumnChunk.NULLS;
+  }
+
+  @Override
+  public boolean mayHaveNulls(Column column) {
+    if (column.notNull()) {
+      return false;
     }
-    Object extreme = ColumnReader.box(column.type(), bound.upper() ? part.min() : part.max());
-    int order = Values.compare(extreme, bound.value());
-    return bound.upper() ? order > 0 : order < 0;
+    ColumnReader reader = column(column);
+    return reader == null || reader.chunk.nulls != null;
   }
 
   public @Nullable Object get(Column column, int row) {

@@ -14,6 +14,7 @@ import dev.varve.sql.txn.WriteScan;
 import dev.varve.sql.type.ColumnVector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of the column store in a key range: its segments, merged with its loose entries and
@@ -36,6 +37,7 @@ public final class SeriesEntries implements Entries {
   private List<ZoneBound> bounds = List.of();
   private final List<ZoneBound> laterBounds = new ArrayList<>(0);
   private @Nullable SeriesBatch batch;
+  private @Nullable Predicate<WholeSegment> summary;
   private boolean encodes;
   private boolean[] deferred = {};
   private Runnable afterClose = () -> {};
@@ -98,6 +100,11 @@ public final class SeriesEntries implements Entries {
     deferred = late;
   }
 
+  /// Offers each segment that the scan would return whole, and skips those that are accepted.
+  public void summarize(Predicate<WholeSegment> accepts) {
+    summary = accepts;
+  }
+
   /// Adds a bound, in place of any on the same side of its column.
   public void narrow(ZoneBound bound) {
     laterBounds.removeIf(old -> old.column() == bound.column() && old.upper() == bound.upper());
@@ -147,8 +154,19 @@ public final class SeriesEntries implements Entries {
         return false;
       }
       nextSegment();
+      if (summary != null && isWhole() && summary.test(segment())) {
+        low = high;
+      }
     }
     return true;
+  }
+
+  /// Returns whether all rows of the segment come next, with no loose entry among them.
+  private boolean isWhole() {
+    return !reverse
+        && low < high
+        && high - low == segment().rows
+        && (looseKey == null || looseKey.isAfter(segment().last));
   }
 
   /// A merge that a restart has interrupted is due again when a scan meets its entries.

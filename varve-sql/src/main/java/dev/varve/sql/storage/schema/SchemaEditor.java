@@ -154,6 +154,20 @@ public final class SchemaEditor {
     return lock(table, RollUp.of(table) != null);
   }
 
+  /// Keeps schema changes out of a table whose `NOT VALID` constraints are to be validated. Writers
+  /// enforce those already, so the rows of the snapshot are the only ones to check. Shards keep
+  /// writers out, since they read at different times.
+  public Table lockForValidation(Table table) {
+    if (context.role() == ShardRole.COORDINATOR && table.distribution() != null) {
+      return lock(table);
+    }
+    OpenTables.requireStored(table);
+    transaction.nesting().requireUnused(table);
+    transaction.deferred().settleBeforeAltering(context, table);
+    locks.exclusive(table.id(), false);
+    return table;
+  }
+
   private Table lock(Table table, boolean ignoresRefresh) {
     OpenTables.requireStored(table);
     transaction.nesting().requireUnused(table);
@@ -340,6 +354,11 @@ public final class SchemaEditor {
   /// Checks that all rows have a parent.
   public void validate(Table table, ForeignKey key) {
     lock(schema().table(key.parentId()));
+    findOrphans(table, key);
+  }
+
+  /// Like [#validate(Table, ForeignKey)], for a key that the writers of both tables enforce.
+  public void findOrphans(Table table, ForeignKey key) {
     repeat(RowOperation.VALIDATE_FOREIGN_KEY, table, out -> out.bytes(TableCodec.encode(key)));
     forEach(
         table,
