@@ -10,6 +10,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Privilege;
+import dev.varve.sql.catalog.RowSecurity;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.outbox.RowIdentity;
@@ -119,6 +120,15 @@ record BaseTable(Statements statements, Shape shape) {
     Table table = find(schema);
     if (table == null) {
       throw DevicePosition.stale("the base's table " + shape.name() + " was dropped");
+    }
+    Entry entry = schema.entry(table.id());
+    if (new RowSecurity(statements.caller().rights()).restricts(entry.grants().owner(), entry)) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "sync writes as the owner of "
+              + shape.name()
+              + " and cannot apply policies; use NO FORCE ROW LEVEL SECURITY, or give the owner"
+              + " BYPASSRLS");
     }
     return table;
   }

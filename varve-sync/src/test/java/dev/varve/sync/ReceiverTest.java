@@ -47,6 +47,36 @@ class ReceiverTest {
   }
 
   @Test
+  void policies_restrict_readers_of_the_base_and_cannot_be_forced_on_sync() {
+    device.run("CREATE TABLE t (n INT PRIMARY KEY)", "INSERT INTO t VALUES (1)");
+    base.run(
+        "CREATE USER ann",
+        "CREATE USER r1",
+        "CREATE USER r2",
+        "SELECT sync_grant('r1', 'r1', 't')");
+    sync("r1", "r1", "t");
+    base.run(
+        "ALTER TABLE t OWNER TO ann",
+        "GRANT SELECT ON t TO PUBLIC",
+        "ALTER TABLE t ENABLE ROW LEVEL SECURITY",
+        "CREATE POLICY own ON t FOR SELECT USING (" + Shape.DEVICE + " = current_user)");
+    device.run("INSERT INTO t VALUES (2)");
+    sync("r1", "r1", "t");
+    base.run("SET ROLE r1");
+    assertEquals(List.of("2"), base.rows("SELECT count(*) FROM t"));
+    base.run("SET ROLE r2");
+    assertEquals(List.of("0"), base.rows("SELECT count(*) FROM t"));
+
+    base.run("RESET ROLE", "ALTER TABLE t FORCE ROW LEVEL SECURITY");
+    device.run("INSERT INTO t VALUES (3)");
+    String message = assertThrows(SyncException.class, () -> sync("r1", "r1", "t")).getMessage();
+    assertTrue(message.contains("NO FORCE ROW LEVEL SECURITY"), message);
+    base.run("ALTER ROLE ann BYPASSRLS");
+    sync("r1", "r1", "t");
+    assertEquals(List.of("3"), base.rows("SELECT count(*) FROM t"));
+  }
+
+  @Test
   void a_user_sends_only_the_granted_tables_of_its_own_device_and_can_do_nothing_else() {
     device.run(
         "CREATE TABLE t (n INT PRIMARY KEY)", "CREATE TABLE u (n INT)", "INSERT INTO t VALUES (1)");

@@ -43,6 +43,6 @@ final class DdlAudit {
   }
 
   private static boolean isLoggedInFull(AccessCommand command) {
-    return !(command instanceof AccessCommand.SetRole);
+    return !(command instanceof AccessCommand.SetRole || command instanceof AccessCommand.OfPolicy);
   }
 }

@@ -54,6 +54,7 @@ public final class Catalog {
   private int size;
   private PersistentMap<String, List<Routine>> routines = new PersistentMap<>();
   private PersistentMap<Integer, List<Trigger>> triggers = new PersistentMap<>();
+  private PersistentMap<Integer, List<Policy>> policies = new PersistentMap<>();
   private PersistentMap<Integer, Table> distributed = new PersistentMap<>();
   private @Nullable Catalog base;
   private @Nullable Touched touched;
@@ -126,6 +127,11 @@ public final class Catalog {
     return triggers.isEmpty()
         ? List.of()
         : Objects.requireNonNullElse(triggers.get(relation), List.of());
+  }
+
+  /// Returns the policies of a table in order of name.
+  public List<Policy> policies(int table) {
+    return Objects.requireNonNullElse(policies.get(table), List.of());
   }
 
   /// Returns the ids of the entries that depend on one, each with its dependencies on it. The
@@ -219,6 +225,7 @@ public final class Catalog {
     copy.size = size;
     copy.routines = routines;
     copy.triggers = triggers;
+    copy.policies = policies;
     return copy;
   }
 
@@ -255,6 +262,8 @@ public final class Catalog {
       triggers =
           triggers.with(
               trigger.relation(), changed(triggers(trigger.relation()), trigger, present));
+    } else if (entry != null && entry.definition() instanceof Policy policy) {
+      policies = policies.with(policy.table(), changed(policies(policy.table()), policy, present));
     }
   }
 

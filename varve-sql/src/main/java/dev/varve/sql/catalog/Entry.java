@@ -35,8 +35,10 @@ public record Entry(
     DROP_ON_COMMIT,
     /// Changes of the table neither check foreign keys nor run their actions.
     FOREIGN_KEYS_DISABLED,
-    /// Only the owner reaches the rows, as no policy can grant them to others.
+    /// Roles other than the owner reach only the rows that the table's policies allow.
     ROW_SECURITY,
+    /// [#ROW_SECURITY] also restricts the owner.
+    FORCE_ROW_SECURITY,
     /// Changes of the rows are noted for sync.
     SYNCED,
     /// A table, a sequence or a user's view that needs the privileges which releases before 0.3.0
@@ -131,11 +133,22 @@ public record Entry(
       names.add(new Catalog.Key(namespace, false, routine.key()));
     } else if (definition instanceof Trigger trigger) {
       names.add(new Catalog.Key(namespace, false, trigger.key()));
+    } else if (definition instanceof Policy policy) {
+      names.add(new Catalog.Key(namespace, false, policy.key()));
     }
     if (definition instanceof Table table) {
       table.indexes().forEach(index -> names.add(new Catalog.Key(namespace, false, index.name())));
     }
     return names;
+  }
+
+  /// Returns the roles that own the entry, hold privileges on it, or are named by its policy.
+  public Set<String> roles() {
+    Set<String> roles = grants.roles();
+    if (definition instanceof Policy policy && !policy.roles().contains(Grants.PUBLIC)) {
+      roles.addAll(policy.roles());
+    }
+    return roles;
   }
 
   /// Returns the names of the constraints.

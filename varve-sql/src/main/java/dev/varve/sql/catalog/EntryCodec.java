@@ -108,6 +108,7 @@ public final class EntryCodec {
       case Table table -> TableCodec.write(out, table);
       case DatabaseSettings settings -> settings.write(out);
       case Role role -> role.write(out);
+      case Policy policy -> policy.write(out);
       case Sequence sequence -> sequence.write(out);
       case Routine routine -> RoutineCodec.write(out, routine);
       case Trigger trigger -> RoutineCodec.write(out, trigger);
@@ -161,6 +162,7 @@ public final class EntryCodec {
       case TABLE -> TableCodec.read(in);
       case DATABASE -> DatabaseSettings.read(in);
       case ROLE -> Role.read(in);
+      case POLICY -> Policy.read(in);
       case SEQUENCE -> Sequence.read(in);
       case ROUTINE -> RoutineCodec.readRoutine(in);
       case TRIGGER -> RoutineCodec.readTrigger(in);

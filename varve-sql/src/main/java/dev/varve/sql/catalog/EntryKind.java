@@ -16,6 +16,7 @@ public enum EntryKind {
   COLLATION,
   ROUTINE,
   TRIGGER,
+  POLICY,
   DATABASE,
   ROLE;
 

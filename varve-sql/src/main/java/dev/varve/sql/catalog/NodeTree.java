@@ -7,11 +7,12 @@ import org.jspecify.annotations.Nullable;
 /// A value of the system tables' type `pg_node_tree`. It names the expression that `pg_get_expr`
 /// then writes for its reader.
 ///
-/// @param oid that of the relation, domain, constraint or index
+/// @param oid that of the relation, domain, constraint, index or policy
 /// @param column the number of a default's column, and otherwise 0
 public record NodeTree(Kind kind, long oid, int column) {
   private static final Pattern TEXT =
-      Pattern.compile("\\{(DEFAULT|DOMAIN|CHECK|KEYS|PREDICATE) (\\d{1,10}) (\\d{1,5})}");
+      Pattern.compile(
+          "\\{(DEFAULT|DOMAIN|CHECK|KEYS|PREDICATE|USING|WITH_CHECK) (\\d{1,10}) (\\d{1,5})}");
 
   /// The places that hold an expression.
   public enum Kind {
@@ -19,7 +20,9 @@ public record NodeTree(Kind kind, long oid, int column) {
     DOMAIN,
     CHECK,
     KEYS,
-    PREDICATE
+    PREDICATE,
+    USING,
+    WITH_CHECK
   }
 
   /// Returns null unless the text is a result of [#text].

@@ -67,6 +67,7 @@ public final class Oids {
       case COLLATION -> "pg_collation";
       case ROUTINE -> "pg_proc";
       case TRIGGER -> "pg_trigger";
+      case POLICY -> "pg_policy";
       case TABLE, VIEW, MATERIALIZED_VIEW, SEQUENCE -> "pg_class";
       case ENUM, COMPOSITE, DOMAIN -> "pg_type";
       default -> null;

@@ -54,7 +54,7 @@ public record Rights(Catalog catalog, Caller caller) {
 
   /// Returns whether a name owns anything or appears in any privilege.
   public boolean isMentioned(String name) {
-    return catalog.entries().stream().anyMatch(entry -> entry.grants().roles().contains(name));
+    return catalog.entries().stream().anyMatch(entry -> entry.roles().contains(name));
   }
 
   private Role external(String name) {
@@ -79,8 +79,7 @@ public record Rights(Catalog catalog, Caller caller) {
     names.add(caller.user());
     names.addAll(Role.PREDEFINED.keySet());
     for (Entry entry : catalog.entries()) {
-      names.addAll(
-          entry.definition() instanceof Role role ? Set.of(role.name()) : entry.grants().roles());
+      names.addAll(entry.definition() instanceof Role role ? Set.of(role.name()) : entry.roles());
     }
     return names.stream().map(this::external).map(this::withAccount).toList();
   }

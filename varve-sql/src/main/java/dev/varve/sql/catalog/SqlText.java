@@ -47,6 +47,11 @@ public interface SqlText {
     return requireNonNull(view.query()).sql();
   }
 
+  /// Returns a condition of a policy.
+  default String policy(StoredQuery condition) {
+    return condition.sql().substring(condition.sql().indexOf(" WHERE ") + " WHERE ".length());
+  }
+
   /// Returns a statement of a routine or the condition of a trigger.
   ///
   /// @param routine the label of the variables with these names and types

@@ -163,6 +163,8 @@ final class AlterTable {
       case Ddl.AlterConstraint alter -> constraints().alter(alter.name(), alter.checking());
       case Ddl.ValidateConstraint validate -> constraints().validate(validate.name());
       case Ddl.SetOptions set -> setOptions(set.options());
+      case Ddl.ForceRowSecurity set ->
+          ddl.put(ddl.schema().entry(tableId).with(Entry.Flag.FORCE_ROW_SECURITY, set.on()));
       case Ddl.SwitchRowSecurity set ->
           ddl.put(ddl.schema().entry(tableId).with(Entry.Flag.ROW_SECURITY, set.on()));
       case Ddl.SwitchTriggers set -> new TriggerDefinitions(ddl).enable(tableId, set);

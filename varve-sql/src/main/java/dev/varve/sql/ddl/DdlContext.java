@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.Policy;
 import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Schema;
@@ -260,6 +261,12 @@ record DdlContext(
       return routine.routineKind().name().toLowerCase(Locale.ROOT)
           + " "
           + routine.signature(schema());
+    }
+    if (entry.definition() instanceof Policy policy) {
+      return "policy "
+          + Names.quote(policy.name())
+          + " on "
+          + describe(schema().entry(policy.table()));
     }
     if (entry.definition() instanceof Trigger trigger) {
       return "trigger "

@@ -2,6 +2,7 @@ package dev.varve.sql.ddl;
 
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Enumeration;
+import dev.varve.sql.catalog.Policy;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.View;
@@ -38,7 +39,27 @@ record LabelRename(DdlContext ddl, Entry type, String from, String to) {
         ddl.put(withQuery(entry, binder(ddl.schema()).refine(query)));
       }
     }
+    for (int id : affected) {
+      if (ddl.schema().entry(id).definition() instanceof Policy policy) {
+        ddl.put(
+            ddl.schema()
+                .entry(id)
+                .with(
+                    policy.with(renamed(before, policy.using()), renamed(before, policy.check()))));
+      }
+    }
     affected.forEach(id -> changes.verify(before, id, type.id()));
+  }
+
+  private @Nullable StoredQuery renamed(Schema before, @Nullable StoredQuery condition) {
+    if (condition == null) {
+      return null;
+    }
+    String sql =
+        renamed(
+            condition.sql(),
+            trial -> binder(before).refine(new StoredQuery(trial, condition.bindings(), false)));
+    return binder(ddl.schema()).refine(new StoredQuery(sql, condition.bindings(), false));
   }
 
   private void rewrite(Schema before, int id) {

@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Grants;
 import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.Policy;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Role;
@@ -155,6 +156,11 @@ public final class Owners {
         if (rights().allows(entry, Privilege.OWNER)) {
           put(ddl, entry, entry.grants().without(name));
         }
+        // Any role could otherwise take itself out of a restrictive policy.
+        if (entry.definition() instanceof Policy policy
+            && rights().allows(ddl.schema().entry(policy.table()), Privilege.OWNER)) {
+          new Policies(ddl).move(policy, name, null);
+        }
       }
       for (Role role : roles.stored()) {
         Role rest =
@@ -210,7 +216,11 @@ public final class Owners {
     String name = role.name();
     List<String> held = new ArrayList<>();
     for (Entry entry : rights().catalog().entries()) {
-      if (entry.grants().roles().contains(name)) {
+      if (entry.definition() instanceof Policy policy) {
+        if (policy.roles().contains(name)) {
+          held.add("target of policy " + policy.name());
+        }
+      } else if (entry.grants().roles().contains(name)) {
         held.add(
             (name.equals(entry.grants().owner()) ? "owner of " : "privileges for ")
                 + entry.kind().noun()
@@ -240,7 +250,7 @@ public final class Owners {
     return catalog.entries().stream()
         .anyMatch(
             entry ->
-                entry.grants().roles().contains(name)
+                entry.roles().contains(name)
                     || (entry.definition() instanceof Role role
                         && !role.move(name, Acl.OWNER).equals(role)));
   }
@@ -283,6 +293,9 @@ public final class Owners {
         }
       } else {
         put(ddl, entry, entry.grants().move(from, to));
+      }
+      if (entry.definition() instanceof Policy policy) {
+        new Policies(ddl).move(policy, from, to);
       }
     }
   }

@@ -9,12 +9,13 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Rights;
-import dev.varve.sql.catalog.Role;
+import dev.varve.sql.catalog.RowSecurity;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.exec.Prepared;
+import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Write;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
@@ -275,13 +276,11 @@ public final class Privileges {
         view == null || (view.definition() instanceof View v && v.securityInvoker())
             ? user
             : view.grants().owner();
-    if (holder != null
-        && current(entry).flags().contains(Entry.Flag.ROW_SECURITY)
-        && !rights.has(holder, Role.Attribute.BYPASSRLS)
-        && !rights.allows(holder, current(entry), Privilege.OWNER)) {
+    // The binder applies policies. This stops a plan that reaches the table in any other way.
+    if (new RowSecurity(rights).restricts(holder, current(entry))
+        && !plan.policyUses().restricts(new Use(need.relation(), need.through()))) {
       throw denied(
-          Names.quote(entry.name())
-              + " has row-level security and no policy, so only its owner can use it");
+          "this statement cannot apply the row-level security of " + Names.quote(entry.name()));
     }
     if (!allowsColumns(holder, entry, need.privilege(), plan.columnUses().of(need))) {
       require(holder, need.privilege(), entry);

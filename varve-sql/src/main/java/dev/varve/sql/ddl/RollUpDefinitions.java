@@ -3,6 +3,7 @@ package dev.varve.sql.ddl;
 import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.RollUp;
+import dev.varve.sql.catalog.RowSecurity;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
@@ -51,6 +52,12 @@ record RollUpDefinitions(DdlContext ddl) {
     RollUpPlan plan = RollUpPlan.of(ddl.schema(), ddl.functions(), view);
     RollUp.requireOrdinary(plan.source());
     Privileges.requireOwner(ddl.statement(), ddl.schema().entry(plan.source().id()));
+    if (new RowSecurity(ddl.statement().rights())
+        .restricts(ddl.schema().entry(plan.source().id()))) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "a roll-up cannot apply the row-level security that its table forces on you");
+    }
     // Retention must not delete rows between this snapshot and the commit without seeing the view.
     ddl.editor().lock(plan.source());
     Space space = ddl.editor().newSpace(EngineKind.BTREE, true);

@@ -8,6 +8,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryCodec;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Policy;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.Table;
@@ -213,13 +214,14 @@ record TypeChanges(DdlContext ddl) {
     return draft.build();
   }
 
-  /// Adds the views that read the given entries, directly or not.
+  /// Adds the views and policies that read the given entries, directly or not.
   List<Integer> readers(Set<Integer> ids) {
     Set<Integer> seen = new LinkedHashSet<>(ids);
     List<Integer> all = new ArrayList<>(ids);
     for (int i = 0; i < all.size(); i++) {
       for (int id : ddl.schema().catalog().dependents(all.get(i)).keySet()) {
-        if (ddl.schema().entry(id).query() != null && seen.add(id)) {
+        Entry entry = ddl.schema().entry(id);
+        if ((entry.query() != null || entry.kind() == EntryKind.POLICY) && seen.add(id)) {
           all.add(id);
         }
       }
@@ -235,6 +237,11 @@ record TypeChanges(DdlContext ddl) {
     try {
       for (StoredExpressions.Text text : StoredExpressions.of(entry.definition())) {
         text.check(ddl);
+      }
+      if (entry.definition() instanceof Policy policy) {
+        policy
+            .conditions()
+            .forEach(each -> new Binder(ddl.schema(), ddl.functions(), List.of()).refine(each));
       }
       if (query == null || width(ddl.schema(), entry) == width(before, before.entry(id))) {
         return;

@@ -18,7 +18,6 @@ import dev.varve.sql.storage.write.Triggers;
 import dev.varve.sql.syntax.RoutineCommand;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.Casts;
-import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -28,6 +27,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +41,7 @@ final class Changes {
   private final Command command;
   private final Version before;
   private final Version after;
-  private final Evaluator[] checks;
+  private final RowChecks checks;
 
   /// The target, if `RETURNING` reads its `ctid`.
   private Rel.@Nullable Scan keyReturned;
@@ -52,19 +52,13 @@ final class Changes {
     this.command = command;
     before = new Version(command.versions().before());
     after = new Version(command.versions().after());
-    checks =
-        builder.constants(command.checks().stream().map(Command.ViewCheck::condition).toList());
+    checks = new RowChecks(builder, command.checks());
   }
 
   /// Completes the change of a row whose stored values are in the target's columns.
   private boolean complete(boolean changed) {
-    for (int i = 0; changed && i < checks.length; i++) {
-      if (!(checks[i].value() instanceof Boolean holds && holds)) {
-        throw new SqlException(
-            SqlState.WITH_CHECK_OPTION_VIOLATION,
-            "new row violates check option for view "
-                + Names.quote(command.checks().get(i).view()));
-      }
+    if (changed) {
+      checks.require(Command.Stage.STORED);
     }
     if (keyReturned != null) {
       keyOf(keyReturned).value = writer(keyReturned).lastKey();
@@ -101,11 +95,15 @@ final class Changes {
       case Command.Update c -> {
         Predicate<byte[]> update = update(c.target(), c.row());
         Environment.Slot key = keyOf(c.target());
-        yield () -> update.test((byte[]) requireNonNull(key.value));
+        yield () -> {
+          checks.require(Command.Stage.BEFORE_UPDATE);
+          return update.test((byte[]) requireNonNull(key.value));
+        };
       }
       case Command.Delete c -> {
         Environment.Slot key = keyOf(c.target());
         yield () -> {
+          checks.require(Command.Stage.BEFORE_DELETE);
           before.take(true);
           after.take(false);
           return writer(c.target()).delete((byte[]) requireNonNull(key.value));
@@ -160,13 +158,14 @@ final class Changes {
     Evaluator[] values = builder.constants(newRow);
     Correlation stored = returning(target);
     Runnable[] sources = rowSources(newRow);
+    Consumer<@Nullable Object[]> guard = checks.guard(Command.Stage.UPDATE, stored);
     return key -> {
       for (Runnable source : sources) {
         source.run();
       }
       before.take(true);
       @Nullable Object[] row = Evaluator.values(values);
-      boolean changed = writer(target).update(key, row);
+      boolean changed = writer(target).update(key, row, guard);
       stored.bind(row);
       return complete(changed);
     };
@@ -257,13 +256,14 @@ final class Changes {
       return upsert(target, insert.upsert(), values);
     }
     Correlation stored = returning(target);
+    Consumer<@Nullable Object[]> guard = checks.guard(Command.Stage.INSERT, stored);
     return () -> {
       @Nullable Object[] row = Evaluator.values(values);
       TableWriter writer = writer(target);
       if (!writer.admits(row)) {
         return false;
       }
-      writer.insert(row);
+      writer.insert(row, guard);
       stored.bind(row);
       before.take(false);
       return complete(true);
@@ -277,18 +277,19 @@ final class Changes {
     Correlation excluded = new Correlation(environment, read, upsert.excluded());
     Evaluator condition = builder.constants(List.of(upsert.condition()))[0];
     Predicate<byte[]> update = update(target, upsert.row());
+    Consumer<@Nullable Object[]> guard = checks.guard(Command.Stage.INSERT, stored);
     return () -> {
       @Nullable Object[] row = Evaluator.values(values);
       if (!writer(target).admits(row)) {
         return false;
       }
       if (upsert.row().isEmpty()) {
-        boolean inserted = writer(target).insertUnlessPresent(row, upsert.arbiters());
+        boolean inserted = writer(target).insertUnlessPresent(row, upsert.arbiters(), guard);
         stored.bind(row);
         before.take(false);
         return complete(inserted);
       }
-      RowConflict conflict = writer(target).insertOrConflict(row, upsert.arbiters());
+      RowConflict conflict = writer(target).insertOrConflict(row, upsert.arbiters(), guard);
       stored.bind(conflict == null ? row : conflict.row());
       if (conflict == null) {
         before.take(false);
@@ -302,6 +303,7 @@ final class Changes {
       }
       excluded.bind(row);
       key.value = conflict.key();
+      checks.require(Command.Stage.BEFORE_UPDATE);
       return condition.value() instanceof Boolean holds && holds && update.test(conflict.key());
     };
   }

@@ -12,6 +12,7 @@ import dev.varve.sql.plan.CalledRoutines;
 import dev.varve.sql.plan.ColumnUses;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.CurrentRow;
+import dev.varve.sql.plan.PolicyUses;
 import dev.varve.sql.plan.ProcedureCall;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
@@ -110,6 +111,7 @@ public final class Prepared {
   private final List<Size> sizes = new ArrayList<>();
   private final IdentityHashMap<Rel, Double> estimates;
   private final ColumnUses columnUses;
+  private final PolicyUses policyUses;
   private final List<Integer> routines;
   private final List<Integer> views;
   private final @Nullable Variants variants;
@@ -138,6 +140,9 @@ public final class Prepared {
             : explain == null ? statement : explain.statement();
     if (runs && context.role() == ShardRole.STANDALONE) {
       binder.inlineFunctions();
+    }
+    if (runs) {
+      binder.applyPolicies(context);
     }
     Command bound = binder.within(context).bind(inner, context::charge);
     readsFiles = binder.readsFiles();
@@ -184,6 +189,7 @@ public final class Prepared {
         Rels.concat(
             CalledRoutines.of(command, schema, binder.callsRoutines()),
             Rels.concat(binder.inlinedFunctions(), optimizer.inlinedFunctions()));
+    policyUses = binder.policyUses();
     views = binder.views();
     unpopulated = binder.unpopulated();
     isQuery = statement instanceof Query;
@@ -391,6 +397,11 @@ public final class Prepared {
     return routines;
   }
 
+  /// Returns the policies that the plan applies.
+  public PolicyUses policyUses() {
+    return policyUses;
+  }
+
   /// Returns the columns that need privileges.
   public ColumnUses columnUses() {
     return columnUses;
@@ -406,13 +417,14 @@ public final class Prepared {
     return parameterTypes;
   }
 
-  /// Returns whether the schema and the reader are unchanged and the tables have about the sizes
-  /// that the plan assumes.
+  /// Returns whether the schema, the reader and its policies are unchanged and the tables have
+  /// about the sizes that the plan assumes.
   public boolean isCurrent(StatementContext context) {
     if (readsFiles
         || context.schema() != schema
         || statistics != TableStatistics.version(context)
-        || !Objects.equals(reader, reader(context))) {
+        || !Objects.equals(reader, reader(context))
+        || !policyUses.isCurrent(context)) {
       return false;
     }
     for (int i = 0; i < sizes.size(); i++) {

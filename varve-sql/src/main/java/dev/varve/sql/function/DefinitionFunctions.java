@@ -13,8 +13,10 @@ import dev.varve.sql.catalog.NodeTree;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgConstraint;
 import dev.varve.sql.catalog.PgRelation;
+import dev.varve.sql.catalog.Policy;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SqlText;
+import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableSql;
 import dev.varve.sql.syntax.Spelling;
@@ -165,6 +167,13 @@ final class DefinitionFunctions {
                   .values().stream()
                       .map(key -> text.expression(key.sql(), owner.columns()))
                       .collect(Collectors.joining(", "));
+      case USING, WITH_CHECK -> {
+        StoredQuery condition =
+            owner instanceof Policy policy
+                ? (tree.kind() == NodeTree.Kind.USING ? policy.using() : policy.check())
+                : null;
+        yield condition == null ? null : text.policy(condition);
+      }
       case PREDICATE ->
           index == null || index.shape().predicate() == null
               ? null

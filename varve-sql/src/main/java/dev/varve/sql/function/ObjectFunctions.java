@@ -152,6 +152,7 @@ final class ObjectFunctions {
       case "pg_constraint" -> "constraint " + row.get("conname") + on(context, row, "conrelid");
       case "pg_rewrite" -> "rule " + row.get("rulename") + on(context, row, "ev_class");
       case "pg_trigger" -> "trigger " + row.get("tgname") + on(context, row, "tgrelid");
+      case "pg_policy" -> "policy " + row.get("polname") + on(context, row, "polrelid");
       case "pg_am" -> "access method " + row.get("amname");
       case "pg_authid" -> "role " + row.get("rolname");
       default -> {

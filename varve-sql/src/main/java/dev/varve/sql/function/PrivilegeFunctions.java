@@ -15,6 +15,7 @@ import dev.varve.sql.catalog.PgRoles;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Role;
+import dev.varve.sql.catalog.RowSecurity;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Securable;
 import dev.varve.sql.catalog.SystemTable;
@@ -69,10 +70,15 @@ final class PrivilegeFunctions {
                 PrivilegeFunctions::explode)
             .estimating(_ -> 10));
     table.add("makeaclitem(oid, oid, text, boolean) aclitem", PrivilegeFunctions::item, STABLE);
-    table.add(
-        "row_security_active(any) boolean",
-        a -> relation(a, a.get(0)) == null ? null : false,
-        STABLE);
+    table.add("row_security_active(any) boolean", PrivilegeFunctions::isRestricted, STABLE);
+  }
+
+  private static boolean isRestricted(Arguments a) {
+    PgRelation relation =
+        PgRelation.find(a.context().schema(), oid(a, ObjectIdType.REGCLASS, a.get(0)));
+    return relation != null
+        && relation.index() == null
+        && new RowSecurity(a.context().rights()).restricts(relation.entry());
   }
 
   private static void add(Builtins table, String name, String object, ScalarFunction.Body body) {

@@ -117,6 +117,7 @@ final class RelationRows {
   private static void table(Rows rows, SystemRow row, Entry entry, Table table) {
     row.set("relam", AccessMethods.HEAP)
         .set("relrowsecurity", entry.flags().contains(Entry.Flag.ROW_SECURITY))
+        .set("relforcerowsecurity", entry.flags().contains(Entry.Flag.FORCE_ROW_SECURITY))
         .set("relfilenode", Oids.of(entry))
         .set("relreplident", "d")
         .set("relchecks", table.checks().size())

@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Rights;
+import dev.varve.sql.catalog.RowSecurity;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.statistics.ColumnStatistics;
 import dev.varve.sql.storage.statistics.TableStatistics;
@@ -26,8 +27,7 @@ final class StatisticsRows {
     String user = rows.context().caller().user();
     if (!(entry.definition() instanceof Table table)
         || !rows.accepts("tablename", table.name())
-        || (entry.flags().contains(Entry.Flag.ROW_SECURITY)
-            && !rights.allows(entry, Privilege.OWNER))) {
+        || new RowSecurity(rights).restricts(entry)) {
       return;
     }
     List<Column> readable =

@@ -49,6 +49,7 @@ public final class SystemCatalog implements SystemRows {
     RuleRows.addTo(this, functions);
     DatabaseRows.addTo(this);
     RoleRows.addTo(this);
+    PolicyRows.addTo(this);
     PrivilegeRows.addTo(this);
     SessionRows.addTo(this);
     CounterRows.addTo(this);

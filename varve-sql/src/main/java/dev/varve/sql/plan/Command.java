@@ -18,7 +18,7 @@ public record Command(
     List<ResultColumn> columns,
     Versions versions,
     List<RowSource> rowSources,
-    List<ViewCheck> checks,
+    List<RowCheck> checks,
     List<Nested> nested) {
   /// Creates a command without `old`, `new`, row assignments or changes in `WITH`.
   public Command(
@@ -45,8 +45,29 @@ public record Command(
   /// The query of `SET (a, b) = (query)`. It runs once for each row, and fills `columns`.
   public record RowSource(Subquery query, List<Var> columns) {}
 
-  /// A condition of a view with `CHECK OPTION`, which each stored row must satisfy.
-  public record ViewCheck(String view, Scalar condition) {}
+  /// A condition on the target's columns that a changed row must satisfy.
+  ///
+  /// @param message that of the error if it does not
+  public record RowCheck(Stage stage, String message, Scalar condition) {
+    /// Returns the same check with an equivalent condition.
+    public RowCheck with(Scalar other) {
+      return new RowCheck(stage, message, other);
+    }
+  }
+
+  /// The row that a check tests. All but the last are for policies.
+  public enum Stage {
+    /// The existing row that `MERGE` or `ON CONFLICT` is about to update.
+    BEFORE_UPDATE,
+    /// The existing row that `MERGE` is about to delete.
+    BEFORE_DELETE,
+    /// A new row, after triggers and before constraints.
+    INSERT,
+    /// A row's new version, after triggers and before constraints.
+    UPDATE,
+    /// The stored row, for a view's `CHECK OPTION`.
+    STORED
+  }
 
   /// A change in `WITH`. Its results go to the slot `rows`, which is marked used if anything reads
   /// them.

@@ -29,7 +29,7 @@ public record CurrentRow(String cursor, Table table) {
     return switch (plan) {
       case Rel.Scan scan -> scan.table().isVirtual() ? List.of() : List.of(scan);
       case Rel.Lock lock -> lock.targets().stream().map(Rel.LockTarget::scan).toList();
-      case Rel.Filter _, Rel.Compute _, Rel.Sort _, Rel.Limit _ ->
+      case Rel.Filter _, Rel.Compute _, Rel.Sort _, Rel.Limit _, Rel.Barrier _ ->
           sources(((Rel.Unary) plan).input());
       default -> List.of();
     };

@@ -109,6 +109,9 @@ public final class SettingTable {
   public static final Setting<Double> STRICT_WORD_SIMILARITY_THRESHOLD =
       add("pg_trgm.strict_word_similarity_threshold", 0.5, Formats.real(0, 1));
 
+  /// If it is off, a statement fails instead of letting policies restrict its rows.
+  public static final Setting<Boolean> ROW_SECURITY = add("row_security", true, FLAG);
+
   /// The text forms of `bytea`.
   public enum ByteaOutput {
     HEX,
@@ -286,7 +289,7 @@ public final class SettingTable {
         enable_indexonlyscan enable_indexscan enable_material enable_memoize enable_mergejoin
         enable_nestloop enable_parallel_append enable_parallel_hash enable_presorted_aggregate
         enable_seqscan enable_sort enable_tidscan geqo jit parallel_leader_participation
-        row_security escape_string_warning synchronize_seqscans\
+        escape_string_warning synchronize_seqscans\
         """);
     // A vector search always continues until it has enough rows.
     hints("off", oneOf("off", "relaxed_order", "strict_order"), "hnsw.iterative_scan");

@@ -20,6 +20,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Values;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -159,12 +160,25 @@ public final class RowRules {
   /// checks the row.
   public void complete(
       StatementContext context, WriteSet rows, @Nullable Object[] row, Purpose purpose) {
+    complete(context, rows, row, purpose, null);
+  }
+
+  /// Completes a row, and lets a guard reject it before any constraint does.
+  public void complete(
+      StatementContext context,
+      WriteSet rows,
+      @Nullable Object[] row,
+      Purpose purpose,
+      @Nullable Consumer<@Nullable Object[]> guard) {
     if (ZoneLags.apply(table)) {
       context.transaction.interrupts.zoneLags.note(table, context.zone());
     }
     boolean hasNull = supply(context, rows, row, purpose);
     for (int i : generated) {
       row[i] = convert(context, defaults[i].evaluate(context, row), columns[i]);
+    }
+    if (guard != null) {
+      guard.accept(row);
     }
     context.transaction.store.gate.checkRow(row);
     if (hasNull) {

@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Rights;
+import dev.varve.sql.catalog.RowSecurity;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableSql;
 import dev.varve.sql.storage.row.Keys;
@@ -24,7 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Creates the errors of one table's constraints, with the messages and fields that PostgreSQL's
-/// clients match on. Values appear only for a user who may read their columns or has supplied them.
+/// clients match on. Values appear only for a user who may read their columns or has supplied them,
+/// and whom no policies restrict.
 public record Violations(StatementContext context, Table table) {
   /// The number of characters after which a value in a failing row is cut.
   private static final int VALUE_LENGTH_MAX = 64;
@@ -145,6 +147,9 @@ public record Violations(StatementContext context, Table table) {
   }
 
   private SqlException withRow(SqlException error, @Nullable Object[] row) {
+    if (hidesRows(table)) {
+      return error;
+    }
     boolean whole = mayRead(table, List.of(WHOLE));
     List<Integer> shown =
         IntStream.range(0, table.columns().size())
@@ -196,12 +201,18 @@ public record Violations(StatementContext context, Table table) {
     return list.toString();
   }
 
+  private boolean hidesRows(Table owner) {
+    Entry entry = context.schema().catalog().find(owner.id());
+    return entry != null && new RowSecurity(context.rights()).restricts(entry);
+  }
+
   /// A negative position, as that of an index's expression, needs the whole table.
   private boolean mayRead(Table owner, List<Integer> columns) {
     Rights rights = context.rights();
     Entry entry = rights.catalog().find(owner.id());
     return context.caller().isAdministrator()
         || (entry != null
+            && !hidesRows(owner)
             && columns.stream()
                 .allMatch(
                     i ->

@@ -93,6 +93,9 @@ public sealed interface AccessCommand {
   /// `DROP DATABASE`; `force` ends its sessions.
   record DropDatabase(Name name, boolean ifExists, boolean force) implements AccessCommand {}
 
+  /// A statement about a policy.
+  record OfPolicy(PolicyCommand command) implements AccessCommand {}
+
   /// `REASSIGN OWNED`.
   record ReassignOwned(List<Name> roles, Name to) implements AccessCommand {}
 

@@ -116,8 +116,13 @@ final class AlterTableParser {
       in.expect("row", "level", "security");
       return new Ddl.SwitchRowSecurity(on);
     }
-    if (in.at("enable") || in.at("disable") || in.at("force")) {
-      throw in.unsupported("ENABLE RULE, DISABLE RULE or FORCE ROW LEVEL SECURITY");
+    if (in.at("force") || (in.at("no") && in.peek(1).is("force"))) {
+      boolean on = !in.accept("no");
+      in.expect("force", "row", "level", "security");
+      return new Ddl.ForceRowSecurity(on);
+    }
+    if (in.at("enable") || in.at("disable")) {
+      throw in.unsupported("ENABLE RULE or DISABLE RULE");
     }
     boolean set = in.accept("set");
     if (set

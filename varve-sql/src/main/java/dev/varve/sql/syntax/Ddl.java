@@ -208,6 +208,9 @@ public sealed interface Ddl extends Statement {
   /// `ENABLE ROW LEVEL SECURITY` or `DISABLE ROW LEVEL SECURITY`.
   record SwitchRowSecurity(boolean on) implements Change {}
 
+  /// `FORCE ROW LEVEL SECURITY` or `NO FORCE ROW LEVEL SECURITY`.
+  record ForceRowSecurity(boolean on) implements Change {}
+
   /// `ENABLE TRIGGER` or `DISABLE TRIGGER`.
   ///
   /// @param name null for `ALL` or `USER`

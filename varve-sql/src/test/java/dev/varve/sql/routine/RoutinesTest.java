@@ -228,8 +228,8 @@ class RoutinesTest {
           CREATE FUNCTION lend() RETURNS int SECURITY DEFINER RETURN (SELECT n FROM t);
           SET ROLE clerk\
           """);
-      assertEquals("42501", failure(session, "TABLE t"));
-      assertEquals("42501", failure(session, "DELETE FROM t"));
+      assertEquals("[]", run(session, "TABLE t"));
+      assertEquals("[]", run(session, "DELETE FROM t RETURNING n"));
       assertEquals("[[1]]", run(session, "SELECT lend()"));
       assertEquals(
           "[[1]]",

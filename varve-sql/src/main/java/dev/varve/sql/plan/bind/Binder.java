@@ -14,6 +14,7 @@ import dev.varve.sql.plan.ColumnUses;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.CurrentRow;
 import dev.varve.sql.plan.Op;
+import dev.varve.sql.plan.PolicyUses;
 import dev.varve.sql.plan.ProcedureCall;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.ResultColumn;
@@ -60,7 +61,8 @@ public final class Binder {
 
   final FunctionRegistry functions;
   final Coercion types;
-  final RowLocking locking = new RowLocking();
+  final RowPolicies policies;
+  final RowLocking locking;
   final Resolver resolver = new Resolver(this);
   final SetInlining inlining = new SetInlining(this);
 
@@ -127,6 +129,8 @@ public final class Binder {
     this.functions = functions;
     this.parameterTypes = parameterTypes;
     types = new Coercion(parameterTypes);
+    policies = new RowPolicies(this, reader);
+    locking = new RowLocking(policies);
   }
 
   /// Creates a binder that accepts no queries.
@@ -172,6 +176,16 @@ public final class Binder {
   /// Returns the ids of the functions that were replaced by their queries.
   public List<Integer> inlinedFunctions() {
     return inlining.inlined;
+  }
+
+  /// Makes the binder apply row-level security, for a plan that is going to run.
+  public void applyPolicies(StatementContext context) {
+    policies.context = context;
+  }
+
+  /// Returns the policies that were applied.
+  public PolicyUses policyUses() {
+    return policies.uses;
   }
 
   /// Returns whether the plan depends on files, and so must not be reused.
@@ -229,6 +243,7 @@ public final class Binder {
           default -> bindQuery((Query) statement);
         };
     columnUses.settle(view);
+    policies.requireNoScores();
     for (Use use : locking.locked) {
       Write need = new Write(use.relation(), Privilege.UPDATE, use.through());
       writes.add(need);

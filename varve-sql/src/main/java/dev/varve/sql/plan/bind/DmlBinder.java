@@ -87,7 +87,9 @@ final class DmlBinder {
         returning.list.describe(),
         returning.versions,
         List.copyOf(rowSources.values()),
-        change instanceof Command.Delete ? List.of() : named.checks(),
+        Rels.concat(
+            named.applyPolicies(change, !statement.returning().isEmpty()),
+            change instanceof Command.Delete ? List.of() : named.checks()),
         List.of());
   }
 

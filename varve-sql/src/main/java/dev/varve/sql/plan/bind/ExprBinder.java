@@ -10,6 +10,7 @@ import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
+import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
@@ -73,7 +74,7 @@ final class ExprBinder {
     try {
       Scalar value = bind(expr);
       return types.require(
-          type.equals(SqlType.BOOLEAN) ? SearchCalls.asCondition(binder.functions, value) : value,
+          type.equals(SqlType.BOOLEAN) ? SearchCalls.asCondition(binder, value) : value,
           type,
           what);
     } catch (SqlException e) {
@@ -438,8 +439,19 @@ final class ExprBinder {
     if (SearchCalls.handles(name)) {
       if (name.equals("knn_search") && !args.isEmpty()) {
         binder.readsTableOf(args.getFirst());
+        if (args.getFirst() instanceof Var column && column.table() != null) {
+          binder.policies.requireAllRows(
+              column.table().id(),
+              binder.view,
+              "KNN_SEARCH",
+              "use ORDER BY column <-> vector LIMIT count");
+        }
       }
-      return function(SearchCalls.rewrite(binder, name, args), args);
+      Scalar search = function(SearchCalls.rewrite(binder, name, args), args);
+      if (!name.equals("knn_search")) {
+        binder.policies.scored(search);
+      }
+      return search;
     }
     if (!args.isEmpty()
         && (name.equals("coalesce") || name.equals("ifnull") || name.equals("nvl"))) {

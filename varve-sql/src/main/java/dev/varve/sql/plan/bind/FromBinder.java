@@ -79,10 +79,11 @@ final class FromBinder {
             table.alias(),
             aliased ? null : binder.resolver.qualifier(table.name()),
             relation.renamed(table.columns()));
-    return source.plan instanceof Rel.Scan scan
+    Rel.Scan scan = binder.policies.scanOf(source.plan);
+    return scan != null
             && !scan.table().isVirtual()
-            && binder.expanded.stream().noneMatch(view -> view.getValue() == scan)
-        ? new Source(scan, source.fields.stream().map(field -> field.of(scan)).toList())
+            && binder.expanded.stream().noneMatch(view -> view.getValue() == source.plan)
+        ? new Source(source.plan, source.fields.stream().map(field -> field.of(scan)).toList())
         : source;
   }
 
@@ -155,7 +156,8 @@ final class FromBinder {
   /// Keeps the rows whose key has a small enough hash. Without a seed, each run draws one.
   private Source sampled(Query.Sampled from, Scope outer) {
     Source table = bind(from.table(), outer, List.of());
-    if (!(table.plan instanceof Rel.Scan scan)
+    Rel.Scan scan = binder.policies.scanOf(table.plan);
+    if (scan == null
         || scan.table().isVirtual()
         || binder.expanded.stream().anyMatch(view -> view.getValue() == table.plan)) {
       throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "TABLESAMPLE applies only to tables")
@@ -175,7 +177,7 @@ final class FromBinder {
     Scalar percent = exprs.typed(from.percent(), SqlType.DOUBLE, "the percentage");
     return new Source(
         Rels.filter(
-            scan,
+            table.plan,
             List.of(binder.call("is_in_sample", List.of(scan.columns().getLast(), percent, seed)))),
         table.fields);
   }

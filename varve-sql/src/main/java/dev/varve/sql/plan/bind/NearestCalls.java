@@ -36,7 +36,8 @@ record NearestCalls(Binder binder) {
             .map(value -> binder.types.require(value, SqlType.DOUBLE, "a coordinate"))
             .toList();
     binder.readsTableOf(column);
-    Relation rows = RelationBinder.scan(column.table(), column.table().name());
+    Relation rows =
+        binder.policies.read(RelationBinder.scan(column.table(), column.table().name()));
     Var point = rows.columns().get(column.ordinal());
     point.markUsed();
     Projection measured = new Projection(rows.plan());

@@ -54,7 +54,13 @@ record RelationBinder(Binder binder) {
               new SystemViews(binder).read(SystemTable.of(table), from.alias().text());
           case Table table when RollUp.stateOf(binder.schema().catalog(), entry) != null ->
               rollUp(entry, table);
-          case Table table -> scan(table, from.alias().text());
+          case Table table -> {
+            RollUp state = RollUp.of(table);
+            if (state != null) {
+              requireWholeSource(state);
+            }
+            yield binder.policies.read(scan(table, from.alias().text()));
+          }
           case Sequence sequence -> position(Oids.of(sequence.id()));
           default -> throw wrongKind(entry, name, "read");
         };
@@ -81,7 +87,7 @@ record RelationBinder(Binder binder) {
       throw wrongKind(entry, from.name(), "changed");
     }
     RollUp.requireOrdinary((Table) entry.definition());
-    return scan((Table) entry.definition(), from.alias().text());
+    return binder.policies.target(scan((Table) entry.definition(), from.alias().text()));
   }
 
   private static SqlException wrongKind(Entry entry, Name name, String action) {
@@ -112,7 +118,7 @@ record RelationBinder(Binder binder) {
 
   /// Shows a view's query the columns that it was created with. One that has been dropped since was
   /// not in use, and only keeps its place for a list of aliases.
-  private static Relation asBound(Relation rows, Entry entry, StoredQuery.Binding binding) {
+  static Relation asBound(Relation rows, Entry entry, StoredQuery.Binding binding) {
     Map<Integer, Var> bySlot = new HashMap<>();
     List<Column> present = entry.definition().columns();
     for (int i = 0; i < present.size(); i++) {
@@ -154,12 +160,12 @@ record RelationBinder(Binder binder) {
 
   /// A roll-up is expanded like a view, and reads its source with its owner's privileges.
   private Relation rollUp(Entry entry, Table table) {
+    Table state = requireNonNull(RollUp.stateOf(binder.schema().catalog(), entry));
+    requireWholeSource(requireNonNull(RollUp.of(state)));
     int enclosing = binder.view;
     binder.view = entry.id();
     try {
-      Relation rows =
-          new RollUpPlan(binder, query(requireNonNull(entry.source())))
-              .read(requireNonNull(RollUp.stateOf(binder.schema().catalog(), entry)));
+      Relation rows = new RollUpPlan(binder, query(requireNonNull(entry.source()))).read(state);
       binder.columnUses.settle(entry.id());
       boolean foreign = binder.reader != null && !binder.reader.equals(entry.grants().owner());
       Rel plan =
@@ -172,6 +178,14 @@ record RelationBinder(Binder binder) {
     } finally {
       binder.view = enclosing;
     }
+  }
+
+  private void requireWholeSource(RollUp rollUp) {
+    binder.policies.requireAllRows(
+        rollUp.source(),
+        rollUp.view(),
+        "a roll-up",
+        "give it an owner whom the policies do not restrict");
   }
 
   /// Finds a view's columns by name if its `*` stands for those of a system table that has gained

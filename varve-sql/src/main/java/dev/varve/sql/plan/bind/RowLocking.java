@@ -29,7 +29,12 @@ final class RowLocking {
 
   private final IdentityHashMap<Rel, String> aliases = new IdentityHashMap<>(4);
   private final IdentityHashMap<Rel, List<Use>> uses = new IdentityHashMap<>(4);
+  private final RowPolicies policies;
   private boolean used;
+
+  RowLocking(RowPolicies policies) {
+    this.policies = policies;
+  }
 
   /// Returns whether any query of the statement locks rows.
   boolean isUsed() {
@@ -104,6 +109,7 @@ final class RowLocking {
                     Collections.max(List.of(a.policy(), b.policy()))));
       }
     }
+    targets.keySet().forEach(policies::lock);
     return List.copyOf(targets.values());
   }
 

@@ -2,7 +2,6 @@ package dev.varve.sql.plan.bind;
 
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Name;
@@ -73,11 +72,13 @@ final class SearchCalls {
   }
 
   /// Turns a `MATCH` score into a condition, and leaves any other value alone.
-  static Scalar asCondition(FunctionRegistry functions, Scalar value) {
+  static Scalar asCondition(Binder binder, Scalar value) {
+    binder.policies.tested(value);
     return value instanceof Scalar.Call call && call.name().equals("match")
         ? new Scalar.Call(
             Scalar.Call.MATCHES,
-            functions.resolve(Scalar.Call.MATCHES, call.args().stream().map(Scalar::type).toList()),
+            binder.functions.resolve(
+                Scalar.Call.MATCHES, call.args().stream().map(Scalar::type).toList()),
             call.args())
         : value;
   }

@@ -41,8 +41,9 @@ final class Target {
   /// The definitions of the views' computed columns.
   private final Map<Scalar, Scalar> computed = new HashMap<>();
 
-  private final List<Command.ViewCheck> checks = new ArrayList<>();
+  private final List<Command.RowCheck> checks = new ArrayList<>();
   private boolean hidesRows;
+  private boolean selects;
 
   /// Whether a view above has `CASCADED CHECK OPTION`.
   private boolean cascaded;
@@ -80,8 +81,9 @@ final class Target {
         checked = cascaded || view.checkOption() == View.CheckOption.LOCAL ? view.name() : null;
       }
     }
-    if (rel instanceof Rel.Scan found) {
-      return found;
+    Rel.Scan table = binder.policies.scanOf(rel);
+    if (table != null) {
+      return table;
     }
     if (!(rel instanceof Rel.Filter
         || rel instanceof Rel.Compute
@@ -92,7 +94,11 @@ final class Target {
     hidesRows |= rel instanceof Rel.Barrier;
     Rel.Scan found = descend(((Rel.Unary) rel).input(), checked);
     if (checked != null && rel instanceof Rel.Filter filter) {
-      checks.add(new Command.ViewCheck(checked, Scalars.join(Op.AND, filter.conditions())));
+      checks.add(
+          new Command.RowCheck(
+              Command.Stage.STORED,
+              "new row violates check option for view " + Names.quote(checked),
+              Scalars.join(Op.AND, filter.conditions())));
     }
     for (int i = 0; rel instanceof Rel.Compute compute && i < compute.columns().size(); i++) {
       computed.put(compute.columns().get(i), Scalars.replace(compute.values().get(i), computed));
@@ -115,12 +121,15 @@ final class Target {
   }
 
   /// Returns the conditions that `CHECK OPTION` puts on stored rows, innermost first.
-  List<Command.ViewCheck> checks() {
+  List<Command.RowCheck> checks() {
     return checks.isEmpty()
         ? List.of()
-        : checks.stream()
-            .map(check -> new Command.ViewCheck(check.view(), overStoredRow(check.condition())))
-            .toList();
+        : checks.stream().map(check -> check.with(overStoredRow(check.condition()))).toList();
+  }
+
+  /// Applies the table's policies once the whole statement is bound, and returns their checks.
+  List<Command.RowCheck> applyPolicies(Command.Change change, boolean returns) {
+    return binder.policies.complete(scan, change, selects, returns);
   }
 
   /// Returns whether a view on the way is a security barrier.
@@ -131,6 +140,7 @@ final class Target {
   /// Records that the caller needs a privilege on the target, and each view's owner on the next
   /// relation.
   void require(Privilege privilege) {
+    selects |= privilege == Privilege.SELECT;
     for (int i = 0; i < relations.size(); i++) {
       if (privilege != Privilege.SELECT
           && InsteadBinder.handles(

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Domain;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Policy;
 import dev.varve.sql.catalog.QueryText;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SqlText;
@@ -15,6 +16,7 @@ import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.plan.bind.Meanings;
 import dev.varve.sql.syntax.Expr;
+import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Spelling;
@@ -153,6 +155,27 @@ public record Deparser(
       // The text as it was written has the same meaning.
     }
     return QueryText.of(schema, stored).substring(expression ? "SELECT ".length() : 0);
+  }
+
+  @Override
+  public String policy(StoredQuery stored) {
+    try {
+      Query query = (Query) Parser.parse(stored.sql()).statement();
+      Query.Select select = (Query.Select) query.body();
+      Query.Named from = (Query.Named) requireNonNull(select.from());
+      ExprWriter writer = writer(stored.sql(), Meanings.of(binder(), query, stored));
+      writer.aliases.enter();
+      new FromWriter(writer).declare(from);
+      String text = Layout.finish(writer.condition(requireNonNull(select.where())).text());
+      Entry table = schema.entry(requireNonNull(stored.find(false, from.name())).id());
+      var _ =
+          binder()
+              .resolve(
+                  Policy.prefix(new Name(schema.namespace(table).name(), table.name(), 0)) + text);
+      return text;
+    } catch (Unwritable | SqlException _) {
+      return Policy.text(schema, stored);
+    }
   }
 
   private Binder binder() {

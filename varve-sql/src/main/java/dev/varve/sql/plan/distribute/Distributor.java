@@ -139,7 +139,7 @@ public final class Distributor {
             .map(row -> new Command.RowSource((Subquery) central(row.query(), wide), row.columns()))
             .toList(),
         command.checks().stream()
-            .map(check -> new Command.ViewCheck(check.view(), central(check.condition(), false)))
+            .map(check -> check.with(central(check.condition(), false)))
             .toList(),
         command.nested().stream()
             .map(each -> new Command.Nested(distribute(each.command(), false), each.rows()))

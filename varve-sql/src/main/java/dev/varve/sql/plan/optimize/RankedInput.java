@@ -38,6 +38,8 @@ record RankedInput(List<Rel> path, Rel.Scan scan) {
     List<Rel> inputs =
         switch (rel) {
           case Rel.Filter _, Rel.Compute _ -> Rels.inputs(rel);
+          case Rel.Barrier _ when above.stream().allMatch(RankedInput::mayMeetHiddenRows) ->
+              Rels.inputs(rel);
           case Rel.CommonScan r when r.table().canInline() -> List.of(r.table().query().logical());
           case Rel.Join r when r.type() == JoinType.INNER -> Rels.inputs(rel);
           case Rel.Join r when r.type() != JoinType.FULL -> List.of(r.left());
@@ -55,6 +57,24 @@ record RankedInput(List<Rel> path, Rel.Scan scan) {
         }
       }
     }
+  }
+
+  /// The index tests the conditions above a barrier together with those below it. Columns are still
+  /// computed afterwards.
+  private static boolean mayMeetHiddenRows(Rel rel) {
+    return rel instanceof Rel.Compute
+        || rel instanceof Rel.Barrier
+        || (rel instanceof Rel.Filter filter
+            && filter.conditions().stream().allMatch(RankedInput::onlyCompares));
+  }
+
+  private static boolean onlyCompares(Scalar condition) {
+    return Scalars.cannotFail(condition) && Scalars.subqueries(List.of(condition)).isEmpty();
+  }
+
+  /// Returns whether the table is below a barrier.
+  boolean hidesRows() {
+    return path.stream().anyMatch(Rel.Barrier.class::isInstance);
   }
 
   /// Nested views could otherwise double a definition at each level.
@@ -113,6 +133,7 @@ record RankedInput(List<Rel> path, Rel.Scan scan) {
           switch (parent) {
             case Rel.Filter r -> Rels.filter(plan, without(r.conditions(), applied));
             case Rel.Compute r -> new Rel.Compute(plan, r.columns(), r.values());
+            case Rel.Barrier r -> new Rel.Barrier(plan, r.view(), r.opaque(), r.gate());
             case Rel.LoopJoin r -> new Rel.LoopJoin(r.type(), plan, r.right());
             case Rel.Join r -> join(r, plan, r.left() == old ? r.right() : r.left(), applied);
             default -> plan;

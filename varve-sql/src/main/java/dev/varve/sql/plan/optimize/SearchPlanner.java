@@ -103,6 +103,13 @@ final class SearchPlanner {
     if (narrows ? Rels.isVolatile(sort) : own.stream().anyMatch(Scalars::isVolatile)) {
       return null;
     }
+    if (input.hidesRows()) {
+      // A test of the whole plan would compute the reader's columns for hidden rows.
+      if (narrows || input.isJoined() || order.args().size() != 2) {
+        return null;
+      }
+      estimates.hide(Set.copyOf(scan.columns()));
+    }
     for (Index index : scan.table().indexes()) {
       Scalar query = index.ready() ? query(scan, index, own, order, sort.keys().getFirst()) : null;
       if (query == null

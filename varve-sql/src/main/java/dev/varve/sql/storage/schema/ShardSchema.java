@@ -100,6 +100,7 @@ public final class ShardSchema {
     Entry home = entry.kind() == EntryKind.SCHEMA ? entry : catalog.find(entry.namespace());
     if (entry.kind() == EntryKind.SEQUENCE
         || entry.kind() == EntryKind.TRIGGER
+        || entry.kind() == EntryKind.POLICY
         || (home != null
             && home.definition() instanceof Namespace schema
             && schema.isTemporary())) {

@@ -70,7 +70,7 @@ public final class ShardRows {
       case INSERT_OR_CONFLICT -> {
         RowConflict conflict =
             TableWriter.of(context, table)
-                .insertOrConflict(in.values(), in.list(() -> table.index(in.integer())));
+                .insertOrConflict(in.values(), in.list(() -> table.index(in.integer())), null);
         out.flag(conflict == null);
         if (conflict != null) {
           out.bytes(conflict.key()).values(conflict.row()).flag(conflict.writtenByThisStatement());
@@ -79,7 +79,8 @@ public final class ShardRows {
       case INSERT_UNLESS_PRESENT ->
           out.flag(
               TableWriter.of(context, table)
-                  .insertUnlessPresent(in.values(), in.list(() -> table.index(in.integer()))));
+                  .insertUnlessPresent(
+                      in.values(), in.list(() -> table.index(in.integer())), null));
       case CLAIM -> {
         TableWriter writer = TableWriter.of(context, table);
         WriteSet.Node node = writer.claim(in.bytes(), in.integer());

@@ -24,6 +24,7 @@ import dev.varve.sql.txn.WriteSet.Node;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Rows have a value for each column. They are completed in place, so after a call the array holds
 /// what was stored. After an exception the statement must fail.
+///
+/// A *guard* throws if policies reject a new row. It runs after triggers and before constraints, so
+/// that no constraint reports on the hidden rows with which a rejected row would collide.
 public final class TableWriter implements StatementWriter {
   /// Stands for a column's default in a row.
   public static final Object DEFAULT = Column.DEFAULT;
@@ -163,7 +167,12 @@ public final class TableWriter implements StatementWriter {
 
   /// Inserts a row.
   public void insert(@Nullable Object[] row) {
-    boolean givesNumber = complete(row);
+    insert(row, null);
+  }
+
+  /// Inserts a row that passes a guard.
+  public void insert(@Nullable Object[] row, @Nullable Consumer<@Nullable Object[]> guard) {
+    boolean givesNumber = complete(row, guard);
     int shard = place(row);
     if (shard == ShardAccess.LOCAL) {
       add(row, givesNumber);
@@ -206,9 +215,10 @@ public final class TableWriter implements StatementWriter {
   }
 
   /// Inserts a row unless it collides in one of the unique indexes `arbiters`.
-  public @Nullable RowConflict insertOrConflict(@Nullable Object[] row, List<Index> arbiters) {
+  public @Nullable RowConflict insertOrConflict(
+      @Nullable Object[] row, List<Index> arbiters, @Nullable Consumer<@Nullable Object[]> guard) {
     long lastId = context.generatedId();
-    boolean givesNumber = complete(row);
+    boolean givesNumber = complete(row, guard);
     int shard = place(row);
     if (shard != ShardAccess.LOCAL) {
       RowConflict conflict = requireNonNull(remote).insertOrConflict(shard, table, row, arbiters);
@@ -229,9 +239,10 @@ public final class TableWriter implements StatementWriter {
 
   /// Inserts a row and returns true, unless it collides in one of the indexes. A collision leaves
   /// no lock behind, and waits only for a transaction that inserts or deletes the key.
-  public boolean insertUnlessPresent(@Nullable Object[] row, List<Index> arbiters) {
+  public boolean insertUnlessPresent(
+      @Nullable Object[] row, List<Index> arbiters, @Nullable Consumer<@Nullable Object[]> guard) {
     long lastId = context.generatedId();
-    boolean givesNumber = complete(row);
+    boolean givesNumber = complete(row, guard);
     int shard = place(row);
     if (shard != ShardAccess.LOCAL) {
       return addedIf(
@@ -256,9 +267,9 @@ public final class TableWriter implements StatementWriter {
   }
 
   /// Completes a new row, and returns whether it came with a value for a serial column.
-  private boolean complete(@Nullable Object[] row) {
+  private boolean complete(@Nullable Object[] row, @Nullable Consumer<@Nullable Object[]> guard) {
     boolean givesNumber = rows.rules.givesNumber(row);
-    rows.rules.complete(context, rows.writes, row, RowRules.Purpose.INSERT);
+    rows.rules.complete(context, rows.writes, row, RowRules.Purpose.INSERT, guard);
     return givesNumber;
   }
 
@@ -293,14 +304,20 @@ public final class TableWriter implements StatementWriter {
 
   /// Replaces a row that the statement has read. Returns false if it already changed that row.
   public boolean update(byte[] key, @Nullable Object[] row) {
+    return update(key, row, null);
+  }
+
+  /// Replaces a row with one that passes a guard.
+  public boolean update(
+      byte[] key, @Nullable Object[] row, @Nullable Consumer<@Nullable Object[]> guard) {
     if (RemoteRows.isRemote(key)) {
-      return changeRemote(key, row);
+      return changeRemote(key, row, guard);
     }
     Node node = claim(key, WriteSet.WRITE);
     if (node == null) {
       return false;
     }
-    skipped = !change(node, requireNonNull(read(node)), row);
+    skipped = !change(node, requireNonNull(read(node)), row, guard);
     if (!skipped) {
       report(row);
     }
@@ -308,7 +325,8 @@ public final class TableWriter implements StatementWriter {
   }
 
   /// Updates a row on another shard, or deletes it if `row` is null.
-  private boolean changeRemote(byte[] key, @Nullable Object @Nullable [] row) {
+  private boolean changeRemote(
+      byte[] key, @Nullable Object @Nullable [] row, @Nullable Consumer<@Nullable Object[]> guard) {
     RemoteRows shards = requireNonNull(remote);
     Object[] old = shards.claim(table, key, WriteSet.WRITE | (row == null ? WriteSet.REMOVE : 0));
     skipped = false;
@@ -320,7 +338,7 @@ public final class TableWriter implements StatementWriter {
       return false;
     }
     if (row != null) {
-      rows.rules.complete(context, rows.writes, row, RowRules.Purpose.UPDATE);
+      rows.rules.complete(context, rows.writes, row, RowRules.Purpose.UPDATE, guard);
       RowRules.requireSameSlot(table, old, table, row);
       rows.rules.follow(context, old, row);
       report(row);
@@ -340,7 +358,7 @@ public final class TableWriter implements StatementWriter {
   /// Deletes a row that the statement has read. Returns false if it already changed that row.
   public boolean delete(byte[] key) {
     if (RemoteRows.isRemote(key)) {
-      return changeRemote(key, null);
+      return changeRemote(key, null, null);
     }
     Node node = claim(key, WriteSet.WRITE | WriteSet.REMOVE);
     if (node == null) {
@@ -417,11 +435,18 @@ public final class TableWriter implements StatementWriter {
   }
 
   public boolean change(Node node, Object[] old, @Nullable Object[] row) {
+    return change(node, old, row, null);
+  }
+
+  private boolean change(
+      Node node,
+      Object[] old,
+      @Nullable Object[] row,
+      @Nullable Consumer<@Nullable Object[]> guard) {
     if (!admits(node, old, row)) {
       return false;
     }
-    rows.rules.complete(context, rows.writes, row, RowRules.Purpose.UPDATE);
-
+    rows.rules.complete(context, rows.writes, row, RowRules.Purpose.UPDATE, guard);
     RowRules.requireSameSlot(table, old, table, row);
     replicate(RowOperation.UPDATE, node.key, row);
     boolean moves =
