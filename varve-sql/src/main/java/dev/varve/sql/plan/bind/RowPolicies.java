@@ -312,7 +312,7 @@ final class RowPolicies {
           binder.resolver.inside(
               stored,
               () -> new ExprBinder(binder, scope).condition(requireNonNull(select.where())));
-      if (use.through != view) {
+      if (use.through != 0 && use.through != view) {
         binder.columnUses.settle(use.through);
       }
       return condition;

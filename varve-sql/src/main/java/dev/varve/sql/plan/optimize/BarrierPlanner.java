@@ -77,8 +77,10 @@ final class BarrierPlanner {
       case AND, OR, NOT -> args.stream().allMatch(arg -> isLeakproof(arg, false, operands));
       case EQ, NE, LT, LE, GT, GE, SAME, IN, IS_NULL ->
           needsNoCast(args) && args.stream().allMatch(arg -> isOperand(arg, required, operands));
-      case ANY -> Scalars.isMembership(condition) && !Scalars.reads(args.get(1), columns)
-          && args.subList(0, 2).stream().allMatch(arg -> isOperand(arg, required, operands));
+      case ANY ->
+          Scalars.isMembership(condition)
+              && !Scalars.reads(args.get(1), columns)
+              && args.subList(0, 2).stream().allMatch(arg -> isOperand(arg, required, operands));
       case LIKE, ILIKE -> {
         // A malformed pattern fails on any text.
         List<Scalar> pattern = args.subList(1, args.size());
