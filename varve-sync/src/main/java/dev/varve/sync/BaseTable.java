@@ -36,6 +36,9 @@ record BaseTable(Statements statements, Shape shape) {
     if (table != null && schema.entry(table.id()).kind() != EntryKind.TABLE) {
       throw mismatch("is a materialized view");
     }
+    if (table != null && table.isPartitioned()) {
+      throw mismatch("is a partitioned table");
+    }
     return table;
   }
 

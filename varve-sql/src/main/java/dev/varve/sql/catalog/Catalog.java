@@ -56,6 +56,7 @@ public final class Catalog {
   private PersistentMap<Integer, List<Trigger>> triggers = new PersistentMap<>();
   private PersistentMap<Integer, List<Policy>> policies = new PersistentMap<>();
   private PersistentMap<Integer, Table> distributed = new PersistentMap<>();
+  private Partitions partitions = Partitions.NONE;
   private @Nullable Catalog base;
   private @Nullable Touched touched;
 
@@ -117,6 +118,11 @@ public final class Catalog {
     return distributed.values();
   }
 
+  /// Returns the partitioned tables and their partitions.
+  public Partitions partitions() {
+    return partitions;
+  }
+
   /// Returns the routines of all schemas that have a name.
   public List<Routine> routines(String name) {
     return Objects.requireNonNullElse(routines.get(name), List.of());
@@ -132,6 +138,17 @@ public final class Catalog {
   /// Returns the policies of a table in order of name.
   public List<Policy> policies(int table) {
     return Objects.requireNonNullElse(policies.get(table), List.of());
+  }
+
+  /// Returns the trigger of a partition's parent of which one of its own is a copy, or null.
+  public @Nullable Trigger origin(Trigger trigger) {
+    Entry entry = find(trigger.relation());
+    return entry != null && entry.definition() instanceof Table table && table.bound() != null
+        ? triggers(table.bound().parent()).stream()
+            .filter(each -> each.forEachRow() && each.name().equals(trigger.name()))
+            .findAny()
+            .orElse(null)
+        : null;
   }
 
   /// Returns the ids of the entries that depend on one, each with its dependencies on it. The
@@ -219,6 +236,7 @@ public final class Catalog {
     copy.dependents = dependents;
     copy.references = references;
     copy.series = series;
+    copy.partitions = partitions;
     copy.distributed = distributed;
     copy.tableOfIndex = tableOfIndex;
     copy.namespaces = namespaces;
@@ -244,12 +262,14 @@ public final class Catalog {
     if (old != null && old.definition() instanceof Table table) {
       table.foreignKeys().forEach(key -> indexReferences(key.parentId(), id, null));
       series = series.with(id, null);
+      partitions = partitions.with(table, false);
       distributed = distributed.with(id, null);
       table.indexes().forEach(index -> tableOfIndex = tableOfIndex.with(index.id(), null));
     }
     if (entry != null && entry.definition() instanceof Table table) {
       table.foreignKeys().forEach(key -> indexReferences(key.parentId(), id, table));
       series = table.series() == null ? series : series.with(id, table);
+      partitions = partitions.with(table, true);
       distributed = table.distribution() == null ? distributed : distributed.with(id, table);
       table.indexes().forEach(index -> tableOfIndex = tableOfIndex.with(index.id(), id));
     }

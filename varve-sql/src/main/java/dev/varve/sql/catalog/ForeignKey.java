@@ -82,6 +82,22 @@ public record ForeignKey(
         order);
   }
 
+  /// Returns a copy that refers to an index of a partition.
+  public ForeignKey withParent(Table partition, Index index) {
+    return new ForeignKey(
+        name,
+        columns,
+        partition.id(),
+        index.id(),
+        onDelete,
+        onUpdate,
+        matchFull,
+        resetOnDelete,
+        deferral,
+        validity,
+        order);
+  }
+
   /// Returns a copy with another name.
   public ForeignKey withName(String value) {
     return new ForeignKey(

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 public record NodeTree(Kind kind, long oid, int column) {
   private static final Pattern TEXT =
       Pattern.compile(
-          "\\{(DEFAULT|DOMAIN|CHECK|KEYS|PREDICATE|USING|WITH_CHECK) (\\d{1,10}) (\\d{1,5})}");
+          "\\{(DEFAULT|DOMAIN|CHECK|KEYS|PREDICATE|USING|WITH_CHECK|BOUND|PARTITION_KEY)"
+              + " (\\d{1,10}) (\\d{1,5})}");
 
   /// The places that hold an expression.
   public enum Kind {
@@ -22,7 +23,9 @@ public record NodeTree(Kind kind, long oid, int column) {
     KEYS,
     PREDICATE,
     USING,
-    WITH_CHECK
+    WITH_CHECK,
+    BOUND,
+    PARTITION_KEY
   }
 
   /// Returns null unless the text is a result of [#text].

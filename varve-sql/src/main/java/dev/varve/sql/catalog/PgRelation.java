@@ -55,6 +55,37 @@ public record PgRelation(Entry entry, @Nullable Index index) {
         : entry.definition().columns();
   }
 
+  /// Returns whether this is a partitioned table or an index of one.
+  public boolean isPartitioned() {
+    return entry.definition() instanceof Table table && table.isPartitioned();
+  }
+
+  /// Returns the table or index of which this is a partition, or null.
+  public @Nullable PgRelation parent(Schema schema) {
+    if (!(entry.definition() instanceof Table table) || table.bound() == null) {
+      return null;
+    }
+    Entry parent = schema.entry(table.bound().parent());
+    Integer above = index == null ? null : table.bound().indexes().get(index.id());
+    return index == null
+        ? new PgRelation(parent, null)
+        : above == null ? null : new PgRelation(parent, ((Table) parent.definition()).index(above));
+  }
+
+  /// Returns the direct partitions of the table or index.
+  public List<PgRelation> partitions(Schema schema) {
+    Partitions all = schema.catalog().partitions();
+    List<PgRelation> found = new ArrayList<>();
+    for (Table each :
+        entry.definition() instanceof Table table ? all.of(table) : List.<Table>of()) {
+      Index own = index == null ? null : all.member(each, index.id());
+      if (index == null || own != null) {
+        found.add(new PgRelation(schema.entry(each.id()), own));
+      }
+    }
+    return found;
+  }
+
   /// Returns whether the name alone finds the relation.
   public boolean isOnPath(Schema schema) {
     Entry found = schema.findOccupant(false, new Name(name(), -1));

@@ -463,6 +463,22 @@ public final class Schema {
     return catalog.referencesTo(parent.id());
   }
 
+  /// Returns the foreign keys that can refer to a table's rows. One to a table above a partition is
+  /// returned as if it referred to the partition.
+  public List<Reference> referencesToRows(Table table) {
+    if (table.bound() == null) {
+      return referencesTo(table);
+    }
+    List<Reference> all = new ArrayList<>();
+    for (Table above : catalog.partitions().lineage(table)) {
+      for (Reference each : referencesTo(above)) {
+        Index index = requireNonNull(catalog.partitions().member(table, each.key.parentIndexId()));
+        all.add(new Reference(each.child, each.key.withParent(table, index)));
+      }
+    }
+    return all;
+  }
+
   /// Adds an entry or replaces the one with its id.
   public Schema with(Entry entry) {
     return new Schema(catalog.with(entry.id(), entry), path);

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// @param indexes the primary key, if any, then the other indexes
 /// @param series set for a time series, which has no primary key and stores rows in time order
 /// @param distribution set for a distributed table or a reference table
+/// @param partitionKey set for a partitioned table
+/// @param bound set for a partition
 public record Table(
     int id,
     String name,
@@ -28,7 +31,9 @@ public record Table(
     List<Check> checks,
     List<ForeignKey> foreignKeys,
     @Nullable TimeSeries series,
-    @Nullable Distribution distribution)
+    @Nullable Distribution distribution,
+    @Nullable PartitionKey partitionKey,
+    @Nullable PartitionBound bound)
     implements Definition {
   /// The position of the pseudo column that yields a row's key as bytes.
   public static final int ROW_KEY = -1;
@@ -58,7 +63,7 @@ public record Table(
       List<Check> checks,
       List<ForeignKey> foreignKeys,
       @Nullable TimeSeries series) {
-    this(id, name, space, columns, slots, indexes, checks, foreignKeys, series, null);
+    this(id, name, space, columns, slots, indexes, checks, foreignKeys, series, null, null, null);
   }
 
   /// Creates a table that is not a time series.
@@ -131,6 +136,17 @@ public record Table(
   /// Returns whether the rows are computed from the schema.
   public boolean isVirtual() {
     return id == 0;
+  }
+
+  /// Returns whether the rows are in partitions.
+  public boolean isPartitioned() {
+    return partitionKey != null;
+  }
+
+  /// Maps the positions of another table's columns to those of the same names. Negative ones stay.
+  public UnaryOperator<List<Integer>> positionsOf(Table other) {
+    return positions ->
+        positions.stream().map(i -> i < 0 ? i : columnIndex(other.columns.get(i).name())).toList();
   }
 
   /// Returns a column's position, or -1.

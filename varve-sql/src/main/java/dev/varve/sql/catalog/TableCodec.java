@@ -69,7 +69,9 @@ public final class TableCodec {
                     .number(3, s.maxBytes())
                     .record(
                         4, s.rollUp(), (link, r) -> link.number(1, r.view()).number(2, r.source())))
-        .record(20, table.distribution(), (o, d) -> o.number(1, d.column()));
+        .record(20, table.distribution(), (o, d) -> o.number(1, d.column()))
+        .record(30, table.partitionKey(), (o, key) -> key.write(o))
+        .record(31, table.bound(), (o, bound) -> bound.write(o));
   }
 
   /// Reads a table's fields.
@@ -91,7 +93,9 @@ public final class TableCodec {
                     s.number(2),
                     s.number(3),
                     s.optionalRecord(4, r -> new RollUp(r.integer(1), r.integer(2))))),
-        in.optionalRecord(20, d -> new Distribution(d.integer(1))));
+        in.optionalRecord(20, d -> new Distribution(d.integer(1))),
+        in.optionalRecord(30, PartitionKey::read),
+        in.optionalRecord(31, PartitionBound::read));
   }
 
   static void writeSpace(Writer out, Space space) {

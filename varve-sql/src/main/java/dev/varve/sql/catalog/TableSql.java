@@ -20,7 +20,7 @@ public record TableSql(SqlText text) {
     String predicate = index.shape().predicate();
     return (index.unique() ? "CREATE UNIQUE INDEX " : "CREATE INDEX ")
         + text.name(index.name())
-        + " ON "
+        + (table.isPartitioned() && text != SqlText.AS_WRITTEN ? " ON ONLY " : " ON ")
         + tableName
         + " USING "
         + text.name(index.method())

@@ -168,6 +168,8 @@ final class AlterTable {
       case Ddl.SwitchRowSecurity set ->
           ddl.put(ddl.schema().entry(tableId).with(Entry.Flag.ROW_SECURITY, set.on()));
       case Ddl.SwitchTriggers set -> new TriggerDefinitions(ddl).enable(tableId, set);
+      case Ddl.Attach attach -> new Attachments(ddl).attach(tableId, attach);
+      case Ddl.Detach detach -> new Attachments(ddl).detach(tableId, detach.partition());
       case Ddl.IndexStatistics _ -> throw draft().invalid("is not an index");
       case Ddl.Hint hint -> {
         Optional.ofNullable(hint.column()).ifPresent(draft()::position);
@@ -181,6 +183,9 @@ final class AlterTable {
     for (Ddl.Change change : changes) {
       if (change instanceof Ddl.RenameTo rename) {
         constraints().renameIndex(new IndexDefinitions(draft()).find(name), rename.name());
+      } else if (change instanceof Ddl.Attach attach && attach.bound() == null) {
+        new Attachments(ddl)
+            .attachIndex(tableId, new IndexDefinitions(draft()).find(name), attach.partition());
       } else if (change instanceof Ddl.SetOptions set) {
         if (!TableOptions.withoutHints(set.options()).isEmpty()) {
           throw error(
@@ -322,6 +327,7 @@ final class AlterTable {
     }
     TableDraft draft = draft();
     int position = draft.position(name);
+    new PartitionDefinitions(draft).requireOutsideKey(position, "drop");
     draft.checks.removeIf(check -> draft.reads(check.sql(), position));
     draft.foreignKeys.removeIf(key -> key.columns().contains(position));
     draft.save();

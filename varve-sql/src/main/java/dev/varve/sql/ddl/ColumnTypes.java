@@ -92,6 +92,7 @@ final class ColumnTypes {
     Name name = set.column();
     int position = draft.position(name);
     Column column = old.columns.get(position);
+    new PartitionDefinitions(old).requireOutsideKey(position, "alter");
     SqlType type = ddl.type(set.type());
     if (!changed.add(position) && !column.type().equals(draft.columns.get(position).type())) {
       throw error(

@@ -119,8 +119,37 @@ final class Constraints {
     }
   }
 
+  /// Adds and fills a copy of another table's index, whose positions are those of this table.
+  Index addCopy(Index source) {
+    Index index = new IndexDefinitions(draft).copy(source, 0);
+    build(index, true);
+    return index;
+  }
+
+  /// Adds a check, or replaces the one with its name.
+  void put(Check check) {
+    draft.checks.removeIf(other -> other.name().equals(check.name()));
+    draft.checks.add(check);
+    save(check);
+  }
+
+  /// Adds a foreign key, or replaces `old`.
+  void put(@Nullable ForeignKey old, ForeignKey key) {
+    if (old != null) {
+      replace(old, key);
+      return;
+    }
+    ddl.editor().lock(ddl.schema().table(key.parentId()));
+    ConstraintNames names = new ConstraintNames(draft);
+    draft.foreignKeys.add(
+        names.all().contains(key.name())
+            ? key.withName(names.choose(null, List.of(key.name()), "fkey"))
+            : key);
+    save(draft.foreignKeys.getLast());
+  }
+
   private void build(Index index, boolean empty) {
-    for (int position : index.isExclusion() ? List.<Integer>of() : index.columns()) {
+    for (int position : index.isComputed() ? List.<Integer>of() : index.columns()) {
       Column old = table.columns().get(position);
       if (old.rejectsNull() && !old.notNull() && draft.columns.get(position).notNull()) {
         throw notValidated(old);

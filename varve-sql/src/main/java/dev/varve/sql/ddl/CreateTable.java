@@ -33,7 +33,12 @@ final class CreateTable {
   }
 
   void define(Ddl.CreateTable create) {
-    for (int i = 0; i <= create.columns().size(); i++) {
+    Ddl.PartitionOf of = create.partitionOf();
+    if (of != null) {
+      new PartitionDefinitions(draft)
+          .copyColumns(new Attachments(draft.ddl).parent(of.parent()), create.columns());
+    }
+    for (int i = 0; of == null && i <= create.columns().size(); i++) {
       for (Ddl.Like like : create.likes()) {
         if (like.columnsBefore() == i) {
           copyColumns(like);
@@ -45,7 +50,9 @@ final class CreateTable {
       }
     }
     ColumnDefinitions columns = new ColumnDefinitions(draft);
-    create.columns().forEach(columns::define);
+    create.columns().stream()
+        .filter(column -> of == null || column.defaultValue() != null || column.generator() != null)
+        .forEach(columns::define);
     draft.columns.stream().filter(c -> c.generatedSql() != null).forEach(columns::checkExpression);
     TableOptions.applyAutoIncrement(draft, create.options());
     List<Ddl.Constraint> constraints = withoutRepeatedKeys(create.constraints());
@@ -57,12 +64,18 @@ final class CreateTable {
     }
     draft.series = SeriesOptions.create(draft, create.options());
     Distributing.define(draft, create.options());
+    if (create.partitionBy() != null) {
+      new PartitionDefinitions(draft).defineKey(create.partitionBy());
+    }
     add(constraints, c -> !(c instanceof Ddl.NotNull || c instanceof Ddl.ForeignKey));
     copied.forEach(this::copyConstraints);
     // A foreign key may refer to a key of the same table that is declared after it.
     add(constraints, c -> c instanceof Ddl.ForeignKey);
     Distributing.addSlotIndex(draft, create.options());
     draft.save();
+    if (of != null) {
+      new Attachments(draft.ddl).attachNew(draft.original.id(), of);
+    }
     comments.forEach(
         (part, text) ->
             draft.ddl.put(draft.ddl.schema().entry(draft.original.id()).withComment(part, text)));

@@ -1,5 +1,6 @@
 package dev.varve.sql.ddl;
 
+import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Index;
@@ -21,6 +22,7 @@ import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +61,17 @@ public final class DdlExecutor {
   /// Runs the statement and returns the number of rows that `CREATE TABLE AS` inserted.
   public long execute(Ddl statement) {
     Privileges.check(ddl.statement(), statement);
+    Catalog before = ddl.schema().catalog();
+    long rows = apply(statement);
+    boolean only =
+        statement instanceof Ddl.Alter alter
+            ? alter.only()
+            : statement instanceof Ddl.CreateIndex create && create.only();
+    new Inheritance(ddl, before, only).settle();
+    return rows;
+  }
+
+  private long apply(Ddl statement) {
     switch (statement) {
       case Ddl.CreateTable create -> createTable(create);
       case Ddl.CreateIndex create ->
@@ -126,7 +139,11 @@ public final class DdlExecutor {
       return;
     }
     String name = ddl.newName(namespace, create.name());
-    Space space = TableOptions.newSpace(ddl, create.options());
+    Map<String, String> options = new HashMap<>(create.options());
+    if (create.partitionOf() != null) {
+      options.putIfAbsent("engine", ddl.schema().table(create.partitionOf().parent()).engineName());
+    }
+    Space space = TableOptions.newSpace(ddl, options);
     TableDraft draft =
         new TableDraft(
             ddl,
@@ -221,7 +238,7 @@ public final class DdlExecutor {
             || (entry != null && alter.changes().getFirst() instanceof Ddl.RenameTo))) {
       boolean validates =
           alter.changes().stream().allMatch(Ddl.ValidateConstraint.class::isInstance);
-      new AlterTable(ddl, ddl.lock(name, validates).id()).apply(alter.changes());
+      new PartitionColumns(ddl).alter(ddl.lock(name, validates), alter);
     } else {
       new AlterTable(ddl, ddl.editor().lock(indexOwner(name)).id())
           .applyToIndex(name, alter.changes());

@@ -81,6 +81,18 @@ record DependentParts(DdlContext ddl, int id, Set<Integer> doomed) {
         parts.add("the default");
       }
     } else if (entry.definition() instanceof Table table) {
+      if (table.partitionKey() != null
+          && (table.partitionKey().expressions().stream().anyMatch(this::names)
+              || table.partitionKey().parts().stream()
+                  .anyMatch(
+                      part ->
+                          part.sql() == null && goes(table.columns().get(part.position(table)))))) {
+        throw new SqlException(
+            SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+            "the partition key of "
+                + ddl.describe(entry)
+                + " depends on this; drop that table first");
+      }
       checks = table.checks();
       table.indexes().stream()
           .filter(this::goes)

@@ -136,7 +136,8 @@ final class Distributing {
                       Map.of(),
                       List.of(),
                       false,
-                      null))
+                      null,
+                      false))
               .withReady(true));
     }
   }

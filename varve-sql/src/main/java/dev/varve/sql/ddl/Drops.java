@@ -110,6 +110,11 @@ final class Drops {
 
   private void remove() {
     for (Entry entry : doomed) {
+      if (entry.definition() instanceof Table table
+          && table.bound() != null
+          && !ids.contains(table.bound().parent())) {
+        new Attachments(ddl).beforeDrop(table, ids, cascade);
+      }
       if (entry.definition() instanceof Table table) {
         RollUp mark = RollUp.of(table);
         if (mark != null && !ids.contains(mark.view())) {
@@ -144,6 +149,13 @@ final class Drops {
   private void doom(Entry entry) {
     if (ids.add(entry.id())) {
       doomed.add(entry);
+      if (entry.definition() instanceof Table table) {
+        ddl.schema()
+            .catalog()
+            .partitions()
+            .of(table)
+            .forEach(each -> doom(ddl.schema().entry(each.id())));
+      }
       dependents(entry)
           .forEach(
               (id, dependencies) -> {

@@ -35,6 +35,13 @@ record ForeignKeyDefinitions(TableDraft draft) {
     List<Integer> own = spec.columns().stream().map(draft::position).toList();
     List<Integer> targets = targets(spec, parent);
     Index index = referencedIndex(spec, parent, targets);
+    if (!draft.ddl.schema().catalog().partitions().isComplete(parent, index)) {
+      throw error(
+          SqlState.INVALID_FOREIGN_KEY,
+          "table",
+          spec.parent(),
+          "has a partition that lacks the referenced key");
+    }
     if (own.size() != targets.size()) {
       throw new SqlException(
           SqlState.INVALID_FOREIGN_KEY,

@@ -55,7 +55,8 @@ record IndexDefinitions(TableDraft draft) {
                 key.options(),
                 key.included(),
                 key.nullsNotDistinct(),
-                null),
+                null,
+                false),
             role(origin, deferral),
             origin,
             deferral,
@@ -285,7 +286,7 @@ record IndexDefinitions(TableDraft draft) {
         null);
   }
 
-  private IndexShape.Expression typed(String sql) {
+  IndexShape.Expression typed(String sql) {
     RowExpression value = draft.compile(sql);
     if (!value.isImmutable()) {
       throw new SqlException(

@@ -26,9 +26,10 @@ public record OnlineIndexBuild(SqlStore store, FunctionRegistry functions, Inter
     transact(
             context -> {
               Privileges.check(context, create);
-              if (context.role() == ShardRole.COORDINATOR
-                  && context.schema().table(create.table()).distribution() != null) {
-                // The shards build it in this one transaction, and writers wait.
+              Table table = context.schema().table(create.table());
+              if (table.isPartitioned()
+                  || (context.role() == ShardRole.COORDINATOR && table.distribution() != null)) {
+                // The partitions or shards build it in this one transaction, and writers wait.
                 var _ = DdlExecutor.run(context, functions, create);
                 return Optional.<Table>empty();
               }

@@ -3,6 +3,7 @@ package dev.varve.sql.ddl;
 import dev.varve.sql.catalog.Definition;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Partitions;
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.setting.Notice;
@@ -27,11 +28,25 @@ record Reindexing(DdlContext ddl) {
     if (!(entry.definition() instanceof Table table)) {
       throw DdlContext.error(SqlState.WRONG_OBJECT_TYPE, "relation", name, "is not a table");
     }
-    Predicate<Index> rebuilt =
-        index ->
-            index.ready()
-                && !index.holdsRows()
-                && (command.wholeTable() || index.name().equals(name.text()));
+
+    Partitions partitions = ddl.schema().catalog().partitions();
+    for (Table each : partitions.tree(table)) {
+      rebuild(
+          each,
+          index ->
+              index.ready()
+                  && !index.holdsRows()
+                  && (command.wholeTable()
+                      || table.indexes().stream()
+                          .anyMatch(
+                              named ->
+                                  named.name().equals(name.text())
+                                      && index.equals(partitions.member(each, named.id())))));
+    }
+  }
+
+  private void rebuild(Table table, Predicate<Index> rebuilt) {
+    Entry entry = ddl.schema().entry(table.id());
     TableDraft draft = new TableDraft(ddl, ddl.editor().lock(table));
     draft.indexes.replaceAll(
         index -> rebuilt.test(index) ? index.withSpace(draft.indexSpace(index.kind())) : index);

@@ -85,6 +85,9 @@ final class StoredExpressions {
         }
       }
       table.checks().forEach(check -> texts.add(new Text(check.sql(), columns, null)));
+      if (table.partitionKey() != null) {
+        table.partitionKey().expressions().forEach(sql -> texts.add(new Text(sql, columns, null)));
+      }
       table.indexes().stream()
           .flatMap(index -> index.shape().texts().stream())
           .forEach(sql -> texts.add(new Text(sql, columns, null)));

@@ -8,6 +8,8 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.IndexShape;
+import dev.varve.sql.catalog.PartitionBound;
+import dev.varve.sql.catalog.PartitionKey;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
@@ -44,6 +46,9 @@ final class TableDraft {
   /// The distribution column's slot in a stored row, -1 for a reference table, or null.
   @Nullable Integer distribution;
 
+  @Nullable PartitionKey partitionKey;
+  @Nullable PartitionBound bound;
+
   final Table original;
   Space space;
   boolean columnar;
@@ -63,6 +68,8 @@ final class TableDraft {
     columnar = space.columnar();
     slots = table.slots();
     series = table.series();
+    partitionKey = table.partitionKey();
+    bound = table.bound();
     distribution = Distributing.slotOf(table);
     columns = new ArrayList<>(table.columns());
     indexes = new ArrayList<>(table.indexes());
@@ -81,12 +88,15 @@ final class TableDraft {
         checks,
         foreignKeys,
         series,
-        Distributing.of(this));
+        Distributing.of(this),
+        partitionKey,
+        bound);
   }
 
   Table save() {
     SeriesOptions.validate(this);
     Distributing.validate(this);
+    new PartitionDefinitions(this).validate();
     return ddl.put(namespace, build());
   }
 
@@ -251,8 +261,10 @@ final class TableDraft {
     return sql != null && compile(sql).columns().contains(position);
   }
 
-  /// Replaces the text of checks, generated columns, and the expressions and predicates of indexes.
+  /// Replaces the text of checks, generated columns, the partition key, and the expressions and
+  /// predicates of indexes.
   void replaceExpressions(UnaryOperator<String> change) {
+    partitionKey = partitionKey == null ? null : partitionKey.map(change);
     checks.replaceAll(
         check -> new Check(check.name(), change.apply(check.sql()), check.validity()));
     columns.replaceAll(

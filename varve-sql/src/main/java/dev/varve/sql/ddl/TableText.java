@@ -6,13 +6,16 @@ import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.PartitionSql;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Sequence;
+import dev.varve.sql.catalog.SqlText;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableSql;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.type.TypeContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +62,13 @@ public final class TableText {
     }
     added.forEach(
         each -> after.append("\nALTER TABLE " + name(schema, table) + " ADD " + each + ";"));
+    PartitionSql partitions = new PartitionSql(SqlText.AS_WRITTEN, TypeContext.DEFAULT);
+    Table above = schema.catalog().partitions().parent(table);
+    if (above != null) {
+      after.append(
+          "\nALTER TABLE %s ATTACH PARTITION %s %s;"
+              .formatted(name(schema, above), name(schema, table), partitions.bound(above, table)));
+    }
     StringBuilder before = new StringBuilder();
     for (Sequence sequence : Sequence.ownedBy(schema, table)) {
       sequence(schema, table, sequence, before, after);
@@ -69,6 +79,7 @@ public final class TableText {
         + " (\n  "
         + String.join(",\n  ", parts)
         + "\n)"
+        + (table.isPartitioned() ? " PARTITION BY " + partitions.key(table) : "")
         + SeriesOptions.text(table)
         + Distributing.text(table)
         + options(Map.of("engine", table.engineName()))
@@ -135,7 +146,7 @@ public final class TableText {
         + (column.notNull()
             ? " " + (named ? constraint(requireNonNull(notNull)) : "") + "NOT NULL"
             : "")
-        + (column.isIdentity() ? identity(schema, table, column) : "")
+        + (column.isIdentity() && table.bound() == null ? identity(schema, table, column) : "")
         + (column.generatedSql() == null
             ? ""
             : " GENERATED ALWAYS AS (" + column.generatedSql() + ") " + column.generation())

@@ -19,10 +19,18 @@ record Truncation(DdlContext ddl) {
   void run(Ddl.Truncate statement) {
     List<Table> tables =
         new ArrayList<>(statement.tables().stream().map(ddl::lock).distinct().toList());
+    for (Name name : statement.only()) {
+      if (ddl.schema().table(name).isPartitioned()) {
+        throw DdlContext.error(
+            SqlState.WRONG_OBJECT_TYPE, "partitioned table", name, "cannot be truncated with ONLY");
+      }
+    }
+    List.copyOf(tables).forEach(table -> addPartitions(table, tables));
     for (int i = 0; i < tables.size(); i++) {
-      for (Schema.Reference reference : ddl.schema().referencesTo(tables.get(i))) {
+      for (Schema.Reference reference : ddl.schema().referencesToRows(tables.get(i))) {
         if (!tables.contains(reference.child())) {
           tables.add(cascade(statement, reference.child(), tables.get(i)));
+          addPartitions(reference.child(), tables);
         }
       }
     }
@@ -35,6 +43,12 @@ record Truncation(DdlContext ddl) {
       }
     }
     fire(tables, RoutineCommand.Timing.AFTER);
+  }
+
+  private void addPartitions(Table table, List<Table> tables) {
+    ddl.schema().catalog().partitions().tree(table).stream()
+        .filter(each -> !tables.contains(each))
+        .forEach(each -> tables.add(ddl.editor().lock(each)));
   }
 
   private void fire(List<Table> tables, RoutineCommand.Timing timing) {
@@ -60,7 +74,7 @@ record Truncation(DdlContext ddl) {
     Name name =
         new Name(
             ddl.schema().schemaName(child), child.name(), statement.tables().getFirst().position());
-    Privileges.check(ddl.statement(), new Ddl.Truncate(List.of(name), false, false));
+    Privileges.check(ddl.statement(), new Ddl.Truncate(List.of(name), List.of(), false, false));
     ddl.statement().notice(Notice.of("truncate cascades to table " + Names.quote(child.name())));
     return ddl.lock(name);
   }

@@ -45,7 +45,8 @@ final class StatementTriggers {
         };
     return changed == null
         ? change instanceof Command.Instead
-        : !catalog.triggers(changed.table().id()).isEmpty();
+        : catalog.partitions().tree(changed.table()).stream()
+            .anyMatch(each -> !catalog.triggers(each.id()).isEmpty());
   }
 
   private void add(Command.@Nullable Change change) {

@@ -11,6 +11,7 @@ import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.NodeTree;
 import dev.varve.sql.catalog.Oids;
+import dev.varve.sql.catalog.PartitionSql;
 import dev.varve.sql.catalog.PgConstraint;
 import dev.varve.sql.catalog.PgRelation;
 import dev.varve.sql.catalog.Policy;
@@ -129,7 +130,7 @@ final class DefinitionFunctions {
     Schema schema = a.context().schema();
     SqlText text = text(a, 2);
     for (Entry entry : Oids.owners(schema, tree.oid())) {
-      String found = expression(tree, entry, text);
+      String found = expression(tree, entry, text, a);
       if (found != null) {
         return found;
       }
@@ -137,7 +138,8 @@ final class DefinitionFunctions {
     return null;
   }
 
-  private static @Nullable String expression(NodeTree tree, Entry entry, SqlText text) {
+  private static @Nullable String expression(
+      NodeTree tree, Entry entry, SqlText text, Arguments a) {
     Definition owner = entry.definition();
     Index index =
         PgRelation.of(entry).stream()
@@ -174,6 +176,17 @@ final class DefinitionFunctions {
                 : null;
         yield condition == null ? null : text.policy(condition);
       }
+      case BOUND ->
+          owner instanceof Table table && table.bound() != null
+              ? new PartitionSql(text, a.context())
+                  .bound(a.context().schema().table(table.bound().parent()), table)
+              : null;
+      case PARTITION_KEY ->
+          owner instanceof Table table && table.partitionKey() != null
+              ? table.partitionKey().expressions().stream()
+                  .map(sql -> text.expression(sql, owner.columns()))
+                  .collect(Collectors.joining(", "))
+              : null;
       case PREDICATE ->
           index == null || index.shape().predicate() == null
               ? null

@@ -50,12 +50,22 @@ final class ObjectFunctions {
 
   private static final Map<String, String> RELATIONS =
       Map.of(
-          "r", "table",
-          "i", "index",
-          "S", "sequence",
-          "v", "view",
-          "m", "materialized view",
-          "c", "composite type");
+          "r",
+          "table",
+          "p",
+          "table",
+          "I",
+          "index",
+          "i",
+          "index",
+          "S",
+          "sequence",
+          "v",
+          "view",
+          "m",
+          "materialized view",
+          "c",
+          "composite type");
 
   private static final long UTF8 = 6;
 

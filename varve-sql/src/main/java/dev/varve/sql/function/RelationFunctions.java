@@ -9,7 +9,6 @@ import dev.varve.sql.catalog.PgRelation;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.ObjectId;
 import dev.varve.sql.type.TextCase;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -57,20 +56,9 @@ final class RelationFunctions {
     table.add("pg_stat_get_numscans(bigint) bigint", _ -> null);
     // Relations share their files.
     table.add("pg_relation_filepath(regclass) text", _ -> null);
-    // No relation is a partition or has any, and none has extended statistics or a publication.
-    table.add(
-        "pg_partition_ancestors(regclass) regclass",
-        TableFunction.values("relid regclass", _ -> Collections.emptyIterator()));
-    table.add(
-        "pg_partition_tree(regclass) regclass",
-        TableFunction.rows(
-            "relid regclass, parentrelid regclass, isleaf boolean, level integer",
-            _ -> Collections.emptyIterator()));
-    table.add("pg_partition_root(regclass) regclass", _ -> null);
-    table.add(
-        "pg_get_partkeydef pg_get_partition_constraintdef pg_get_statisticsobjdef"
-            + " pg_get_statisticsobjdef_columns(bigint) text",
-        _ -> null);
+    PartitionFunctions.addTo(table);
+    // No relation has extended statistics.
+    table.add("pg_get_statisticsobjdef pg_get_statisticsobjdef_columns(bigint) text", _ -> null);
     table.add("pg_relation_is_publishable(regclass) boolean", a -> find(a) == null ? null : false);
   }
 
@@ -78,7 +66,7 @@ final class RelationFunctions {
     return a.get(0) instanceof ObjectId id ? id.oid() : a.integer(0);
   }
 
-  private static @Nullable PgRelation find(Arguments a) {
+  static @Nullable PgRelation find(Arguments a) {
     return PgRelation.find(a.context().schema(), oid(a));
   }
 

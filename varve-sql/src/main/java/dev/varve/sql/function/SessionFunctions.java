@@ -7,6 +7,7 @@ import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.txn.AdvisoryLocks;
+import dev.varve.sql.type.PgHash;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.List;
@@ -23,7 +24,7 @@ final class SessionFunctions {
     table.add("current_setting(text, boolean?) text", SessionFunctions::read, STABLE);
     table.add(
         "set_config(text, text, boolean) text", SessionFunctions::set, VOLATILE, ACCEPTS_NULL);
-    table.add("hashtext(text) integer", a -> (long) TextHash.of(a.text(0)));
+    table.add("hashtext(text) integer", a -> (long) PgHash.ofText(a.text(0)));
     for (String key : List.of("(bigint)", "(integer, integer)")) {
       addAdvisoryLocks(table, key, false);
       addAdvisoryLocks(table, "_shared" + key, true);

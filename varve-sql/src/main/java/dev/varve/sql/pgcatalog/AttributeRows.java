@@ -50,6 +50,9 @@ final class AttributeRows {
       int number = index ? i + 1 : Oids.attnum(definition, i);
       dropped(rows, relation.oid(), last + 1, number - 1);
       add(rows, relation.oid(), number, columns.get(i));
+      if (!index && definition instanceof Table table && table.bound() != null) {
+        rows.added.getLast().set("attislocal", false).set("attinhcount", 1);
+      }
       Acl acl = index ? Acl.EMPTY : relation.entry().grants().of(columns.get(i));
       if (!acl.items().isEmpty()) {
         rows.added.getLast().set("attacl", PgRoles.texts(relation.entry().grants(), acl));

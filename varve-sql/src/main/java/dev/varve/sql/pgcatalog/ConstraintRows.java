@@ -49,6 +49,7 @@ final class ConstraintRows {
     if (!columns.isEmpty()) {
       row.set("conkey", AttributeRows.numbers(entry.definition(), columns));
     }
+    PartitionRows.describe(rows, row, constraint);
     switch (constraint.source()) {
       case Index index -> row.set("conindid", Oids.of(index));
       case Check check ->

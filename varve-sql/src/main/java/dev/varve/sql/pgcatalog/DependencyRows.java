@@ -139,6 +139,12 @@ final class DependencyRows {
     }
     PgConstraint.of(entry).forEach(this::constraint);
     if (definition instanceof Table table) {
+      if (table.bound() != null) {
+        add(self, new Address("pg_class", Oids.of(table.bound().parent())), AUTOMATIC);
+      }
+      if (table.partitionKey() != null) {
+        table.partitionKey().expressions().forEach(sql -> onNamesIn(self, sql));
+      }
       defaults(table);
       table.indexes().forEach(index -> index(table, index));
     }

@@ -54,7 +54,7 @@ final class IndexRows {
         index.origin() == Index.Origin.PRIMARY_KEY,
         index.isExclusion(),
         !index.deferral().deferrable(),
-        index.ready(),
+        index.ready() && rows.schema().catalog().partitions().isComplete(table, index),
         AttributeRows.numbers(table, columns),
         collations,
         classes,

@@ -35,7 +35,13 @@ final class RelationRows {
     catalog.perEntry("pg_namespace", RelationRows::schema);
     catalog.fixed("pg_class", rows -> SystemTable.all().forEach(t -> systemTable(rows, t)));
     catalog.perEntry(
-        "pg_class", (rows, entry) -> PgRelation.of(entry).forEach(r -> relation(rows, r)));
+        "pg_class",
+        (rows, entry) -> {
+          for (PgRelation relation : PgRelation.of(entry)) {
+            relation(rows, relation);
+            PartitionRows.describe(rows, rows.added.getLast(), relation);
+          }
+        });
     catalog.perEntry("pg_sequence", RelationRows::sequence);
   }
 

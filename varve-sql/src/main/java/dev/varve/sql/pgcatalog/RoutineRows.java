@@ -195,6 +195,7 @@ final class RoutineRows {
     Definition relation = rows.schema().entry(trigger.relation()).definition();
     List<Integer> slots = relation.columns().stream().map(Column::slot).toList();
     Deferral deferral = trigger.constraint();
+    Trigger origin = rows.schema().catalog().origin(trigger);
     rows.add(
             "oid tgrelid tgname tgfoid tgtype tgenabled tgoldtable tgnewtable",
             Oids.of(entry),
@@ -205,6 +206,7 @@ final class RoutineRows {
             trigger.firing().name().substring(0, 1),
             trigger.oldTable(),
             trigger.newTable())
+        .set("tgparentid", origin == null ? 0 : Oids.of(origin.id()))
         .set("tgconstrrelid", trigger.referenced() == 0 ? 0 : Oids.of(trigger.referenced()))
         .set("tgdeferrable", deferral != null && deferral.deferrable())
         .set("tginitdeferred", deferral == Deferral.DEFERRED)

@@ -39,6 +39,7 @@ public final class SystemCatalog implements SystemRows {
     AttributeRows.addTo(this);
     ConstraintRows.addTo(this);
     IndexRows.addTo(this);
+    PartitionRows.addTo(this);
     TypeRows.addTo(this);
     CollationRows.addTo(this);
     TextSearchRows.addTo(this);

@@ -27,8 +27,13 @@ public record CurrentRow(String cursor, Table table) {
   /// that it reads without a join or grouping.
   public static List<Rel.Scan> sources(Rel plan) {
     return switch (plan) {
-      case Rel.Scan scan -> scan.table().isVirtual() ? List.of() : List.of(scan);
-      case Rel.Lock lock -> lock.targets().stream().map(Rel.LockTarget::scan).toList();
+      case Rel.Scan scan ->
+          scan.table().isVirtual() || scan.table().isPartitioned() ? List.of() : List.of(scan);
+      case Rel.Lock lock ->
+          lock.targets().stream()
+              .map(Rel.LockTarget::scan)
+              .filter(scan -> !scan.table().isPartitioned())
+              .toList();
       case Rel.Filter _, Rel.Compute _, Rel.Sort _, Rel.Limit _, Rel.Barrier _ ->
           sources(((Rel.Unary) plan).input());
       default -> List.of();

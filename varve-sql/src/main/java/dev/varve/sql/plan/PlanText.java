@@ -129,7 +129,9 @@ public final class PlanText {
               + r.type()
               + on(r.leftKeys(), r.rightKeys(), r.conditions());
       case Rel.LoopJoin r -> "Nested Loop Join " + r.type();
-      case Rel.Union r -> r.order().isEmpty() ? "Append" : "Merge Append";
+      case Rel.Union r ->
+          (r.order().isEmpty() ? "Append" : "Merge Append")
+              + (r.pruning() == null ? "" : " pruned by " + list(r.pruning().operands(), ", "));
       case Rel.GapFill r -> "Gap Fill on " + r.bucket();
       case Rel.Recursive r -> "Recursive Union " + r.iteration();
     };

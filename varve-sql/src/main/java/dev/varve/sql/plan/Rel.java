@@ -231,7 +231,16 @@ public sealed interface Rel {
   record Branch(Rel plan, List<Var> columns) {}
 
   /// Concatenates its branches, or merges them if each is sorted in `order`.
-  record Union(List<Branch> branches, List<Var> columns, List<SortKey> order) implements Rel {
+  ///
+  /// @param pruning set if the branches are partitions, of which a run may skip some
+  record Union(
+      List<Branch> branches, List<Var> columns, List<SortKey> order, @Nullable Pruning pruning)
+      implements Rel {
+    /// Creates a union that reads all branches.
+    public Union(List<Branch> branches, List<Var> columns, List<SortKey> order) {
+      this(branches, columns, order, null);
+    }
+
     /// Creates a concatenation.
     public Union(List<Branch> branches, List<Var> columns) {
       this(branches, columns, List.of());

@@ -60,6 +60,7 @@ public final class Rels {
       case Rel.Filter r -> r.conditions();
       case Rel.Barrier r -> r.gate();
       case Rel.Lock r -> r.keys();
+      case Rel.Union r when r.pruning() != null -> r.pruning().operands();
       case Rel.FileScan r -> r.operands();
       case Rel.CopyScan r -> r.conditions();
       case Rel.Gather r -> concat(r.operands(), r.route().expressions());

@@ -47,7 +47,7 @@ record Controls(Session session) {
            ELSE 'BASE TABLE' END AS type,
            pg_catalog._pg_table_engine(c.oid) AS engine
        FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace
-       WHERE relkind IN ('r', 'v') AND c.oid >= 16384) relations\
+       WHERE relkind IN ('r', 'p', 'v') AND c.oid >= 16384) relations\
       """;
 
   SqlResult execute(Statement.Control control) {

@@ -88,7 +88,8 @@ final class TableLocking {
               .formatted(Names.quote(user), Names.quote(entry.name())));
     }
     if (entry.definition() instanceof Table table) {
-      return transaction.locks().lock(table, mode, !statement.nowait());
+      return session.schema().catalog().partitions().tree(table).stream()
+          .allMatch(each -> transaction.locks().lock(each, mode, !statement.nowait()));
     }
     String reader =
         entry.definition() instanceof View view && view.securityInvoker()

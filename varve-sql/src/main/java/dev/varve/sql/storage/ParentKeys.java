@@ -1,7 +1,10 @@
 package dev.varve.sql.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Partitions;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
@@ -9,6 +12,7 @@ import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.geometry.GeometryType;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the key of the parent that a row refers to through a foreign key.
@@ -65,9 +69,48 @@ public final class ParentKeys {
   /// Returns whether a row violates a foreign key in the statement's snapshot.
   public static boolean isOrphan(
       StatementContext context, Table child, ForeignKey key, @Nullable Object[] row) {
-    Space space = context.schema().table(key.parentId()).index(key.parentIndexId()).space();
-    return Keys.hasNull(row, key.columns())
-        ? mixesNulls(key, row)
-        : context.read(space, parentKey(context.schema(), child, key, row)) == null;
+    if (Keys.hasNull(row, key.columns())) {
+      return mixesNulls(key, row);
+    }
+    ForeignKey routed = routed(context.schema(), child, key, row);
+    Space space = context.schema().table(routed.parentId()).index(routed.parentIndexId()).space();
+    return context.read(space, parentKey(context.schema(), child, routed, row)) == null;
+  }
+
+  /// Returns a foreign key that refers to the partition which would hold a row's parent. Without
+  /// such a partition it returns the key itself, whose table has no rows.
+  public static ForeignKey routed(
+      Schema schema, Table child, ForeignKey key, @Nullable Object[] row) {
+    Table parent = schema.table(key.parentId());
+    if (!parent.isPartitioned()) {
+      return key;
+    }
+    Partitions partitions = schema.catalog().partitions();
+    // A unique index has all columns of the partition keys.
+    List<String> names = parent.columnNames(parent.index(key.parentIndexId()).columns());
+    Object[] values = asParent(child, key, parent, row);
+    Table found = parent;
+    while (found != null && found.partitionKey() != null) {
+      Table level = found;
+      found =
+          partitions
+              .map(level)
+              .find(
+                  found.partitionKey().parts().stream()
+                      .map(
+                          part -> {
+                            Object value =
+                                values[
+                                    names.indexOf(
+                                        level.columns().get(part.position(level)).name())];
+                            return part.type().isInteger()
+                                ? value
+                                : Casts.convert(value, part.type().base().unconstrained());
+                          })
+                      .toArray());
+    }
+    return found == null
+        ? key
+        : key.withParent(found, requireNonNull(partitions.member(found, key.parentIndexId())));
   }
 }

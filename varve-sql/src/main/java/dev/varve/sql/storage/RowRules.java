@@ -58,6 +58,9 @@ public final class RowRules {
   /// The unique indexes that are not deferrable.
   public final IndexKeys[] immediateKeys;
 
+  /// Null unless the table is partitioned or a partition.
+  public final @Nullable PartitionKeys partitionKeys;
+
   private final Table table;
   private final Column[] columns;
 
@@ -76,6 +79,10 @@ public final class RowRules {
   private RowRules(Table table, Schema schema, Compiler compiler, boolean onDataShard) {
     this.table = table;
     columns = table.columns().toArray(Column[]::new);
+    partitionKeys =
+        table.isPartitioned() || table.bound() != null
+            ? new PartitionKeys(table, schema.catalog().partitions(), compiler)
+            : null;
     defaults = new Expression[columns.length];
     for (int i = 0; i < columns.length; i++) {
       String sql =
@@ -193,6 +200,9 @@ public final class RowRules {
             ? violations.existingRow(checks[i])
             : violations.check(checks[i], row);
       }
+    }
+    if (partitionKeys != null && purpose != Purpose.REWRITE) {
+      partitionKeys.require(context, row);
     }
   }
 

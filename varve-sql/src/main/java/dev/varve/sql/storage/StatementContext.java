@@ -610,6 +610,9 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     if (table.isVirtual()) {
       return systemRows().estimate(schema, SystemTable.of(table));
     }
+    if (table.isPartitioned()) {
+      return schema.catalog().partitions().of(table).stream().mapToLong(this::rowCount).sum();
+    }
     WriteSet own = transaction.findWrites(table.space());
     SpaceState state = own != null ? SpaceState.of(own) : transaction.store.find(table.space());
     return state == null ? 100 : state.rows + (own == null ? 0 : own.rowDelta);

@@ -2,11 +2,14 @@ package dev.varve.sql.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.PartitionKey;
+import dev.varve.sql.catalog.PartitionSql;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.RowSecurity;
@@ -66,6 +69,39 @@ public record Violations(StatementContext context, Table table) {
         .withConstraint(check.name());
   }
 
+  SqlException outsideBound(@Nullable Object[] row) {
+    String message = "new row for relation %s violates partition constraint";
+    return withRow(error(SqlState.CHECK_VIOLATION, message, table.name()), row);
+  }
+
+  /// Returns the error for a stored row that a new bound would put into another partition.
+  public SqlException existingOutsideBound(boolean ofDefault) {
+    return error(
+        SqlState.CHECK_VIOLATION,
+        ofDefault
+            ? "updated partition constraint for default partition %s would be violated by some row"
+            : "partition constraint of relation %s is violated by some row",
+        table.name());
+  }
+
+  /// Returns the error for the values of a partition key that no partition takes.
+  public SqlException noPartition(@Nullable Object[] values) {
+    List<PartitionKey.Part> parts = requireNonNull(table.partitionKey()).parts();
+    SqlException error =
+        error(SqlState.CHECK_VIOLATION, "no partition of relation %s found for row", table.name());
+    return !mayRead(table, parts.stream().map(part -> part.position(table)).toList())
+        ? error
+        : error.withDetail(
+            "Partition key of the failing row contains (%s) = %s."
+                .formatted(
+                    String.join(
+                        ", ", new PartitionSql(context.deparser(true), context).parts(table)),
+                    list(
+                        parts.stream().map(PartitionKey.Part::type).toList(),
+                        values,
+                        VALUE_LENGTH_MAX)));
+  }
+
   /// @param existing whether the rows were there before the index
   SqlException duplicate(Index index, @Nullable Object[] values, boolean existing) {
     SqlException error =
@@ -115,7 +151,13 @@ public record Violations(StatementContext context, Table table) {
   }
 
   public SqlException noParent(ForeignKey key, @Nullable Object[] row) {
-    String parent = Names.quote(context.schema().table(key.parentId()).name());
+    // The given key may refer to a partition of the declared parent.
+    ForeignKey declared =
+        table.foreignKeys().stream()
+            .filter(own -> own.name().equals(key.name()))
+            .findAny()
+            .orElse(key);
+    String parent = Names.quote(context.schema().table(declared.parentId()).name());
     return error(
             SqlState.FOREIGN_KEY_VIOLATION,
             "insert or update on table %s violates foreign key constraint %s",
@@ -202,8 +244,10 @@ public record Violations(StatementContext context, Table table) {
   }
 
   private boolean hidesRows(Table owner) {
-    Entry entry = context.schema().catalog().find(owner.id());
-    return entry != null && new RowSecurity(context.rights()).restricts(entry);
+    Catalog catalog = context.schema().catalog();
+    return catalog.partitions().lineage(owner).stream()
+        .map(each -> catalog.find(each.id()))
+        .anyMatch(entry -> entry != null && new RowSecurity(context.rights()).restricts(entry));
   }
 
   /// A negative position, as that of an index's expression, needs the whole table.

@@ -11,11 +11,13 @@ final class AlterTableParser {
   private final Tokens in;
   private final ExprParser exprs;
   private final TableParser tables;
+  private final PartitionParser partitions;
 
   AlterTableParser(Tokens in, QueryParser queries) {
     this.in = in;
     exprs = queries.exprs;
     tables = new TableParser(in, queries);
+    partitions = new PartitionParser(in, queries);
   }
 
   Ddl.Change indexChange() {
@@ -30,8 +32,8 @@ final class AlterTableParser {
       in.optionValue();
       return new Ddl.IndexStatistics(part);
     }
-    if (in.at("attach")) {
-      throw in.unsupported("table partitioning");
+    if (in.accept("attach", "partition")) {
+      return new Ddl.Attach(in.tableName(), null);
     }
     if (!in.acceptAny("set", "reset")) {
       throw in.expected("RENAME, SET or RESET");
@@ -70,7 +72,7 @@ final class AlterTableParser {
     if (in.accept("validate", "constraint")) {
       return new Ddl.ValidateConstraint(in.name());
     }
-    return setting();
+    return in.at("attach") || in.at("detach") ? partitions.change() : setting();
   }
 
   private Ddl.Change rename() {

@@ -223,7 +223,7 @@ record CatalogParser(Tokens in, QueryParser queries) {
       return new Ddl.OfCatalog(new UserTypeParser(in, queries.exprs).alter(kind, name));
     }
     return kind == ObjectKind.VIEW && !common
-        ? new Ddl.Alter(kind, name, ifExists, in.list(new ViewParser(in, queries)::change))
+        ? new Ddl.Alter(kind, name, ifExists, only, in.list(new ViewParser(in, queries)::change))
         : new Ddl.OfCatalog(action(kind, name, ifExists));
   }
 

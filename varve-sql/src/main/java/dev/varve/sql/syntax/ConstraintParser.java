@@ -127,7 +127,8 @@ final class ConstraintParser {
             options,
             included,
             false,
-            predicate),
+            predicate,
+            false),
         operators,
         checking("EXCLUDE", true, false, false));
   }

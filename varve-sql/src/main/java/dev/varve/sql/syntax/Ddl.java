@@ -18,8 +18,40 @@ public sealed interface Ddl extends Statement {
       List<ColumnSpec> columns,
       List<Constraint> constraints,
       List<Like> likes,
-      Map<String, String> options)
+      Map<String, String> options,
+      @Nullable PartitionOf partitionOf,
+      @Nullable PartitionBy partitionBy)
       implements Ddl {}
+
+  /// The ways to divide a table.
+  enum Strategy {
+    RANGE,
+    LIST,
+    HASH
+  }
+
+  /// `PARTITION BY`.
+  record PartitionBy(Strategy strategy, List<IndexColumn> parts) {}
+
+  /// `PARTITION OF`. The statement's columns then only add clauses to those of the parent.
+  record PartitionOf(Name parent, Bound bound) {}
+
+  /// `FOR VALUES`, or `DEFAULT` without a strategy.
+  ///
+  /// @param values those after `IN` or `FROM`
+  record Bound(
+      @Nullable Strategy strategy,
+      List<Source> values,
+      List<Source> to,
+      int modulus,
+      int remainder,
+      int position) {}
+
+  /// `ATTACH PARTITION`, which has no bound for an index.
+  record Attach(Name partition, @Nullable Bound bound) implements Change {}
+
+  /// `DETACH PARTITION`.
+  record Detach(Name partition) implements Change {}
 
   /// `LIKE source`, which follows `columnsBefore` of the declared columns. `included` holds the
   /// lower-case words after `INCLUDING`.
@@ -124,7 +156,8 @@ public sealed interface Ddl extends Statement {
       Map<String, String> options,
       List<Name> included,
       boolean nullsNotDistinct,
-      @Nullable Source predicate)
+      @Nullable Source predicate,
+      boolean only)
       implements Ddl {}
 
   /// A part of an index's key: a column, or an expression and the word that stands for it.
@@ -192,7 +225,10 @@ public sealed interface Ddl extends Statement {
       implements Ddl {}
 
   /// `TRUNCATE`.
-  record Truncate(List<Name> tables, boolean restartIdentity, boolean cascade) implements Ddl {}
+  ///
+  /// @param only the tables that have `ONLY`
+  record Truncate(List<Name> tables, List<Name> only, boolean restartIdentity, boolean cascade)
+      implements Ddl {}
 
   /// `ANALYZE` or `VACUUM`, with the listed columns of each table. No table stands for all.
   ///
@@ -200,7 +236,8 @@ public sealed interface Ddl extends Statement {
   record Analyze(String tag, Map<Name, List<Name>> tables, boolean samples) implements Ddl {}
 
   /// `ALTER`. An index or a view takes only [RenameTo], [SetOptions] and [Hint].
-  record Alter(ObjectKind kind, Name name, boolean ifExists, List<Change> changes) implements Ddl {}
+  record Alter(ObjectKind kind, Name name, boolean ifExists, boolean only, List<Change> changes)
+      implements Ddl {}
 
   /// One action of `ALTER`.
   sealed interface Change {}

@@ -29,6 +29,7 @@ final class DdlParser {
     if (in.accept("alter")) {
       Ddl.ObjectKind kind = new CatalogParser(in, queries).kind();
       boolean ifExists = in.accept("if", "exists");
+      boolean only = tables.only();
       Name name = tables.relation();
       if (kind == Ddl.ObjectKind.SEQUENCE && !in.at("rename")) {
         return new Ddl.AlterSequence(name, ifExists, new SequenceParser(in, queries.exprs).all());
@@ -39,6 +40,7 @@ final class DdlParser {
           kind,
           name,
           ifExists,
+          only,
           kind == Ddl.ObjectKind.INDEX
               ? List.of(changes.indexChange())
               : in.list(viewOptions ? new ViewParser(in, queries)::change : changes::change));
@@ -61,6 +63,7 @@ final class DdlParser {
     }
     Map<Name, List<Name>> targets = new LinkedHashMap<>();
     for (boolean more = in.atName(); more; more = in.accept(",")) {
+      var _ = tables.only();
       targets.put(tables.relation(), in.optionalNames());
     }
     return new Ddl.Analyze(tag, targets, samples);

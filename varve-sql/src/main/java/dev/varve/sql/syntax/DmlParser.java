@@ -35,8 +35,9 @@ record DmlParser(Tokens in, QueryParser queries) {
   }
 
   private Query.Named target() {
+    boolean only = queries.only();
     Name table = queries.relationName();
-    return new Query.Named(table, queries.alias(table), List.of());
+    return new Query.Named(table, queries.alias(table), List.of(), only);
   }
 
   private Statement.Dml insert(List<Query.CommonTable> with) {

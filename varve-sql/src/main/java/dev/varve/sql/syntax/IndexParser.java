@@ -35,6 +35,7 @@ final class IndexParser {
     boolean ifNotExists = tables.ifNotExists();
     Name name = in.at("on") ? null : in.name();
     in.expect("on");
+    boolean only = tables.only();
     Name table = tables.relation();
     String kind = in.accept("using") ? in.label().text() : declaredKind;
     List<Ddl.IndexColumn> columns = in.parenthesized(this::part);
@@ -53,7 +54,8 @@ final class IndexParser {
         options,
         included,
         nullsNotDistinct,
-        in.accept("where") ? in.source(exprs::expression) : null);
+        in.accept("where") ? in.source(exprs::expression) : null,
+        only);
   }
 
   /// Parses what follows `REINDEX`.

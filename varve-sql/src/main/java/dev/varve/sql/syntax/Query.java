@@ -84,7 +84,14 @@ public record Query(
   public sealed interface From {}
 
   /// A table, view or common table expression. The alias defaults to the name.
-  public record Named(Name name, Name alias, List<Name> columns) implements From {}
+  ///
+  /// @param only whether `ONLY` leaves out the table's partitions
+  public record Named(Name name, Name alias, List<Name> columns, boolean only) implements From {
+    /// Creates an entry without `ONLY`.
+    public Named(Name name, Name alias, List<Name> columns) {
+      this(name, alias, columns, false);
+    }
+  }
 
   /// A subquery in `FROM`.
   public record Derived(Query query, Name alias, List<Name> columns, boolean lateral)

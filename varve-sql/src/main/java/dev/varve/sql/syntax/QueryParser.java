@@ -222,10 +222,11 @@ final class QueryParser {
       return new Query.ValueRows(in.longList(List.of(), SHORT_VALUES, this, QueryParser::row), at);
     }
     if (in.accept("table")) {
+      boolean only = only();
       Name table = relationName();
       return new Query.Select(
           List.of(new Query.Item(new Expr.Star(null, at), null)),
-          new Query.Named(table, table, List.of()));
+          new Query.Named(table, table, List.of(), only));
     }
     in.expect("select");
     List<Expr> distinctOn =
@@ -416,20 +417,24 @@ final class QueryParser {
     if (FunctionsParser.isNext(in)) {
       return new FunctionsParser(in, this).functions();
     }
+    boolean only = only();
     Name name = relationName();
-    Query.Named table = new Query.Named(name, alias(name), in.optionalNames());
+    Query.Named table = new Query.Named(name, alias(name), in.optionalNames(), only);
     return in.accept("tablesample") ? sample(table) : table;
   }
 
-  /// Reads a table's name. No table has descendants, so `ONLY` and `*` change nothing.
-  Name relationName() {
+  /// Accepts `ONLY`, unless it is the name of a table.
+  boolean only() {
     Token following = in.peek(1);
-    if (following.kind() == Token.Kind.QUOTED_NAME
-        || (following.kind() == Token.Kind.WORD
-            && !Tokens.RESERVED.contains(following.text())
-            && !following.is("set"))) {
-      in.accept("only");
-    }
+    return (following.kind() == Token.Kind.QUOTED_NAME
+            || (following.kind() == Token.Kind.WORD
+                && !Tokens.RESERVED.contains(following.text())
+                && !following.is("set")))
+        && in.accept("only");
+  }
+
+  /// Reads a table's name, and the `*` that says what holds without `ONLY`.
+  Name relationName() {
     Name name = in.tableName();
     in.accept("*");
     return name;

@@ -27,6 +27,7 @@ record QueryTableParser(Tokens in, QueryParser queries) {
   /// parenthesis whose second token is neither a comma nor its end.
   boolean atTableAs(int afterName) {
     return !in.peek(afterName).is("of")
+        && !in.peek(afterName).is("partition")
         && (!in.peek(afterName).is("(")
             || (!in.peek(afterName + 1).is(")")
                 && (in.peek(afterName + 2).is(",") || in.peek(afterName + 2).is(")"))));

@@ -28,11 +28,13 @@ final class TableParser {
   final ConstraintParser constraints;
   private final Tokens in;
 
+  private final QueryParser queries;
   private final ExprParser exprs;
 
   TableParser(Tokens in, QueryParser queries) {
     this.in = in;
 
+    this.queries = queries;
     exprs = queries.exprs;
     constraints = new ConstraintParser(in, exprs, this);
   }
@@ -45,14 +47,16 @@ final class TableParser {
     return !in.accept("restrict") && in.accept("cascade");
   }
 
-  /// Reads a table's name. `ONLY` and `*` change nothing, because no table has descendants.
-  Name relation() {
+  /// Accepts `ONLY`, unless it is the name of a table.
+  boolean only() {
     Token next = in.peek(1);
-    if (in.at("only")
-        && (next.kind() == Token.Kind.WORD || next.kind() == Token.Kind.QUOTED_NAME)
-        && Stream.of("add", "drop", "alter", "rename", "set", "using").noneMatch(next::is)) {
-      in.next();
-    }
+    return (next.kind() == Token.Kind.WORD || next.kind() == Token.Kind.QUOTED_NAME)
+        && Stream.of("add", "drop", "alter", "rename", "set", "using").noneMatch(next::is)
+        && in.accept("only");
+  }
+
+  /// Reads a table's name, and the `*` that says what holds without `ONLY`.
+  Name relation() {
     Name name = in.tableName();
     in.accept("*");
     return name;
@@ -61,9 +65,17 @@ final class TableParser {
   /// Parses what follows `TRUNCATE`.
   Ddl truncate() {
     in.accept("table");
-    List<Name> tables = in.list(this::relation);
+    List<Name> tables = new ArrayList<>();
+    List<Name> alone = new ArrayList<>();
+    do {
+      boolean only = only();
+      tables.add(relation());
+      if (only) {
+        alone.add(tables.getLast());
+      }
+    } while (in.accept(","));
     boolean restart = !in.accept("continue", "identity") && in.accept("restart", "identity");
-    return new Ddl.Truncate(tables, restart, cascade());
+    return new Ddl.Truncate(tables, alone, restart, cascade());
   }
 
   /// Parses what follows `CREATE TABLE`.
@@ -76,20 +88,33 @@ final class TableParser {
     if (in.at("of")) {
       throw in.unsupported("a typed table");
     }
-    in.expect("(");
-    if (!in.accept(")")) {
+    PartitionParser partitions = new PartitionParser(in, queries);
+    Name parent = in.accept("partition", "of") ? in.tableName() : null;
+    if (parent == null) {
+      in.expect("(");
+    }
+    if (parent == null ? !in.accept(")") : in.accept("(")) {
       do {
-        if (in.accept("like")) {
+        if (parent == null && in.accept("like")) {
           likes.add(like(columns.size()));
         } else if (constraints.atTableConstraint()) {
           keys.add(constraints.tableConstraint());
         } else {
-          columns.add(column(keys));
+          columns.add(parent == null ? column(keys) : columnOfPartition(keys));
         }
       } while (in.accept(","));
       in.expect(")");
     }
-    return new Ddl.CreateTable(name, ifNotExists, columns, keys, likes, options());
+    Ddl.PartitionOf of = parent == null ? null : new Ddl.PartitionOf(parent, partitions.bound());
+    Ddl.PartitionBy by = partitions.key();
+    return new Ddl.CreateTable(name, ifNotExists, columns, keys, likes, options(), of, by);
+  }
+
+  /// Reads a column whose type is that of the parent's.
+  private Ddl.ColumnSpec columnOfPartition(List<Ddl.Constraint> keys) {
+    Name name = in.name();
+    var _ = in.accept("with", "options");
+    return clauses(name, new TypeName("text", List.of(), name.position()), null, keys);
   }
 
   private Ddl.Like like(int columnsBefore) {
@@ -116,8 +141,7 @@ final class TableParser {
     while (true) {
       if (in.at("inherits") || in.at("inherit") || in.accept("no", "inherit")) {
         throw in.unsupported("table inheritance");
-      } else if (in.at("partition") || in.at("attach") || in.at("detach")) {
-        throw in.unsupported("table partitioning");
+
       } else if (in.accept("with")) {
         options.putAll(optionList());
       } else if (in.at("engine") || in.at("auto_increment")) {
@@ -229,6 +253,13 @@ final class TableParser {
     if (type.name().equals("varchar_ignorecase") && type.schema() == null && !type.array()) {
       type = caseless(name, type, keys);
     }
+    return clauses(name, type, generator, keys);
+  }
+
+  private Ddl.ColumnSpec clauses(
+      Name name, TypeName declared, Ddl.@Nullable Generator implied, List<Ddl.Constraint> keys) {
+    TypeName type = declared;
+    Ddl.Generator generator = implied;
     Ddl.Source defaultValue = null;
     while (true) {
       Name constraint = in.accept("constraint") ? in.name() : null;

@@ -38,6 +38,8 @@ public enum Shortcut {
   DEFERRED_COLUMNS,
   /// `count`, `min`, `max` and a top-k sort read the headers of segments.
   SEGMENT_HEADERS,
+  /// A scan skips the partitions that its conditions exclude.
+  PARTITION_PRUNING,
   /// A lookup by key, or an insert of one row, runs without operators.
   DIRECT_EXECUTION,
   /// An expression of a routine runs without a query.

@@ -6,11 +6,13 @@ import dev.varve.sql.type.SqlType;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Merges sorted inputs. Equal rows come in the order of their inputs.
 final class MergeAppend extends Operator {
-  private final List<Operator> inputs;
+  private final Supplier<List<Operator>> chosen;
+  private List<Operator> inputs = List.of();
   private final Batch out;
   private final PriorityQueue<Head> heads;
   private int wanted;
@@ -27,9 +29,9 @@ final class MergeAppend extends Operator {
     }
   }
 
-  MergeAppend(List<SqlType> types, List<Operator> inputs, RowOrder order) {
+  MergeAppend(List<SqlType> types, Supplier<List<Operator>> chosen, RowOrder order) {
     super(types);
-    this.inputs = inputs;
+    this.chosen = chosen;
     out = new Batch(types);
     Comparator<Head> byRow = (a, b) -> order.compare(a.batch, a.row, b.batch, b.row);
     heads = new PriorityQueue<>(byRow.thenComparingInt(head -> head.input));
@@ -38,6 +40,7 @@ final class MergeAppend extends Operator {
   @Override
   public void open(long expectedRows) {
     heads.clear();
+    inputs = chosen.get();
     wanted = firstBatch(expectedRows);
     for (int i = 0; i < inputs.size(); i++) {
       inputs.get(i).open(expectedRows);

@@ -14,6 +14,7 @@ import dev.varve.sql.plan.CommonTable;
 import dev.varve.sql.plan.Effect;
 import dev.varve.sql.plan.LazyRows;
 import dev.varve.sql.plan.Op;
+import dev.varve.sql.plan.Pruning;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
@@ -38,6 +39,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -159,6 +161,9 @@ public final class OperatorBuilder {
 
   /// Returns an operator that yields at least those of the needed columns that the plan has.
   public Node build(Rel rel, Set<Var> needed) {
+    if (rel instanceof Rel.Scan scan && scan.table().isPartitioned()) {
+      throw new IllegalArgumentException("partitions not planned");
+    }
     return measured(
         rel,
         switch (rel) {
@@ -581,11 +586,22 @@ public final class OperatorBuilder {
                   .mapToObj(branch.columns()::get)
                   .toList()));
     }
+    Supplier<List<Operator>> chosen = chosen(union.pruning(), inputs);
     return new Node(
         union.order().isEmpty()
-            ? new Sources.Append(types(layout), inputs)
-            : new MergeAppend(types(layout), inputs, RowOrder.of(union.order(), layout)),
+            ? new Sources.Append(types(layout), chosen)
+            : new MergeAppend(types(layout), chosen, RowOrder.of(union.order(), layout)),
         layout);
+  }
+
+  /// An operand that fails excludes no partition, whose own filter then reports the error.
+  private Supplier<List<Operator>> chosen(@Nullable Pruning pruning, List<Operator> inputs) {
+    if (pruning == null) {
+      return () -> inputs;
+    }
+    Evaluator[] operands = constants(pruning.operands());
+    Arrays.setAll(operands, i -> operands[i].orNull());
+    return () -> pruning.select(Evaluator.values(operands), inputs);
   }
 
   private StoredTable stored(CommonTable table) {

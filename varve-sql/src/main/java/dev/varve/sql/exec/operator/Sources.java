@@ -8,6 +8,7 @@ import dev.varve.sql.type.SqlType;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Operators that generate rows or pass on those of others.
@@ -74,22 +75,34 @@ final class Sources {
 
   /// `UNION ALL`.
   static final class Append extends Operator {
-    private final List<Operator> inputs;
+    private final Supplier<List<Operator>> chosen;
+    private List<Operator> inputs = List.of();
     private int current;
 
-    Append(List<SqlType> types, List<Operator> inputs) {
+    Append(List<SqlType> types, Supplier<List<Operator>> chosen) {
       super(types);
-      this.inputs = inputs;
+      this.chosen = chosen;
     }
 
     @Override
     public void open(long expectedRows) {
       current = 0;
-      inputs.getFirst().open(expectedRows);
+      inputs = chosen.get();
+      if (!inputs.isEmpty()) {
+        inputs.getFirst().open(expectedRows);
+      }
+    }
+
+    @Override
+    @Nullable Division divide() {
+      return inputs.size() == 1 ? inputs.getFirst().divide() : null;
     }
 
     @Override
     public @Nullable Batch next() {
+      if (inputs.isEmpty()) {
+        return null;
+      }
       Batch batch;
       while ((batch = inputs.get(current).next()) == null && current + 1 < inputs.size()) {
         inputs.get(current++).close();
@@ -100,7 +113,9 @@ final class Sources {
 
     @Override
     public void close() {
-      inputs.get(current).close();
+      if (current < inputs.size()) {
+        inputs.get(current).close();
+      }
     }
   }
 }

@@ -51,6 +51,17 @@ final class Arbiters {
               "ON CONFLICT DO UPDATE does not support exclusion constraints")
           .at(clause.position());
     }
+    if (table.isPartitioned() && clause.constraint() == null && clause.key().isEmpty()) {
+      // Each partition then uses all unique indexes that it has.
+      return List.of();
+    }
+    if (!found.stream()
+        .allMatch(index -> binder.schema().catalog().partitions().isComplete(table, index))) {
+      throw new SqlException(
+              SqlState.INVALID_COLUMN_REFERENCE,
+              "ON CONFLICT cannot use an index that a partition lacks")
+          .at(clause.position());
+    }
     return found;
   }
 

@@ -297,6 +297,11 @@ public final class Binder {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED, "a statement can have only one WHERE CURRENT OF");
     }
+    if (target.table().isPartitioned()) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "WHERE CURRENT OF cannot be used with a partitioned table");
+    }
     currentRow = new CurrentRow(cursor, target.table());
     return currentRow.conditions(target, parameterTypes.size());
   }

@@ -5,6 +5,7 @@ import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.bind.Scope.Field;
@@ -83,7 +84,11 @@ final class FromBinder {
     return scan != null
             && !scan.table().isVirtual()
             && binder.expanded.stream().noneMatch(view -> view.getValue() == source.plan)
-        ? new Source(source.plan, source.fields.stream().map(field -> field.of(scan)).toList())
+        ? new Source(
+            table.only() && scan.table().isPartitioned()
+                ? new Rel.Filter(source.plan, List.of(Scalars.FALSE))
+                : source.plan,
+            source.fields.stream().map(field -> field.of(scan)).toList())
         : source;
   }
 

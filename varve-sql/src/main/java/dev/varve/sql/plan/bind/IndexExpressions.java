@@ -33,7 +33,8 @@ public record IndexExpressions(List<Scalar> key, Scalar predicate) {
         key, predicate == null ? Scalars.TRUE : bind(predicate, scan, schema, functions));
   }
 
-  private static Scalar bind(String sql, Rel.Scan scan, Schema schema, FunctionRegistry functions) {
+  /// Binds one stored expression.
+  public static Scalar bind(String sql, Rel.Scan scan, Schema schema, FunctionRegistry functions) {
     List<Var> named = new ArrayList<>();
     Map<Scalar, Scalar> columns = new HashMap<>();
     for (Column column : scan.table().columns()) {

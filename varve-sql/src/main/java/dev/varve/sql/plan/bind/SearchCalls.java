@@ -52,6 +52,15 @@ final class SearchCalls {
     if (table == null) {
       return "";
     }
+    if (table.isPartitioned() && kind.equals("text")) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "MATCH and its scores cannot be used with a partitioned table; search a partition, or use"
+              + " @@");
+    }
+    if (table.isPartitioned()) {
+      return "";
+    }
     List<Integer> positions =
         columns.stream()
             .map(c -> c instanceof Var column && column.table() == table ? column.ordinal() : -1)

@@ -5,12 +5,15 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.function.Arguments;
 import dev.varve.sql.function.BoundFunction;
+import dev.varve.sql.function.ScalarFunction;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.RowAddresses;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.type.Names;
@@ -37,8 +40,22 @@ public final class SystemColumns {
     return new Scalar.Call(
         "<ctid>",
         BoundFunction.of(
-            TidType.TID, List.of(SqlType.BYTES), a -> RowAddresses.of(table, (byte[]) a.get(0))),
+            TidType.TID,
+            List.of(SqlType.BYTES),
+            a -> RowAddresses.of(table.isPartitioned() ? leaf(a) : table, (byte[]) a.get(0)),
+            traits(table)),
         List.of(scan.columns().getLast()));
+  }
+
+  private static ScalarFunction.Trait[] traits(Table table) {
+    return table.isPartitioned()
+        ? new ScalarFunction.Trait[] {ScalarFunction.Trait.STABLE}
+        : new ScalarFunction.Trait[0];
+  }
+
+  /// Returns the partition that has the row key in the first argument.
+  private static Table leaf(Arguments a) {
+    return a.context().schema().catalog().partitions().inSpace(Keys.spaceId((byte[]) a.get(0)));
   }
 
   /// Returns null if the name is no system column of a visible table.
@@ -78,7 +95,17 @@ public final class SystemColumns {
     key.markNullable();
     return switch (name) {
       case "ctid" -> address(scan);
-      case "tableoid" -> ifPresent(key, Oids.of(scan.table().id()), null);
+      case "tableoid" ->
+          scan.table().isPartitioned()
+              ? new Scalar.Call(
+                  "<tableoid>",
+                  BoundFunction.of(
+                      SqlType.BIGINT,
+                      List.of(SqlType.BYTES),
+                      a -> Oids.of(leaf(a).id()),
+                      traits(scan.table())),
+                  List.of(key))
+              : ifPresent(key, Oids.of(scan.table().id()), null);
       case "xmax" -> {
         Var replaced = scope.replacedKey;
         if (replaced == null) {

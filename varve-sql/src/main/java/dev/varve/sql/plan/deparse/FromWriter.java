@@ -149,9 +149,10 @@ final class FromWriter {
                         : Spelling.name(schema.namespace(entry).name()) + ".")
                     + Spelling.name(own)
                 : systemName(f.name());
-        yield alias(f).equals(own) && f.columns().isEmpty()
-            ? name
-            : name + alias(f, !f.columns().isEmpty());
+        yield (f.only() ? "ONLY " : "")
+            + (alias(f).equals(own) && f.columns().isEmpty()
+                ? name
+                : name + alias(f, !f.columns().isEmpty()));
       }
       case Query.Derived f ->
           (f.lateral() ? "LATERAL (" : "(")

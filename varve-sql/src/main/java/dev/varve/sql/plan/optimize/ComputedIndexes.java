@@ -63,4 +63,9 @@ final class ComputedIndexes {
         .findFirst()
         .orElseGet(() -> new Var("expression", expression.type()));
   }
+
+  /// Binds stored text over the columns of a scan.
+  Scalar bind(String sql, Rel.Scan scan) {
+    return IndexExpressions.bind(sql, scan, context.schema(), functions);
+  }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.plan.Immutability;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
@@ -140,6 +141,13 @@ final class Estimates {
     hidden.addAll(columns);
   }
 
+  /// Hides the columns of a partition if a column of its table is hidden.
+  void hideLike(Var column, List<Var> columns) {
+    if (hidden.contains(column)) {
+      hidden.addAll(columns);
+    }
+  }
+
   private @Nullable ColumnStatistics statistics(Scalar value) {
     if (!(value instanceof Var column) || column.table() == null || column.ordinal() < 0) {
       return null;
@@ -195,6 +203,15 @@ final class Estimates {
         a.isSame(b) || (a.isNumeric() && b.isNumeric()) || (isLocalTime(a) && isLocalTime(b));
     try {
       return comparable ? evaluate(value) : null;
+    } catch (SqlException _) {
+      return null; // The statement reports it if it evaluates the expression.
+    }
+  }
+
+  /// Returns the value of an expression if it is the same in every run, or else null.
+  @Nullable Object immutableValue(Scalar value) {
+    try {
+      return Immutability.holds(value) ? evaluate(value) : null;
     } catch (SqlException _) {
       return null; // The statement reports it if it evaluates the expression.
     }

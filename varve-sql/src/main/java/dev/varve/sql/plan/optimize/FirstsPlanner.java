@@ -116,6 +116,7 @@ final class FirstsPlanner {
     conditions.addAll(pushed);
     if (group.isEmpty()
         || !(base instanceof Rel.Scan scan)
+        || scan.table().isPartitioned()
         || scan.table().isVirtual()
         || !estimates.isSampled(scan.table())
         || !scan.columns().containsAll(group)

@@ -45,7 +45,10 @@ record NearestPlanner(Estimates estimates, Goal goal) {
               filter.input(),
               distance,
               Rels.concat(Conditions.simplify(filter.conditions()), filters));
-      case Rel.Scan scan when distance instanceof Scalar.Call call && breaksTiesByKey(scan) ->
+      case Rel.Scan scan
+          when !scan.table().isPartitioned()
+              && distance instanceof Scalar.Call call
+              && breaksTiesByKey(scan) ->
           scan(scan, call, filters);
       default -> null;
     };

@@ -217,7 +217,7 @@ public final class Optimizer {
           case Rel.Window r -> window(r, filters, goal);
           case Rel.Sort r -> sort(r, filters, goal);
           case Rel.Limit r -> estimates.filter(limit(r), filters);
-          case Rel.Union r -> new UnionPlanner(this, estimates, r).plan(filters, goal);
+          case Rel.Union r -> new UnionPlanner(this, estimates, r, false).plan(filters, goal);
           case Rel.GapFill r -> gapFill(r, filters);
           case Rel.CommonScan r ->
               r.table().canInline()
@@ -316,6 +316,11 @@ public final class Optimizer {
   }
 
   private Candidate scan(Rel.Scan scan, List<Scalar> filters, Goal goal) {
+    if (scan.table().isPartitioned()) {
+      return new PartitionPlanner(
+              this, estimates, context.schema().catalog().partitions(), scan, filters)
+          .plan(goal);
+    }
     return withLookup(
         scan.columns(),
         filters,

@@ -15,11 +15,15 @@ import java.util.Map;
 
 /// Plans `UNION ALL`. Filters enter each branch, and so does the wanted order if merging sorted
 /// branches is cheaper than sorting all rows.
-record UnionPlanner(Optimizer optimizer, Estimates estimates, Rel.Union union) {
+///
+/// @param partitions whether the branches are the partitions of one table
+record UnionPlanner(Optimizer optimizer, Estimates estimates, Rel.Union union, boolean partitions) {
   private static final int MAX_PUSHED_SIZE = 32;
 
   /// A merge keeps all its branches open.
   private static final int MAX_MERGED = 64;
+
+  private static final int MAX_MERGED_PARTITIONS = 1024;
 
   Candidate plan(List<Scalar> filters, Goal goal) {
     List<Scalar> after = new ArrayList<>(filters);
@@ -27,12 +31,15 @@ record UnionPlanner(Optimizer optimizer, Estimates estimates, Rel.Union union) {
         Conditions.take(
             after,
             f ->
-                !Scalars.any(
-                    f, part -> part instanceof Subquery || part.args().size() > MAX_PUSHED_SIZE));
+                partitions
+                    ? !Scalars.isCorrelated(f)
+                    : !Scalars.any(
+                        f,
+                        part -> part instanceof Subquery || part.args().size() > MAX_PUSHED_SIZE));
     boolean mayMerge =
         !goal.order().isEmpty()
             && goal.within(union.columns()) == goal
-            && union.branches().size() <= MAX_MERGED;
+            && union.branches().size() <= (partitions ? MAX_MERGED_PARTITIONS : MAX_MERGED);
     List<Rel.Branch> appended = new ArrayList<>();
     List<Rel.Branch> merged = new ArrayList<>();
     boolean anyOrdered = false;
@@ -62,11 +69,18 @@ record UnionPlanner(Optimizer optimizer, Estimates estimates, Rel.Union union) {
       mergeCost += part.ordered() ? own.cost(part) : part.cost() + 4 * part.rows();
     }
     Candidate best =
-        estimates.candidate(new Rel.Union(appended, union.columns()), rows, cost, false);
+        estimates.candidate(
+            new Rel.Union(appended, union.columns(), List.of(), union.pruning()),
+            rows,
+            cost,
+            false);
     if (mayMerge && anyOrdered && mergeCost < goal.cost(best)) {
       best =
           estimates.candidate(
-              new Rel.Union(merged, union.columns(), goal.order()), rows, cost, true);
+              new Rel.Union(merged, union.columns(), goal.order(), union.pruning()),
+              rows,
+              cost,
+              true);
     }
     return estimates.filter(best, after);
   }

@@ -66,6 +66,11 @@ public final class SyncFlag {
     if (entry.kind() != EntryKind.TABLE) {
       throw new SqlException(SqlState.WRONG_OBJECT_TYPE, Names.quote(name) + " is not a table");
     }
+    if (((Table) entry.definition()).isPartitioned()) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          Names.quote(name) + " is a partitioned table; sync its partitions instead");
+    }
     return entry;
   }
 

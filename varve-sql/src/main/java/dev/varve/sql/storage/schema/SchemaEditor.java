@@ -1,5 +1,7 @@
 package dev.varve.sql.storage.schema;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
@@ -20,6 +22,7 @@ import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.IndexKeys;
 import dev.varve.sql.storage.OpenTables;
 import dev.varve.sql.storage.ParentKeys;
+import dev.varve.sql.storage.PartitionKeys;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.RowRules;
 import dev.varve.sql.storage.Sequences;
@@ -351,9 +354,26 @@ public final class SchemaEditor {
         });
   }
 
+  /// Checks that the rows of a partition, and of those below it, lie within its bounds.
+  public void validateBound(Table partition, boolean ofDefault) {
+    for (Table leaf : schema().catalog().partitions().leaves(partition)) {
+      PartitionKeys keys = requireNonNull(transaction.rows(leaf, schema()).rules.partitionKeys);
+      runAs(
+          schema().entry(leaf.id()).grants().owner(),
+          () ->
+              forEach(
+                  leaf,
+                  (_, row) -> {
+                    if (!keys.contains(context, row)) {
+                      throw new Violations(context, leaf).existingOutsideBound(ofDefault);
+                    }
+                  }));
+    }
+  }
+
   /// Checks that all rows have a parent.
   public void validate(Table table, ForeignKey key) {
-    lock(schema().table(key.parentId()));
+    schema().catalog().partitions().tree(schema().table(key.parentId())).forEach(this::lock);
     findOrphans(table, key);
   }
 

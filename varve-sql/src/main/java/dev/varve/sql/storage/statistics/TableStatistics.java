@@ -132,12 +132,16 @@ public final class TableStatistics {
   /// is not stored.
   public static @Nullable TableStatistics current(StatementContext context, Table table) {
     TableStatistics known = known(context, table);
-    return known != null ? known : gather(context, table, AUTOMATIC_ROWS, AUTOMATIC_DETAIL);
+    return known != null || table.isPartitioned()
+        ? known
+        : gather(context, table, AUTOMATIC_ROWS, AUTOMATIC_DETAIL);
   }
 
   /// Gathers statistics from a large sample, and makes cached plans outdated.
   public static void analyze(StatementContext context, Table table) {
-    var _ = gather(context, table, ANALYZED_ROWS, ANALYZED_DETAIL);
+    for (Table leaf : context.schema().catalog().partitions().leaves(table)) {
+      var _ = gather(context, leaf, ANALYZED_ROWS, ANALYZED_DETAIL);
+    }
     context.transaction().store().analyses.incrementAndGet();
   }
 

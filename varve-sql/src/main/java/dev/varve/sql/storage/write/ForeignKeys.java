@@ -6,6 +6,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Partitions;
 import dev.varve.sql.catalog.Schema.Reference;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.ParentKeys;
@@ -87,9 +88,13 @@ final class ForeignKeys {
   private final Map<Reference, Required> missing = new LinkedHashMap<>();
   private final List<Required> unchecked = new ArrayList<>();
 
+  /// Those to the table come first, then those to each table above it.
+  private final List<Reference> references;
+
   ForeignKeys(StatementContext context, TableRows rows) {
     this.context = context;
     this.rows = rows;
+    references = context.schema().referencesToRows(rows.table);
   }
 
   boolean hasWork() {
@@ -110,21 +115,23 @@ final class ForeignKeys {
         }
         continue;
       }
-      Table parent = context.schema().table(key.parentId());
+      ForeignKey routed = ParentKeys.routed(context.schema(), rows.table, key, row);
+      Table parent = context.schema().table(routed.parentId());
       WriteSet set =
           context
               .transaction()
               .rows(parent, context.schema())
-              .writes(parent.index(key.parentIndexId()));
+              .writes(parent.index(routed.parentIndexId()));
       Node node =
           set.space.lock(
               set,
-              ParentKeys.parentKey(context.schema(), rows.table, key, row),
+              ParentKeys.parentKey(context.schema(), rows.table, routed, row),
               WriteSet.REFERENCE);
       if (!same && set.latest(node) == null) {
         // Only the statement itself can still supply the parent.
         if (old == null
             && parent != rows.table
+            && (parent.bound() == null || rows.table.bound() == null)
             && node.version() == null
             && !context.hasSeveralChanges()
             && !key.deferral().deferrable()) {
@@ -132,7 +139,7 @@ final class ForeignKeys {
         }
         note(
             missing,
-            new Reference(rows.table, key),
+            new Reference(rows.table, routed),
             set,
             new Removal(node.key, Keys.pick(row, key.columns()), null));
       }
@@ -169,7 +176,26 @@ final class ForeignKeys {
 
   /// Locks the referenced keys that a deletion (`row` is null) or an update gives up.
   void removeKeys(Object[] old, @Nullable Object @Nullable [] row) {
-    for (Reference reference : context.schema().referencesTo(rows.table)) {
+    removeKeys(references, old, row);
+  }
+
+  /// Like [#removeKeys], for a row that has moved to another partition. That is a deletion only for
+  /// the foreign keys to the tables that the row has left.
+  void moveKeys(Object[] old, @Nullable Object[] row, Table target) {
+    Partitions partitions = context.schema().catalog().partitions();
+    int shared =
+        partitions.lineage(target).stream()
+            .filter(partitions.lineage(rows.table)::contains)
+            .mapToInt(each -> context.schema().referencesTo(each).size())
+            .sum();
+    int left = references.size() - shared;
+    removeKeys(references.subList(0, left), old, null);
+    removeKeys(references.subList(left, references.size()), old, row);
+  }
+
+  private void removeKeys(
+      List<Reference> affected, Object[] old, @Nullable Object @Nullable [] row) {
+    for (Reference reference : affected) {
       Index index = rows.table.index(reference.key().parentIndexId());
       if (!reference.key().validity().enforced()
           || Keys.hasNull(old, index.columns())
@@ -231,7 +257,13 @@ final class ForeignKeys {
               act(
                   writer,
                   key.columns(),
-                  () -> writer.change(node, row, repoint(row, key, action, parent)));
+                  () ->
+                      writer.change(
+                          node,
+                          row,
+                          repoint(row, key, action, parent),
+                          null,
+                          PartitionWriter.above(context, writer.table)));
             }
           });
       required.keys().close();
@@ -335,6 +367,10 @@ final class ForeignKeys {
   /// Finds all children before it visits one, since a visit may give a child another removed key.
   private void forEachChild(Required required, Backlog<Removal> parents, ChildVisitor visitor) {
     Reference reference = required.reference();
+    if (reference.child().isPartitioned()) {
+      // Each partition has a copy of the key.
+      return;
+    }
     TableWriter writer = TableWriter.of(context, reference.child());
     try (Backlog<Child> children = new Backlog<>(context.transaction(), Child::of)) {
       NavigableMap<byte[], Removal> piece = new TreeMap<>(Arrays::compareUnsigned);

@@ -16,7 +16,9 @@ import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.txn.WriteSet.Node;
 import dev.varve.sql.type.Names;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Takes the locks of `FOR UPDATE` and its weaker forms on rows of one table, for one statement.
@@ -30,6 +32,9 @@ public final class RowLocks {
   /// The secondary keys to which foreign keys refer. A child locks those and not the row.
   private final List<Index> referenced = new ArrayList<>(0);
 
+  /// The locks of partitions, by the ids of their spaces.
+  private final Map<Integer, RowLocks> partitions = new HashMap<>(0);
+
   /// Locks the table in `ROW SHARE` mode.
   public RowLocks(StatementContext context, Table table, Strength strength, Policy policy) {
     this.context = context;
@@ -38,7 +43,7 @@ public final class RowLocks {
     transaction = context.transaction();
     rows = transaction.rows(table, context.schema(), LockMode.ROW_SHARE);
     if (strength == Strength.UPDATE) {
-      for (var reference : context.schema().referencesTo(table)) {
+      for (var reference : context.schema().referencesToRows(table)) {
         Index index = table.index(reference.key().parentIndexId());
         if (!index.primary() && !referenced.contains(index)) {
           referenced.add(index);
@@ -51,6 +56,18 @@ public final class RowLocks {
   public boolean lock(byte[] key) {
     if (RemoteRows.isRemote(key)) {
       return RemoteRows.of(context).lock(rows.table, key, strength, policy);
+    }
+    if (rows.table.isPartitioned()) {
+      return partitions
+          .computeIfAbsent(
+              Keys.spaceId(key),
+              space ->
+                  new RowLocks(
+                      context,
+                      context.schema().catalog().partitions().inSpace(space),
+                      strength,
+                      policy))
+          .lock(key);
     }
     long before = transaction.lockCount();
     Node node = lock(rows.writes, key, flags());

@@ -57,12 +57,19 @@ public final class TableWriter implements StatementWriter {
   public final TableRows rows;
   private final StatementContext context;
   private boolean skipped;
+
+  /// Whether this is a partition that receives rows from a table above it.
+  boolean routed;
+
   private @Nullable Backlog<Displaced> displaced;
   private final @Nullable ForeignKeys foreignKeys;
   private final @Nullable Triggers triggers;
 
   /// Null unless other shards have rows of the table.
   private final @Nullable RemoteRows remote;
+
+  /// Null unless the table is partitioned. It then takes all changes.
+  final @Nullable PartitionWriter partitions;
 
   /// Returns a statement's writer for a table.
   public static TableWriter of(StatementContext context, Table table) {
@@ -76,9 +83,14 @@ public final class TableWriter implements StatementWriter {
     this.rows = rows;
     table = rows.table;
     boolean related =
-        !table.foreignKeys().isEmpty() || !context.schema().referencesTo(table).isEmpty();
+        !table.foreignKeys().isEmpty() || !context.schema().referencesToRows(table).isEmpty();
     foreignKeys = related && enforcesKeys() ? new ForeignKeys(context, rows) : null;
-    triggers = Triggers.of(context, table.id());
+    triggers =
+        table.isPartitioned()
+            ? Triggers.ofPartitioned(context, table.id())
+            : Triggers.of(context, table.id());
+    partitions =
+        table.isPartitioned() ? new PartitionWriter(context, rows, requireNonNull(triggers)) : null;
     remote = RemoteRows.of(context, table);
   }
 
@@ -118,7 +130,11 @@ public final class TableWriter implements StatementWriter {
   private boolean checksAtStatementEnd() {
     return table.indexes().stream().anyMatch(index -> index.deferral().deferrable())
         || table.foreignKeys().stream()
-            .anyMatch(key -> key.deferral().deferrable() || key.parentId() == table.id());
+            .anyMatch(
+                key ->
+                    key.deferral().deferrable()
+                        || key.parentId() == table.id()
+                        || table.bound() != null);
   }
 
   /// Evaluates a column's default, which may take a value from its sequence.
@@ -128,6 +144,9 @@ public final class TableWriter implements StatementWriter {
 
   /// Fires the triggers before an insert, which may change the row. Returns false to skip it.
   public boolean admits(@Nullable Object[] row) {
+    if (partitions != null) {
+      return partitions.admits(row);
+    }
     if (triggers == null || !triggers.hasBefore(Event.INSERT)) {
       return true;
     }
@@ -162,7 +181,7 @@ public final class TableWriter implements StatementWriter {
 
   /// Returns whether a trigger skipped the last update or deletion that returned false.
   public boolean wasSkipped() {
-    return skipped;
+    return partitions != null ? partitions.wasSkipped() : skipped;
   }
 
   /// Inserts a row.
@@ -172,6 +191,10 @@ public final class TableWriter implements StatementWriter {
 
   /// Inserts a row that passes a guard.
   public void insert(@Nullable Object[] row, @Nullable Consumer<@Nullable Object[]> guard) {
+    if (partitions != null) {
+      partitions.insert(row, guard);
+      return;
+    }
     boolean givesNumber = complete(row, guard);
     int shard = place(row);
     if (shard == ShardAccess.LOCAL) {
@@ -217,6 +240,9 @@ public final class TableWriter implements StatementWriter {
   /// Inserts a row unless it collides in one of the unique indexes `arbiters`.
   public @Nullable RowConflict insertOrConflict(
       @Nullable Object[] row, List<Index> arbiters, @Nullable Consumer<@Nullable Object[]> guard) {
+    if (partitions != null) {
+      return partitions.insertOrConflict(row, arbiters, guard);
+    }
     long lastId = context.generatedId();
     boolean givesNumber = complete(row, guard);
     int shard = place(row);
@@ -241,6 +267,9 @@ public final class TableWriter implements StatementWriter {
   /// no lock behind, and waits only for a transaction that inserts or deletes the key.
   public boolean insertUnlessPresent(
       @Nullable Object[] row, List<Index> arbiters, @Nullable Consumer<@Nullable Object[]> guard) {
+    if (partitions != null) {
+      return partitions.insertUnlessPresent(row, arbiters, guard);
+    }
     long lastId = context.generatedId();
     boolean givesNumber = complete(row, guard);
     int shard = place(row);
@@ -310,6 +339,15 @@ public final class TableWriter implements StatementWriter {
   /// Replaces a row with one that passes a guard.
   public boolean update(
       byte[] key, @Nullable Object[] row, @Nullable Consumer<@Nullable Object[]> guard) {
+    return partitions != null ? partitions.update(key, row, guard) : update(key, row, guard, null);
+  }
+
+  /// @param scope the table within which the row may move to another partition
+  boolean update(
+      byte[] key,
+      @Nullable Object[] row,
+      @Nullable Consumer<@Nullable Object[]> guard,
+      @Nullable PartitionWriter scope) {
     if (RemoteRows.isRemote(key)) {
       return changeRemote(key, row, guard);
     }
@@ -317,7 +355,7 @@ public final class TableWriter implements StatementWriter {
     if (node == null) {
       return false;
     }
-    skipped = !change(node, requireNonNull(read(node)), row, guard);
+    skipped = !change(node, requireNonNull(read(node)), row, guard, scope);
     if (!skipped) {
       report(row);
     }
@@ -352,11 +390,14 @@ public final class TableWriter implements StatementWriter {
 
   /// Returns the key of the row that was inserted or updated last.
   public byte @Nullable [] lastKey() {
-    return rows.lastKey();
+    return partitions != null ? partitions.lastKey() : rows.lastKey();
   }
 
   /// Deletes a row that the statement has read. Returns false if it already changed that row.
   public boolean delete(byte[] key) {
+    if (partitions != null) {
+      return partitions.delete(key);
+    }
     if (RemoteRows.isRemote(key)) {
       return changeRemote(key, null, null);
     }
@@ -405,8 +446,11 @@ public final class TableWriter implements StatementWriter {
     return version != null && version.statement() >= context.statement();
   }
 
+  /// The statement's own table reports the rows that it passes to a partition.
   private void report(@Nullable Object[] row) {
-    context.report(table, row);
+    if (!routed) {
+      context.report(table, row);
+    }
   }
 
   public Object @Nullable [] read(Node node) {
@@ -435,16 +479,23 @@ public final class TableWriter implements StatementWriter {
   }
 
   public boolean change(Node node, Object[] old, @Nullable Object[] row) {
-    return change(node, old, row, null);
+    return change(node, old, row, null, null);
   }
 
-  private boolean change(
+  boolean change(
       Node node,
       Object[] old,
       @Nullable Object[] row,
-      @Nullable Consumer<@Nullable Object[]> guard) {
+      @Nullable Consumer<@Nullable Object[]> guard,
+      @Nullable PartitionWriter scope) {
     if (!admits(node, old, row)) {
       return false;
+    }
+    if (scope != null) {
+      rows.rules.supply(context, rows.writes, row, RowRules.Purpose.UPDATE);
+      if (!requireNonNull(rows.rules.partitionKeys).contains(context, row)) {
+        return leave(node, old, row, guard, scope);
+      }
     }
     rows.rules.complete(context, rows.writes, row, RowRules.Purpose.UPDATE, guard);
     RowRules.requireSameSlot(table, old, table, row);
@@ -468,6 +519,29 @@ public final class TableWriter implements StatementWriter {
       triggers.changed(Event.UPDATE, old, row);
     }
     return true;
+  }
+
+  /// Moves an updated row to another partition. Row triggers see a deletion and an insert.
+  private boolean leave(
+      Node node,
+      Object[] old,
+      @Nullable Object[] row,
+      @Nullable Consumer<@Nullable Object[]> guard,
+      PartitionWriter scope) {
+    if (!admits(node, old, null)) {
+      return false;
+    }
+    rows.remove(context, node, old, false);
+    if (triggers != null) {
+      triggers.changed(Event.DELETE, old, null);
+    }
+    Table target = scope.receive(table, row, guard);
+    if (foreignKeys != null && target != null) {
+      foreignKeys.moveKeys(old, row, target);
+    } else if (foreignKeys != null) {
+      foreignKeys.removeKeys(old, null);
+    }
+    return target != null;
   }
 
   private void move(Node node, Object[] old, @Nullable Object[] row) {

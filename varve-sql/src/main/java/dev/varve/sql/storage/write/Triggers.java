@@ -2,6 +2,7 @@ package dev.varve.sql.storage.write;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Trigger;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.storage.Routines;
@@ -29,6 +30,8 @@ public final class Triggers {
   /// The slots of the columns that the statement assigns to.
   private final Set<Integer> assigned = new HashSet<>();
 
+  private final Set<Integer> assignedPositions = new HashSet<>();
+
   private Triggers(StatementContext context, int relation, List<Trigger> enabled) {
     this.context = context;
     this.relation = relation;
@@ -47,6 +50,22 @@ public final class Triggers {
     return enabled.isEmpty() ? null : new Triggers(context, relation, enabled);
   }
 
+  /// Returns the triggers of a partitioned table. They exist even if none can fire, in order to
+  /// tell the partitions which columns the statement assigns to.
+  static Triggers ofPartitioned(StatementContext context, int relation) {
+    Triggers own = of(context, relation);
+    return new Triggers(
+        context,
+        relation,
+        own == null ? List.of() : own.enabled.stream().filter(each -> !each.forEachRow()).toList());
+  }
+
+  /// Returns whether a transition table collects the changed rows.
+  boolean keepsRows(Event event) {
+    TriggerQueue.Group group = begun.get(event);
+    return group != null && group.keepsRows;
+  }
+
   static boolean isReplica(StatementContext context) {
     return context.settings().get(SettingTable.REPLICATION_ROLE)
         == SettingTable.ReplicationRole.REPLICA;
@@ -57,6 +76,22 @@ public final class Triggers {
   ///
   /// @param columns the positions of the columns that an update assigns to
   public void begin(Event event, Collection<Integer> columns) {
+    begin(event, columns, true);
+  }
+
+  /// Prepares the row triggers of a partition for a statement on a table above it.
+  void beginBelow(Table table, Triggers above) {
+    List<Integer> columns =
+        table
+            .positionsOf(context.schema().table(above.relation))
+            .apply(List.copyOf(above.assignedPositions));
+    for (Event event : List.of(Event.INSERT, Event.UPDATE, Event.DELETE)) {
+      begin(event, columns, false);
+    }
+  }
+
+  private void begin(Event event, Collection<Integer> columns, boolean named) {
+    assignedPositions.addAll(columns);
     for (int position : columns) {
       assigned.add(context.schema().entry(relation).definition().columns().get(position).slot());
     }
@@ -65,7 +100,9 @@ public final class Triggers {
     }
     TriggerQueue queue = TriggerQueue.of(context.transaction());
     TriggerQueue.Group group = queue.find(context, relation, event);
-    if (group == null) {
+    if (group == null && !named) {
+      group = queue.begin(context, relation, event, List.of(), false);
+    } else if (group == null) {
       fireForStatement(Timing.BEFORE, event);
       group =
           queue.begin(

@@ -43,6 +43,8 @@ public final class VectorInsert {
   public static @Nullable VectorInsert of(
       StatementContext context, Table table, List<Integer> ordinals) {
     if (!table.space().columnar()
+        || table.isPartitioned()
+        || table.bound() != null
         || !table.indexes().isEmpty()
         || !table.checks().isEmpty()
         || !table.foreignKeys().isEmpty()
