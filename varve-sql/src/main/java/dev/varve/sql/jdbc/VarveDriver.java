@@ -6,17 +6,24 @@ import java.sql.DriverManager;
 import java.sql.DriverPropertyInfo;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLNonTransientConnectionException;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/// The driver. `DriverManager` finds it on the class path.
+/// The driver. `DriverManager` finds it on the class path or the module path.
+///
+/// The jar has this class compiled for Java 11, because `DriverManager` skips all drivers after one
+/// that it cannot load. On an older JDK than Varve's, it must load no other class of Varve.
 public final class VarveDriver implements Driver {
   static final String PREFIX = "jdbc:varve:";
   static final String VERSION =
       Objects.requireNonNullElse(
           VarveDriver.class.getPackage().getImplementationVersion(), "0.2.0-SNAPSHOT");
+
+  private static final int JAVA_MIN = 25;
+  private static final int JAVA = Runtime.version().feature();
 
   static {
     try {
@@ -36,9 +43,14 @@ public final class VarveDriver implements Driver {
   @Override
   public @Nullable Connection connect(String url, @Nullable Properties properties)
       throws SQLException {
-    return acceptsURL(url)
-        ? OpenDatabases.connect(url, properties == null ? new Properties() : properties)
-        : null;
+    if (!acceptsURL(url)) {
+      return null;
+    }
+    if (JAVA < JAVA_MIN) {
+      throw new SQLNonTransientConnectionException(
+          "Varve needs Java " + JAVA_MIN + " or newer, but this is Java " + JAVA, "08001");
+    }
+    return OpenDatabases.connect(url, properties == null ? new Properties() : properties);
   }
 
   @Override
@@ -48,6 +60,9 @@ public final class VarveDriver implements Driver {
 
   @Override
   public DriverPropertyInfo[] getPropertyInfo(String url, @Nullable Properties properties) {
+    if (JAVA < JAVA_MIN) {
+      return new DriverPropertyInfo[0];
+    }
     return OpenDatabases.optionNames().stream()
         .map(
             name ->
@@ -73,6 +88,6 @@ public final class VarveDriver implements Driver {
 
   @Override
   public Logger getParentLogger() throws SQLFeatureNotSupportedException {
-    throw Errors.unsupported("java.util.logging");
+    throw new SQLFeatureNotSupportedException("Varve does not support java.util.logging", "0A000");
   }
 }

@@ -1,5 +1,7 @@
 package dev.varve.sql.type;
 
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.math.BigDecimal;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +20,9 @@ public final class WorkMeter {
   /// The steps of one element of a container, whatever its size.
   public static final int ITEM = 256;
 
-  private static final ThreadLocal<WorkMeter> OWN = ThreadLocal.withInitial(WorkMeter::new);
+  /// A thread may outlive the application that loaded this class, so it holds its meter weakly.
+  /// [#run] keeps the meter reachable while it has a check.
+  private static final ThreadLocal<@Nullable WeakReference<WorkMeter>> OWN = new ThreadLocal<>();
 
   /// Carries a check's error to [#run], past the code that takes an [SqlException] for bad data.
   @SuppressWarnings("serial")
@@ -36,11 +40,21 @@ public final class WorkMeter {
 
   private WorkMeter() {}
 
+  private static WorkMeter own() {
+    WeakReference<WorkMeter> known = OWN.get();
+    WorkMeter meter = known == null ? null : known.get();
+    if (meter == null) {
+      meter = new WorkMeter();
+      OWN.set(new WeakReference<>(meter));
+    }
+    return meter;
+  }
+
   /// Returns the result of some work, or throws the error of its check.
   ///
   /// @param check throws an [SqlException] if the work must stop; null if it must never stop
   public static <T extends @Nullable Object> T run(@Nullable Runnable check, Supplier<T> work) {
-    WorkMeter meter = OWN.get();
+    WorkMeter meter = own();
     Runnable outer = meter.check;
     meter.check = check;
     try {
@@ -49,6 +63,7 @@ public final class WorkMeter {
       throw e.reason;
     } finally {
       meter.check = outer;
+      Reference.reachabilityFence(meter);
     }
   }
 
@@ -65,12 +80,12 @@ public final class WorkMeter {
 
   /// Returns the current thread's check, for another thread that shares the work.
   public static @Nullable Runnable currentCheck() {
-    return OWN.get().check;
+    return own().check;
   }
 
   /// Counts work, and throws if a check is due and fails.
   public static void spend(long steps) {
-    WorkMeter meter = OWN.get();
+    WorkMeter meter = own();
     meter.steps += steps;
     if (meter.steps >= INTERVAL) {
       meter.steps = 0;

@@ -1,0 +1,167 @@
+import java.io.File;
+import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeModel;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.attribute.ModuleAttribute;
+import java.lang.classfile.instruction.ConstantInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.ModuleDesc;
+import java.lang.constant.PackageDesc;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.spi.ToolProvider;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+
+/// Adds a module descriptor, or classes for older JDKs, to a jar that Maven has built.
+///
+/// Usage: `java FinishJar.java JAR TIMESTAMP STEP...`, where a step is one of:
+///
+/// - `--module NAME REQUIRED,...` derives a descriptor from the jar. It exports every package,
+///   because Varve's other modules use them, and lists the services that the jar loads and
+///   provides.
+/// - `--portable SOURCE CLASS_PATH` compiles a class again for Java 11, so that it can report that
+///   the JDK is too old.
+public final class FinishJar {
+  private static final String SERVICES = "META-INF/services/";
+
+  private final Set<String> packages = new TreeSet<>();
+  private final Set<String> uses = new TreeSet<>();
+  private final Map<String, List<ClassDesc>> provides = new TreeMap<>();
+
+  private FinishJar() {}
+
+  public static void main(String[] arguments) throws IOException {
+    String jar = arguments[0];
+    List<String> update =
+        new ArrayList<>(List.of("--update", "--file", jar, "--date", arguments[1]));
+    for (int i = 2; i < arguments.length; i += 3) {
+      // Each step has its own directory, because javac would read a descriptor in its output.
+      Path added =
+          Files.createDirectories(Path.of(jar).resolveSibling("jar" + arguments[i].substring(1)));
+      String file =
+          switch (arguments[i]) {
+            case "--module" ->
+                new FinishJar().describe(jar, arguments[i + 1], arguments[i + 2], added);
+            case "--portable" -> compile(arguments[i + 1], arguments[i + 2], added);
+            default -> throw new IllegalArgumentException("unknown step " + arguments[i]);
+          };
+      update.addAll(List.of("-C", added.toString(), file));
+    }
+    run("jar", update);
+  }
+
+  /// Returns the name of the class file. The class must have no nested classes.
+  private static String compile(String source, String classPath, Path target) {
+    run(
+        "javac",
+        List.of(
+            "--release",
+            "11",
+            "-g",
+            "-parameters",
+            "-proc:none",
+            "-implicit:none",
+            "-encoding",
+            "UTF-8",
+            "-XDstringConcat=inline",
+            "-cp",
+            classPath,
+            "-d",
+            target.toString(),
+            source));
+    return source
+        .replace(File.separatorChar, '/')
+        .replaceFirst(".*src/main/java/(.*)java", "$1class");
+  }
+
+  private static void run(String tool, List<String> arguments) {
+    ToolProvider provider = ToolProvider.findFirst(tool).orElseThrow();
+    if (provider.run(System.out, System.err, arguments.toArray(String[]::new)) != 0) {
+      throw new IllegalStateException(tool + " failed");
+    }
+  }
+
+  /// Returns the name of the descriptor's file.
+  private String describe(String jar, String name, String required, Path target)
+      throws IOException {
+    read(jar);
+    ModuleAttribute module =
+        ModuleAttribute.of(
+            ModuleDesc.of(name),
+            builder -> {
+              builder.moduleFlags(ClassFile.ACC_OPEN);
+              builder.requires(ModuleDesc.of("java.base"), ClassFile.ACC_MANDATED, null);
+              for (String other : required.split(",", -1)) {
+                builder.requires(ModuleDesc.of(other), ClassFile.ACC_TRANSITIVE, null);
+              }
+              packages.forEach(each -> builder.exports(PackageDesc.of(each), 0));
+              uses.forEach(service -> builder.uses(ClassDesc.ofDescriptor(service)));
+              provides.forEach(
+                  (service, classes) ->
+                      builder.provides(ClassDesc.of(service), classes.toArray(ClassDesc[]::new)));
+            });
+    // Maven reads descriptors too, and may run on an older JDK.
+    byte[] bytes =
+        ClassFile.of().buildModule(module, file -> file.withVersion(ClassFile.JAVA_11_VERSION, 0));
+    Files.write(target.resolve("module-info.class"), bytes);
+    return "module-info.class";
+  }
+
+  private void read(String jar) throws IOException {
+    try (ZipFile zip = new ZipFile(jar)) {
+      for (ZipEntry entry : Collections.list(zip.entries())) {
+        String name = entry.getName();
+        byte[] bytes = zip.getInputStream(entry).readAllBytes();
+        if (name.startsWith(SERVICES) && !entry.isDirectory()) {
+          provides.put(
+              name.substring(SERVICES.length()),
+              new String(bytes, StandardCharsets.UTF_8)
+                  .lines()
+                  .map(line -> line.replaceFirst("#.*", "").strip())
+                  .filter(line -> !line.isEmpty())
+                  .map(ClassDesc::of)
+                  .toList());
+        } else if (name.endsWith(".class") && name.contains("/")) {
+          packages.add(name.substring(0, name.lastIndexOf('/')).replace('/', '.'));
+          if (new String(bytes, StandardCharsets.ISO_8859_1).contains("java/util/ServiceLoader")) {
+            findServices(ClassFile.of().parse(bytes));
+          }
+        }
+      }
+    }
+  }
+
+  /// Takes the last class literal before a call of `ServiceLoader.load` as the service.
+  private void findServices(ClassModel type) {
+    for (MethodModel method : type.methods()) {
+      String literal = null;
+      for (CodeElement step : method.code().map(CodeModel::elementList).orElse(List.of())) {
+        if (step instanceof ConstantInstruction constant
+            && constant.constantValue() instanceof ClassDesc named) {
+          literal = named.descriptorString();
+        } else if (step instanceof InvokeInstruction call
+            && call.owner().name().equalsString("java/util/ServiceLoader")
+            && call.name().equalsString("load")) {
+          if (literal == null) {
+            throw new IllegalStateException(
+                type.thisClass().name() + " must name its service by a class literal");
+          }
+          uses.add(literal);
+        }
+      }
+    }
+  }
+}

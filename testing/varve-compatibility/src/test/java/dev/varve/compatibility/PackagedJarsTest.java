@@ -1,0 +1,120 @@
+package dev.varve.compatibility;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests what `build/FinishJar.java` adds to the jars. It is skipped if the build made no jars.
+final class PackagedJarsTest {
+  private static final String DRIVER = "dev.varve.sql.jdbc.VarveDriver";
+  private static final String JTS = "org.locationtech.jts";
+  private static final int JAVA_11 = 55;
+  private static final String PROGRAM =
+      """
+      package app;
+
+      public class Main {
+        public static void main(String[] arguments) throws Exception {
+          try (var db = java.sql.DriverManager.getConnection("jdbc:varve:mem:")) {
+            var rows = db.createStatement().executeQuery(
+                "SELECT concat('[7]'::json ->> 0, min(typname), ST_IsValid(ST_Buffer(ST_Point(0, 0), 1))::text)"
+                    + " FROM pg_type WHERE oid = 23");
+            rows.next();
+            System.out.print(rows.getString(1));
+          }
+        }
+      }
+      """;
+
+  @TempDir Path directory;
+
+  private static Path jarOf(String className) throws Exception {
+    Class<?> type = Class.forName(className, false, PackagedJarsTest.class.getClassLoader());
+    Path jar = Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
+    assumeTrue(Files.isRegularFile(jar), "the jars are built by mvn package");
+    return jar;
+  }
+
+  private static void tool(String name, Object... arguments) {
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text, true);
+    String[] words = Stream.of(arguments).map(Object::toString).toArray(String[]::new);
+    assertEquals(
+        0, ToolProvider.findFirst(name).orElseThrow().run(out, out, words), text::toString);
+  }
+
+  private void expectResult(Path home, String... options) throws Exception {
+    Path output = directory.resolve("output");
+    ProcessBuilder builder = new ProcessBuilder(home.resolve("bin/java").toString());
+    builder.command().addAll(List.of(options));
+    builder.command().addAll(List.of("-m", "app/app.Main"));
+    Process process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+    try {
+      assertTrue(process.waitFor(5, TimeUnit.MINUTES));
+      assertTrue(Files.readString(output).endsWith("7int4true"), Files.readString(output));
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  @Test
+  void driver_runs_on_the_module_path_and_in_a_linked_image() throws Exception {
+    Path lib = Files.createDirectory(directory.resolve("lib"));
+    for (String name :
+        List.of(
+            DRIVER,
+            "dev.varve.Varve",
+            "dev.varve.zstd.ZstdCodec",
+            "tools.jackson.core.JsonParser")) {
+      Files.copy(jarOf(name), lib.resolve(jarOf(name).getFileName()));
+    }
+    Path jts = Files.copy(jarOf(JTS + ".geom.Geometry"), lib.resolve("jts.jar"));
+    tool(
+        "javac",
+        "-d",
+        lib.resolve("app"),
+        Files.writeString(
+            directory.resolve("module-info.java"), "module app { requires java.sql; }"),
+        Files.writeString(directory.resolve("Main.java"), PROGRAM));
+    expectResult(Path.of(System.getProperty("java.home")), "-p", lib.toString());
+
+    Path descriptor = directory.resolve(JTS);
+    tool("jdeps", "--generate-module-info", directory, jts);
+    tool(
+        "javac",
+        "--patch-module",
+        JTS + "=" + jts,
+        "-d",
+        descriptor,
+        descriptor.resolve("module-info.java"));
+    tool("jar", "--update", "--file", jts, "-C", descriptor, "module-info.class");
+    Path image = directory.resolve("image");
+    tool(
+        "jlink", "-p", lib, "--add-modules", "app,dev.varve.sql,dev.varve.zstd", "--output", image);
+    expectResult(image);
+  }
+
+  @Test
+  void classes_that_report_an_old_jdk_load_on_it() throws Exception {
+    for (String name : List.of(DRIVER, "dev.varve.spring.JavaVersionCheck")) {
+      try (ZipFile jar = new ZipFile(jarOf(name).toFile())) {
+        byte[] bytes =
+            jar.getInputStream(jar.getEntry(name.replace('.', '/') + ".class")).readAllBytes();
+        assertEquals(JAVA_11, ByteBuffer.wrap(bytes).getShort(6), name);
+      }
+    }
+  }
+}
