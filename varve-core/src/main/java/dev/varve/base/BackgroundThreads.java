@@ -22,16 +22,23 @@ public final class BackgroundThreads implements Background {
     this.onFailure = onFailure;
     this.executor =
         new ScheduledThreadPoolExecutor(
-            threads,
-            work ->
-                Thread.ofPlatform()
-                    .daemon()
-                    .name(name + "-" + number.incrementAndGet())
-                    .unstarted(work));
+            threads, work -> newThread(name + "-" + number.incrementAndGet(), work));
     executor.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
     executor.allowCoreThreadTimeOut(true);
     executor.setRemoveOnCancelPolicy(true);
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+  }
+
+  /// The thread may serve several applications, so it inherits nothing from the one that starts it.
+  private static Thread newThread(String name, Runnable work) {
+    Thread thread =
+        Thread.ofPlatform()
+            .daemon()
+            .name(name)
+            .inheritInheritableThreadLocals(false)
+            .unstarted(work);
+    thread.setContextClassLoader(BackgroundThreads.class.getClassLoader());
+    return thread;
   }
 
   @Override

@@ -29,10 +29,19 @@ public record LogOptions(
 
   /// What a store's options say of the log.
   public static LogOptions of(StoreOptions options) {
+    return of(options, SEGMENT_BYTES_FIRST);
+  }
+
+  /// Like [#of], for a store whose segments take heap memory.
+  public static LogOptions inMemory(StoreOptions options) {
+    return of(options, SEGMENT_BYTES_FIRST / 8);
+  }
+
+  private static LogOptions of(StoreOptions options, long firstBytes) {
     long max = options.segment().bytes();
     return new LogOptions(
         options.lanes(),
-        Math.clamp(max / 2, SEGMENT_BYTES_MIN, SEGMENT_BYTES_FIRST),
+        Math.clamp(max / 2, SEGMENT_BYTES_MIN, firstBytes),
         max,
         options.groupBatchMax(),
         options.groupWait(),

@@ -365,7 +365,9 @@ public final class StoreOpener {
     Log log =
         new Log(
             core.logEnvironment(),
-            LogOptions.of(core.options()),
+            core.isEphemeral()
+                ? LogOptions.inMemory(core.options())
+                : LogOptions.of(core.options()),
             core.isReadOnly() ? recovered.assumedDurable() : recovered,
             () -> core.pipeline().failed());
     core.foundStrays(strays(core, names));

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// Syncs the log for asynchronous commits and completes their futures.
 ///
 /// It has a thread of its own, started on demand, because completing a future runs the caller's
-/// code. On a background pool that code could block the flush or segment that it waits for.
+/// code. On a background pool that code could block the flush or segment that it waits for. A store
+/// in memory syncs on the caller's thread, since that takes no time.
 ///
 /// @threads safe
 public final class AsyncSyncs {
@@ -35,7 +36,15 @@ public final class AsyncSyncs {
   }
 
   /// Starts making a visible commit durable.
-  public synchronized void request(long sequence) {
+  public void request(long sequence) {
+    if (store.isEphemeral()) {
+      sync(sequence);
+    } else {
+      wake(sequence);
+    }
+  }
+
+  private synchronized void wake(long sequence) {
     requested = Math.max(requested, sequence);
     if (worker == null) {
       worker = Thread.ofPlatform().daemon().name("varve-sync").start(this::run);
@@ -47,12 +56,15 @@ public final class AsyncSyncs {
   /// Returns a future that completes when a visible commit is durable.
   public CompletableFuture<Void> whenSynced(long sequence) {
     CompletableFuture<Void> future = new SyncFuture<>();
+    if (store.isEphemeral()) {
+      sync(sequence);
+    }
     if (store.log().durableThrough() >= sequence) {
       future.complete(null);
       return future;
     }
     synchronized (this) {
-      request(sequence);
+      wake(sequence);
       waiters.add(new Waiter(sequence, future));
     }
     return future;
@@ -88,8 +100,7 @@ public final class AsyncSyncs {
     return requested != 0;
   }
 
-  private void syncAndComplete() {
-    long target = takeRequest();
+  private void sync(long target) {
     try {
       if (target > store.log().durableThrough()) {
         store.log().syncThrough(target);
@@ -99,6 +110,10 @@ public final class AsyncSyncs {
         Throwable _ = store.failure().fail(e);
       }
     }
+  }
+
+  private void syncAndComplete() {
+    sync(takeRequest());
     for (Waiter waiter = nextDecided(); waiter != null; waiter = nextDecided()) {
       if (waiter.sequence <= store.log().durableThrough()) {
         waiter.future.complete(null);

@@ -133,7 +133,7 @@ public final class StoreCore {
         cause -> {
           Throwable _ = failure.fail(cause);
         },
-        environment.background());
+        environment.background(work));
   }
 
   /// Begins to take commits, with what recovery found.

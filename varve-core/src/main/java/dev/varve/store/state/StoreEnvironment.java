@@ -4,11 +4,15 @@ import dev.varve.base.Background;
 import dev.varve.base.BackgroundThreads;
 import dev.varve.base.Clock;
 import dev.varve.base.RandomSource;
+import dev.varve.base.SharedThreads;
 import dev.varve.engine.EngineRegistry;
 import dev.varve.fs.FileSystem;
 import dev.varve.kv.KeyProvider;
 import dev.varve.kv.StoreOptions;
+import dev.varve.store.state.ResourcePool.Work;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +45,17 @@ public record StoreEnvironment(
    */
   private static final int BACKGROUND_THREADS = 2;
 
+  @SuppressWarnings("UnnecessaryLambda") // It is compared by identity.
+  private static final Function<Consumer<Throwable>, Background> OWN_THREADS =
+      onFailure -> new BackgroundThreads("varve-background", BACKGROUND_THREADS, onFailure);
+
+  /// Stores in memory never wait for a disk, so a few threads serve them all.
+  private static final Map<Work, SharedThreads> MEMORY_THREADS =
+      Map.of(
+          Work.FLUSH, new SharedThreads("varve-memory-flush", BACKGROUND_THREADS),
+          Work.LOG, new SharedThreads("varve-memory-log", BACKGROUND_THREADS),
+          Work.COMPACTION, new SharedThreads("varve-memory-compaction", BACKGROUND_THREADS));
+
   /// Creates an environment whose stores share nothing.
   public StoreEnvironment(
       FileSystem fileSystem,
@@ -68,12 +83,19 @@ public record StoreEnvironment(
         fileSystem,
         Clock.SYSTEM,
         RandomSource.secure(),
-        onFailure -> new BackgroundThreads("varve-background", BACKGROUND_THREADS, onFailure),
+        OWN_THREADS,
         engines,
         ephemeral,
         ResourcePool::of,
         false,
         null);
+  }
+
+  /// Returns what makes the threads for one kind of work, unless the store's pool has some.
+  public Function<Consumer<Throwable>, Background> background(Work work) {
+    return ephemeral && background == OWN_THREADS
+        ? Objects.requireNonNull(MEMORY_THREADS.get(work))::share
+        : background;
   }
 
   /// Returns a copy whose stores use `pool`.

@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 final class SegmentMerges {
-  private static final System.Logger LOG = System.getLogger(SegmentMerges.class.getName());
 
   /// Small segments are joined when they fill a segment, or are this many.
   private static final int RUN_SEGMENTS = 64;
@@ -97,9 +96,9 @@ final class SegmentMerges {
       try {
         step(next.getKey(), next.getValue());
       } catch (VarveException | SqlException | OutOfMemoryError e) {
-        LOG.log(System.Logger.Level.DEBUG, "Cannot merge segments now", e);
+        log().log(System.Logger.Level.DEBUG, "Cannot merge segments now", e);
       } catch (RuntimeException e) {
-        LOG.log(System.Logger.Level.WARNING, "Cannot merge segments", e);
+        log().log(System.Logger.Level.WARNING, "Cannot merge segments", e);
       }
     }
   }
@@ -276,5 +275,10 @@ final class SegmentMerges {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /// Logging is slow to start, so a store does not start it until there is a message.
+  private static System.Logger log() {
+    return System.getLogger(SegmentMerges.class.getName());
   }
 }

@@ -22,7 +22,6 @@ import java.util.Map;
 ///
 /// @threads safe
 final class SegmentUploads {
-  private static final System.Logger LOG = System.getLogger(SegmentUploads.class.getName());
   private static final byte KIND = 'u';
   private static final byte FORMAT = 1;
 
@@ -82,7 +81,7 @@ final class SegmentUploads {
         commit(batch.delete(store.catalog().keyspace, key(space, number)));
       }
     } catch (VarveException | SqlException e) {
-      LOG.log(System.Logger.Level.DEBUG, "The next open drops this unfinished segment", e);
+      log().log(System.Logger.Level.DEBUG, "The next open drops this unfinished segment", e);
     }
   }
 
@@ -110,5 +109,10 @@ final class SegmentUploads {
       }
     }
     return lastId;
+  }
+
+  /// Logging is slow to start, so a store does not start it until there is a message.
+  private static System.Logger log() {
+    return System.getLogger(SegmentUploads.class.getName());
   }
 }

@@ -41,7 +41,6 @@ import org.jspecify.annotations.Nullable;
 public final class StagedCommits {
   static final String KEYSPACE = "staging";
 
-  private static final System.Logger LOG = System.getLogger(StagedCommits.class.getName());
   private static final long SPILL_BYTES_MAX = 32 << 20;
   private static final long SPILL_BYTES_MIN = 256 << 10;
   private static final int BATCH_BYTES_MAX = 1 << 20;
@@ -257,7 +256,7 @@ public final class StagedCommits {
     try {
       commitAside(new WriteBatch().deleteRange(staging, entries).markFreesSpace());
     } catch (VarveException | SqlException e) {
-      LOG.log(System.Logger.Level.DEBUG, "The next open drops these staged writes", e);
+      log().log(System.Logger.Level.DEBUG, "The next open drops these staged writes", e);
     }
   }
 
@@ -278,9 +277,10 @@ public final class StagedCommits {
       } catch (RuntimeException | OutOfMemoryError e) {
         if (!reported && closed.getCount() > 0) {
           reported = true;
-          LOG.log(
-              System.Logger.Level.WARNING,
-              "Cannot apply a large transaction yet; queries see it: " + e.getMessage());
+          log()
+              .log(
+                  System.Logger.Level.WARNING,
+                  "Cannot apply a large transaction yet; queries see it: " + e.getMessage());
         }
         pause();
       }
@@ -316,5 +316,10 @@ public final class StagedCommits {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /// Logging is slow to start, so a store does not start it until there is a message.
+  private static System.Logger log() {
+    return System.getLogger(StagedCommits.class.getName());
   }
 }
