@@ -137,6 +137,13 @@ public final class EntryCodec {
                   3,
                   type.labels().values(),
                   (o, value) -> o.text(1, value.label()).text(2, value.rank().toPlainString()));
+      case UserRange type ->
+          out.number(1, type.id())
+              .text(2, type.name())
+              .type(3, type.element())
+              .flag(4, type.multi())
+              .number(5, type.partnerId())
+              .text(6, type.partnerName());
       case Composite type ->
           out.number(1, type.id())
               .text(2, type.name())
@@ -184,6 +191,9 @@ public final class EntryCodec {
               in.integer(1),
               in.text(2),
               map(in.records(3, label -> Map.entry(label.text(1), new BigDecimal(label.text(2))))));
+      case RANGE ->
+          new UserRange(
+              in.integer(1), in.text(2), in.type(3), in.flag(4), in.integer(5), in.text(6));
       case COMPOSITE ->
           new Composite(
               in.integer(1), in.text(2), in.records(3, EntryCodec::readColumn), in.integer(4));

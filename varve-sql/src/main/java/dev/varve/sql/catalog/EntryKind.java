@@ -18,11 +18,12 @@ public enum EntryKind {
   TRIGGER,
   POLICY,
   DATABASE,
-  ROLE;
+  ROLE,
+  RANGE;
 
   /// Returns whether the name is among those of tables and indexes.
   public boolean isRelation() {
-    return this == SEQUENCE || (isType() && this != ENUM && this != DOMAIN);
+    return this == SEQUENCE || (isType() && this != ENUM && this != DOMAIN && this != RANGE);
   }
 
   /// Returns whether the name is among those of types. A table's name is that of its row type.
@@ -32,12 +33,12 @@ public enum EntryKind {
 
   /// Returns whether the entry is a type and nothing else.
   public boolean isDeclaredType() {
-    return this == ENUM || this == COMPOSITE || this == DOMAIN;
+    return this == ENUM || this == COMPOSITE || this == DOMAIN || this == RANGE;
   }
 
   /// Returns the word for messages.
   public String noun() {
-    return this == ENUM || this == COMPOSITE
+    return this == ENUM || this == COMPOSITE || this == RANGE
         ? "type"
         : name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }

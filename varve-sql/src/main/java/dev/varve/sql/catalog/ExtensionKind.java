@@ -12,6 +12,7 @@ public enum ExtensionKind {
   BTREE_GIST("btree_gist", "1.8", "scalar types in gist indexes"),
   CITEXT("citext", "1.8", "text that ignores case", "citext"),
   HSTORE("hstore", "1.8", "maps from text to text", "hstore"),
+  LTREE("ltree", "1.3", "paths in trees", "ltree", "lquery", "ltxtquery"),
   PG_TRGM("pg_trgm", "1.6", "similarity of texts by their trigrams"),
   PGCRYPTO("pgcrypto", "1.4", "digests, password hashes and random bytes"),
   /// Always installed. It has an entry only to hold a comment.
@@ -63,7 +64,7 @@ public enum ExtensionKind {
   /// Returns whether the extension's names were free in release 0.2, so that a database can have
   /// its own objects with those names.
   public boolean isRecent() {
-    return this == HSTORE || this == UNACCENT;
+    return this == HSTORE || this == LTREE || this == UNACCENT;
   }
 
   /// Returns whether users' functions come before the built-in ones with this name.
@@ -78,6 +79,8 @@ public enum ExtensionKind {
       case BTREE_GIST ->
           "gist_(int\\d|float\\d|v?bit|bool|bpchar|bytea|cash|cidr|date|enum|inet|interval"
               + "|macaddr|numeric|oid|text|time\\w*|uuid)_ops";
+      case LTREE ->
+          "ltree_r?isparent|nlevel|subltree|subpath|index|text2ltree|ltree2text|lca|gist__?ltree_ops";
       case UNACCENT -> "unaccent";
       case CITEXT -> "citext_\\w+";
       case HSTORE ->

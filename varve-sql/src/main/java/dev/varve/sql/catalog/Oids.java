@@ -69,7 +69,7 @@ public final class Oids {
       case TRIGGER -> "pg_trigger";
       case POLICY -> "pg_policy";
       case TABLE, VIEW, MATERIALIZED_VIEW, SEQUENCE -> "pg_class";
-      case ENUM, COMPOSITE, DOMAIN -> "pg_type";
+      case ENUM, RANGE, COMPOSITE, DOMAIN -> "pg_type";
       default -> null;
     };
   }

@@ -3,6 +3,7 @@ package dev.varve.sql.catalog;
 import dev.varve.sql.type.CollatedType;
 import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.DomainType;
+import dev.varve.sql.type.MultirangeType;
 import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.RangeType;
 import dev.varve.sql.type.SqlType;
@@ -97,11 +98,14 @@ public record PgType(int oid, String typeName, int length, SqlType type) {
     if (typeName.equals("money")) {
       return "cash_";
     }
+    if (type.definition() instanceof MultirangeType) {
+      return "multirange_";
+    }
     if (type.definition() instanceof RangeType) {
       return "range_";
     }
     return typeName.matches(
-            "jsonb?|jsonpath|date|time.*|interval|numeric|uuid|record|point|inet|cidr|(var)?bit|macaddr|pg_.*|vector|hstore|ltree|lquery|void|trigger|.*range")
+            "jsonb?|jsonpath|date|time.*|interval|numeric|uuid|record|point|inet|cidr|(var)?bit|macaddr|pg_.*|vector|hstore|ltree|lquery|ltxtquery|void|trigger|.*range")
         ? typeName + "_"
         : typeName;
   }

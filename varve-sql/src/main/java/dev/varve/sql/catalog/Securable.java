@@ -42,7 +42,7 @@ public enum Securable {
       case SEQUENCE -> SEQUENCE;
       case SCHEMA -> SCHEMA;
       case DATABASE -> DATABASE;
-      case ENUM, COMPOSITE, DOMAIN -> TYPE;
+      case ENUM, RANGE, COMPOSITE, DOMAIN -> TYPE;
       default -> FUNCTION;
     };
   }

@@ -22,6 +22,11 @@ public interface SqlText {
     return name;
   }
 
+  /// Returns an operator between two values of a type.
+  default String operator(String symbol, SqlType type) {
+    return symbol;
+  }
+
   /// Returns a check or another expression over the given columns.
   default String expression(String sql, List<Column> columns) {
     return sql;

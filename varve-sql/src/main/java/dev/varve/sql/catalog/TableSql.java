@@ -42,7 +42,9 @@ public record TableSql(SqlText text) {
                   : "")
               + (index.descending().get(i) ? " DESC" : "")
               + (index.shape().nullsLow().contains(i) ? nulls : "")
-              + (withOperators ? " WITH " + operator(index, i) : ""));
+              + (withOperators
+                  ? " WITH " + text.operator(operator(index, i), index.type(table, i))
+                  : ""));
     }
     return parts.toString();
   }

@@ -21,8 +21,8 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Relates catalog entries to the types that they define: enums, composite types, domains, and the
-/// row types of tables and views.
+/// Relates catalog entries to the types that they define: enums, ranges, composite types, domains,
+/// and the row types of tables and views.
 public final class UserTypes {
   /// The names of built-in types in SQL that are not their names in `pg_type`.
   private static final Set<String> KEYWORDS =
@@ -68,6 +68,7 @@ public final class UserTypes {
     String name = Parser.quote(definition.name());
     DataType.Identity identity = identity(definition.id(), definition.name(), -1);
     return switch (definition) {
+      case UserRange range -> range.type();
       case Enumeration enumeration -> enumeration.labels().type();
       case Domain domain ->
           new DomainType(name, identity.oid(), identity.arrayOid(), domain.base()).type();

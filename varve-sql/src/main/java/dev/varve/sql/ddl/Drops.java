@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Trigger;
+import dev.varve.sql.catalog.UserRange;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -45,6 +46,15 @@ final class Drops {
   }
 
   void drop(List<Entry> targets) {
+    for (Entry target : targets) {
+      if (target.definition() instanceof UserRange range
+          && range.multi()
+          && targets.stream().noneMatch(other -> other.id() == range.partnerId())) {
+        throw new SqlException(
+            SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+            "cannot drop " + ddl.describe(target) + " without its range type");
+      }
+    }
     if (!targets.isEmpty()) {
       dependentsOf(
           targets.size() == 1 ? ddl.describe(targets.getFirst()) : "these objects",

@@ -60,7 +60,7 @@ final class ExclusionDefinitions {
   }
 
   private static boolean isServed(String method, String operator, SqlType type) {
-    boolean range = type.definition() instanceof RangeType;
+    boolean range = RangeType.of(type) != null;
     return operator.equals("=")
         || (method.endsWith("gist")
             && switch (operator) {

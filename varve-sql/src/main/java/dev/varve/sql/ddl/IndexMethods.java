@@ -33,16 +33,16 @@ final class IndexMethods {
   /// The types after which operator classes are named.
   private static final String TYPES =
       "(int[248]|float[48]|numeric|money|bool|text|varchar|bpchar|char|name|citext|bytea|bit|varbit"
-          + "|date|time|timetz|timestamp|timestamptz|interval|uuid|jsonb|array|record|enum|range"
+          + "|date|time|timetz|timestamp|timestamptz|interval|uuid|jsonb|array|record|enum|range|multirange|ltree"
           + "|inet|cidr|macaddr|oid|tsvector|tsquery|vector|halfvec|sparsevec)";
 
   /// The operator classes that an ordered index serves, by method. None changes what it finds.
   private static final Map<String, String> ORDERED_CLASSES =
       Map.of(
           "btree", TYPES + "(_pattern)?_ops|btree_hstore_ops",
-          "hash", TYPES + "(_pattern)?_ops|hash_hstore_ops",
+          "hash", TYPES + "(_pattern)?_ops|hash_(hstore|ltree)_ops",
           "brin", TYPES + "_(minmax|minmax_multi|bloom|inclusion)_ops",
-          "gist", "(inet|range)_ops",
+          "gist", "(inet|range|multirange)_ops",
           "spgist", "(inet|range|text)_ops");
 
   /// Storage parameters of the methods, which cannot change a result.
@@ -187,7 +187,7 @@ final class IndexMethods {
       return name.matches(ORDERED_CLASSES.getOrDefault(method, ""));
     }
     return !method.endsWith("gist")
-        || type.definition() instanceof RangeType
+        || RangeType.of(type) != null
         || (method.equals("spgist") && (type.isString() || type.definition() instanceof InetType));
   }
 }

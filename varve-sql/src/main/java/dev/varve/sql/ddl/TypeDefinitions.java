@@ -10,15 +10,19 @@ import dev.varve.sql.catalog.Domain;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Enumeration;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.UserRange;
+import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.TypeCommand;
+import dev.varve.sql.term.TermClasses;
 import dev.varve.sql.type.EnumType;
 import dev.varve.sql.type.EnumValue;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.ValueCodec;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -26,7 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Creates and alters enums and composite types. [Domains] has the rest.
+/// Creates and alters enums, ranges and composite types. [Domains] has the rest.
 record TypeDefinitions(DdlContext ddl) {
   private static final int LABELS_MAX = 10_000;
 
@@ -44,6 +48,7 @@ record TypeDefinitions(DdlContext ddl) {
         type.labels().forEach(label -> put(ranks, label, BigDecimal.valueOf(ranks.size() + 1L)));
         ddl.add(namespace, new Enumeration(id, name, ranks));
       }
+      case TypeCommand.CreateRange type -> createRange(namespace, id, name, type);
       case TypeCommand.CreateComposite type -> {
         Composite composite = new Composite(id, name, List.of(), 0);
         for (TypeCommand attribute : type.attributes()) {
@@ -53,6 +58,29 @@ record TypeDefinitions(DdlContext ddl) {
       }
       default -> new Domains(ddl).create(namespace, id, name, (TypeCommand.CreateDomain) body);
     }
+  }
+
+  private void createRange(int namespace, int id, String name, TypeCommand.CreateRange create) {
+    SqlType element = ddl.type(create.subtype());
+    if (UserTypes.id(element) != 0 || element.isArray() || !TermClasses.isScalar(element)) {
+      throw new SqlException(
+              SqlState.FEATURE_NOT_SUPPORTED, "a range of " + element + " is not supported")
+          .withHint("Use a built-in type of numbers, text, times or addresses.");
+    }
+    element = element.isSame(SqlType.TEXT) ? SqlType.TEXT : element.unconstrained();
+    Name given = create.multirange();
+    int home = given == null ? namespace : ddl.home(given);
+    Name wanted =
+        given != null
+            ? given
+            : new Name(
+                name.contains("range")
+                    ? name.replaceFirst("range", "multirange")
+                    : name + "_multirange",
+                -1);
+    int multiId = ddl.editor().newId();
+    ddl.add(namespace, new UserRange(id, name, element, false, multiId, wanted.text()));
+    ddl.add(home, new UserRange(multiId, newName(home, wanted, false), element, true, id, name));
   }
 
   private String newName(int namespace, Name name, boolean relation) {
@@ -69,6 +97,7 @@ record TypeDefinitions(DdlContext ddl) {
         entry.with(
             switch (entry.definition()) {
               case Enumeration type -> new Enumeration(id, name, type.ranks());
+              case UserRange type -> type.withName(name);
               case Composite type -> new Composite(id, name, type.columns(), type.slots());
               default -> ((Domain) entry.definition()).withName(name);
             }));

@@ -91,7 +91,13 @@ final class Builtins {
     if (name.endsWith("[]")) {
       return type(name.substring(0, name.length() - 2)).array();
     }
-    SqlType placeholder = name.equals("any") ? SqlType.NULL : PseudoType.named(name);
+    SqlType placeholder =
+        switch (name) {
+          case "any" -> SqlType.NULL;
+          case "anyrange" -> PseudoType.ANY_RANGE;
+          case "anymultirange" -> PseudoType.ANY_MULTIRANGE;
+          default -> PseudoType.named(name);
+        };
     return placeholder != null ? placeholder : SqlType.named(name, List.of());
   }
 

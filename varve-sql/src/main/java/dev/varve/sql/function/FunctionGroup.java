@@ -47,6 +47,7 @@ enum FunctionGroup {
   SHAPE_OVERLAP,
   HSTORE,
   UNACCENT,
+  LTREE,
   GENERAL;
 
   /// Declares the group's functions, and returns them by name.
@@ -96,6 +97,7 @@ enum FunctionGroup {
       case SHAPE_OVERLAP -> ShapeFunctions.addOverlap(table);
       case HSTORE -> HstoreFunctions.addTo(table);
       case UNACCENT -> UnaccentFunctions.addTo(table);
+      case LTREE -> LtreeFunctions.addTo(table);
       case GENERAL -> table.addGeneral();
     }
     return table.table;

@@ -3,6 +3,7 @@ package dev.varve.sql.function;
 import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.RangeType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -249,9 +250,28 @@ public final class FunctionRegistry {
       }
     }
     List<ScalarFunction> overloads = overloads(name);
+    for (SqlType argument : arguments) {
+      RangeType range = RangeType.of(argument);
+      if (range != null && !RangeType.ALL.contains(range)) {
+        overloads =
+            Stream.concat(RangeFunctions.of(range, name).stream(), overloads.stream()).toList();
+      }
+    }
     int best = Overloads.choose(overloads, arguments, !isWord(name));
     if (best < 0) {
       throw undefined(name, arguments);
+    }
+    return Overloads.bind(name, overloads.get(best), arguments);
+  }
+
+  /// Resolves a call of the name of a user's range or multirange type.
+  public BoundFunction resolveConstructor(String name, SqlType type, List<SqlType> arguments) {
+    List<ScalarFunction> overloads = RangeFunctions.constructors(type);
+    int best = Overloads.choose(overloads, arguments, false);
+    if (best < 0) {
+      throw new SqlException(
+          SqlState.UNDEFINED_FUNCTION,
+          "function " + signature(name, arguments) + " does not exist");
     }
     return Overloads.bind(name, overloads.get(best), arguments);
   }

@@ -11,6 +11,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.SqlType.Kind;
+import dev.varve.sql.type.ltree.LtreeType;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -78,13 +79,20 @@ final class Overloads {
       cost +=
           to == PseudoType.ANY_ARRAY
                   && from == PseudoType.LITERAL
-                  && arguments.stream().anyMatch(SqlType::isArray)
+                  && arguments.stream().anyMatch(type -> meetsArrays(signature, type))
               ? LITERAL_BESIDE_ARRAY
               : cost(from == PseudoType.LITERAL ? SqlType.TEXT : from, to);
     }
     return generic && cost < IMPOSSIBLE && element(signature, arguments) == null
         ? IMPOSSIBLE
         : cost;
+  }
+
+  /// Returns whether a literal beside a value is more likely an array than an element. Arrays of
+  /// `ltree` have their own tests against an element.
+  private static boolean meetsArrays(ScalarFunction signature, SqlType type) {
+    return type.isArray()
+        && !(type.element().isSame(LtreeType.LTREE) && signature.result().equals(SqlType.BOOLEAN));
   }
 
   private static long cost(SqlType from, SqlType to) {

@@ -194,13 +194,16 @@ final class DependencyRows {
 
   private void constraint(PgConstraint constraint) {
     Address own = new Address("pg_constraint", constraint.oid());
-    List<Integer> columns = constraint.columns();
+    List<Integer> columns = constraint.columns().stream().filter(i -> i >= 0).toList();
     columns.forEach(i -> add(own, column(entry.definition(), i), AUTOMATIC));
     if (columns.isEmpty()) {
       add(own, self, AUTOMATIC);
     }
     switch (constraint.source()) {
-      case Index index -> add(new Address("pg_class", Oids.of(index)), own, INTERNAL);
+      case Index index -> {
+        add(new Address("pg_class", Oids.of(index)), own, INTERNAL);
+        index.shape().texts().forEach(sql -> onNamesIn(own, sql));
+      }
       case Check check -> onNamesIn(own, check.sql());
       case ForeignKey key -> {
         Table parent = rows.schema().table(key.parentId());

@@ -18,6 +18,7 @@ import dev.varve.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The rows of `pg_opclass` and `pg_opfamily`. Each class is its own family.
@@ -118,6 +119,15 @@ final class OperatorClassRows {
                 PgRoles.DEFAULT);
           }
         });
+  }
+
+  /// Returns the identifier of a type's default `btree` class.
+  static long ordering(SqlType type) {
+    return FIRST
+        + IntStream.range(0, ALL.size())
+            .filter(i -> ALL.get(i).type.isSame(type))
+            .findFirst()
+            .orElseThrow();
   }
 
   /// Returns the identifier of the class of a part of an index. A kind of index without classes has

@@ -14,6 +14,7 @@ import dev.varve.sql.catalog.PgRoles;
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.catalog.SystemRow;
 import dev.varve.sql.catalog.TypeRoutines;
+import dev.varve.sql.catalog.UserRange;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.syntax.TypeName;
 import dev.varve.sql.type.Casts;
@@ -43,16 +44,25 @@ final class TypeRows {
     catalog.live("pg_type", TypeRows::ofExtensions);
     catalog.perEntry("pg_type", TypeRows::defined);
     catalog.perEntry("pg_enum", TypeRows::labels);
-    catalog.fixed(
+    catalog.fixed("pg_range", rows -> RangeType.ALL.forEach(type -> range(rows, type)));
+    catalog.perEntry(
         "pg_range",
-        rows ->
-            RangeType.ALL.forEach(
-                type ->
-                    rows.add(
-                        "rngtypid rngsubtype",
-                        type.identity().oid(),
-                        PgType.of(type.element()).oid())));
+        (rows, entry) -> {
+          if (entry.definition() instanceof UserRange type && !type.multi()) {
+            range(rows, type.range());
+          }
+        });
     catalog.fixed("pg_cast", TypeRows::casts);
+  }
+
+  private static void range(Rows rows, RangeType type) {
+    rows.add(
+        "rngtypid rngsubtype rngmultitypid rngcollation rngsubopc",
+        type.identity().oid(),
+        PgType.of(type.element()).oid(),
+        type.multirange().identity().oid(),
+        TypeTraits.of(type.element()).collation(),
+        OperatorClassRows.ordering(type.element()));
   }
 
   private static void builtIn(Rows rows) {
@@ -104,7 +114,13 @@ final class TypeRows {
     SqlType type = pg.declared();
     boolean pseudo = UserTypes.anyPart(type, part -> part.isSame(RowType.RECORD));
     add(rows, pg, type, Oids.of(schema.id()), PgRoles.DEFAULT, pg.functionPrefix())
-        .set("typtype", pseudo ? "p" : type.definition() instanceof RangeType ? "r" : "b")
+        .set(
+            "typtype",
+            pseudo
+                ? "p"
+                : type.definition() instanceof RangeType
+                    ? "r"
+                    : RangeType.of(type) != null ? "m" : "b")
         .set("typispreferred", PREFERRED.contains(pg.typeName()))
         .set("typarray", type.isArray() ? 0 : type.definition().arrayOid(type));
   }

@@ -49,7 +49,7 @@ record TypeTraits(
   }
 
   private static String category(SqlType type) {
-    if (type.definition() instanceof RangeType) {
+    if (RangeType.of(type) != null) {
       return "R";
     }
     if (type.definition() instanceof EnumType) {

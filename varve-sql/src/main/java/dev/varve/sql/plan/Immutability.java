@@ -25,7 +25,7 @@ public final class Immutability {
           !call.type().isNumeric()
               && !isTemporal(call.type())
               && !call.type().isArray()
-              && !(call.type().definition() instanceof RangeType)
+              && RangeType.of(call.type()) == null
               && !call.type().equals(SqlType.BOOLEAN);
       // Text and JSON that are made from a value show its labels and the names of its fields.
       boolean writesText =

@@ -8,6 +8,9 @@ public sealed interface TypeCommand {
   /// `CREATE TYPE ... AS ENUM`.
   record CreateEnum(List<String> labels) implements TypeCommand {}
 
+  /// `AS RANGE`.
+  record CreateRange(TypeName subtype, @Nullable Name multirange) implements TypeCommand {}
+
   /// `CREATE TYPE ... AS (...)`.
   record CreateComposite(List<AddAttribute> attributes) implements TypeCommand {}
 

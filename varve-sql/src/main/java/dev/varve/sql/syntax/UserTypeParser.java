@@ -1,6 +1,7 @@
 package dev.varve.sql.syntax;
 
 import dev.varve.sql.syntax.Ddl.ObjectKind;
+import dev.varve.sql.type.Collation;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,13 +18,44 @@ record UserTypeParser(Tokens in, ExprParser exprs) {
   }
 
   private TypeCommand type() {
-    if (!in.at("as") || in.peek(1).is("range")) {
-      throw in.unsupported("a type other than an enum or a composite type");
+    if (!in.accept("as")) {
+      throw in.unsupported("a type other than an enum, a range or a composite type");
     }
-    in.expect("as");
+    if (in.accept("range")) {
+      return range();
+    }
     return in.accept("enum")
         ? new TypeCommand.CreateEnum(list(this::string))
         : new TypeCommand.CreateComposite(list(this::attribute));
+  }
+
+  private TypeCommand range() {
+    TypeName subtype = null;
+    Name multirange = null;
+    in.expect("(");
+    do {
+      if (in.accept("subtype", "=")) {
+        subtype = exprs.type();
+      } else if (in.accept("multirange_type_name", "=")) {
+        multirange = in.tableName();
+      } else if (in.accept("subtype_diff", "=")) {
+        // It only tunes PostgreSQL's indexes.
+        var _ = in.tableName();
+      } else if (in.accept("collation", "=")) {
+        if (!Collation.BY_CODE_POINT.containsKey(new CollationParser(in).name().text())) {
+          throw in.unsupported("a range with a collation other than \"C\"");
+        }
+      } else if (in.at("canonical") || in.at("subtype_opclass")) {
+        throw in.unsupported("a range with the option " + in.peek().text());
+      } else {
+        throw in.expected("an option of a range");
+      }
+    } while (in.accept(","));
+    if (subtype == null) {
+      throw in.expected("the option SUBTYPE");
+    }
+    in.expect(")");
+    return new TypeCommand.CreateRange(subtype, multirange);
   }
 
   private <T> List<T> list(Supplier<T> element) {

@@ -23,6 +23,8 @@ public final class TermClasses {
                   new JsonbTerms(true),
                   new JsonbTerms(false),
                   new LexemeTerms(),
+                  new LtreeTerms(false),
+                  new LtreeTerms(true),
                   new TrigramTerms()),
               ScalarTerms.all().stream())
           .toList();
@@ -39,6 +41,11 @@ public final class TermClasses {
       }
     }
     return null;
+  }
+
+  /// Returns whether `btree_gist` has a class for a type.
+  public static boolean isScalar(SqlType type) {
+    return find("gist", null, type) instanceof ScalarTerms;
   }
 
   /// Returns whether an index needs `btree_gin` or `btree_gist`.

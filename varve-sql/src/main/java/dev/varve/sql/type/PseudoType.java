@@ -39,6 +39,13 @@ public final class PseudoType extends DataType {
   public static final SqlType ANY_COMPATIBLE_RANGE =
       new PseudoType("anycompatiblerange", 5080).type();
 
+  /// A multirange of [#ANY_ELEMENT].
+  public static final SqlType ANY_MULTIRANGE = new PseudoType("anymultirange", 4537).type();
+
+  /// A multirange of [#ANY_COMPATIBLE].
+  public static final SqlType ANY_COMPATIBLE_MULTIRANGE =
+      new PseudoType("anycompatiblemultirange", 4538).type();
+
   /// The placeholders that only users' routines have.
   public static final List<SqlType> IN_SIGNATURES =
       List.of(
@@ -47,6 +54,8 @@ public final class PseudoType extends DataType {
           ANY_COMPATIBLE_NON_ARRAY,
           ANY_COMPATIBLE_RANGE,
           ANY_RANGE,
+          ANY_MULTIRANGE,
+          ANY_COMPATIBLE_MULTIRANGE,
           TRIGGER);
 
   /// Stands for a quoted literal among the argument types of a call.

@@ -51,6 +51,21 @@ public record Range(RangeType definition, @Nullable End lower, @Nullable End upp
     return upper != null && upper.value != null && upper.after;
   }
 
+  /// Returns whether this has all values of another range.
+  public boolean contains(Range part) {
+    return part.isEmpty()
+        || (!isEmpty() && from().compareTo(part.from()) <= 0 && to().compareTo(part.to()) >= 0);
+  }
+
+  /// Returns the values that both ranges have.
+  public Range intersection(Range other) {
+    return isEmpty() || other.isEmpty()
+        ? definition.empty()
+        : definition.between(
+            from().compareTo(other.from()) >= 0 ? from() : other.from(),
+            to().compareTo(other.to()) <= 0 ? to() : other.to());
+  }
+
   @Override
   public SqlType type() {
     return definition.type();

@@ -11,17 +11,17 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The built-in ranges of numbers, dates and timestamps, with values of the class [Range].
+/// The ranges of one type of values, with values of the class [Range].
 public final class RangeType extends DataType {
-  /// All range types.
+  /// The built-in range types.
   public static final List<RangeType> ALL =
       List.of(
-          new RangeType("int4range", 3904, SqlType.INTEGER),
-          new RangeType("numrange", 3906, SqlType.DECIMAL),
-          new RangeType("tsrange", 3908, SqlType.TIMESTAMP),
-          new RangeType("tstzrange", 3910, SqlType.TIMESTAMPTZ),
-          new RangeType("daterange", 3912, SqlType.DATE),
-          new RangeType("int8range", 3926, SqlType.BIGINT));
+          new RangeType("int4range", 3904, 4451, 6150, SqlType.INTEGER),
+          new RangeType("numrange", 3906, 4532, 6151, SqlType.DECIMAL),
+          new RangeType("tsrange", 3908, 4533, 6152, SqlType.TIMESTAMP),
+          new RangeType("tstzrange", 3910, 4534, 6153, SqlType.TIMESTAMPTZ),
+          new RangeType("daterange", 3912, 4535, 6155, SqlType.DATE),
+          new RangeType("int8range", 3926, 4536, 6157, SqlType.BIGINT));
 
   // The flags of PostgreSQL's binary form, which the stored form has too.
   private static final int EMPTY = 1;
@@ -31,10 +31,42 @@ public final class RangeType extends DataType {
   private static final int NO_UPPER = 16;
 
   private final SqlType element;
+  private final boolean canonical;
+  private final MultirangeType multirange;
 
-  private RangeType(String name, int oid, SqlType element) {
-    super(new Identity(name, oid, oid + 1, -1));
+  private RangeType(String name, int oid, int multiOid, int multiArrayOid, SqlType element) {
+    this(
+        new Identity(name, oid, oid + 1, -1),
+        new Identity(name.replace("range", "multirange"), multiOid, multiArrayOid, -1),
+        element,
+        true);
+  }
+
+  /// Creates a range type and its multirange type.
+  ///
+  /// @param canonical whether ranges of integers and dates take the form `[)`
+  public RangeType(Identity identity, Identity ofMultirange, SqlType element, boolean canonical) {
+    super(identity);
     this.element = element;
+    this.canonical = canonical;
+    multirange = new MultirangeType(ofMultirange, this);
+  }
+
+  /// Returns the range type of a range or multirange type, or null for any other.
+  public static @Nullable RangeType of(SqlType type) {
+    return type.definition() instanceof MultirangeType multi
+        ? multi.range()
+        : type.definition() instanceof RangeType range ? range : null;
+  }
+
+  /// Returns the type of the sets of these ranges.
+  public MultirangeType multirange() {
+    return multirange;
+  }
+
+  /// Returns a range that has one value, and is not in the canonical form.
+  public Range only(Object value) {
+    return between(new Range.End(value, false), new Range.End(value, true));
   }
 
   /// Returns the type of the limits.
@@ -76,7 +108,7 @@ public final class RangeType extends DataType {
             || (value instanceof LocalDate day
                 && !day.equals(LocalDate.MIN)
                 && !day.equals(LocalDate.MAX));
-    return value != null && discrete && end.after()
+    return canonical && value != null && discrete && end.after()
         ? new Range.End(Arithmetic.apply('+', value, 1L, element), false)
         : end;
   }
@@ -132,6 +164,12 @@ public final class RangeType extends DataType {
         text.endsWith("]"));
   }
 
+  /// Returns the position after the range that starts at a position.
+  static int endOfRange(String text, int start) {
+    int comma = scan(text, start, new StringBuilder());
+    return scan(text, comma + 1, new StringBuilder()) + 1;
+  }
+
   /// Reads a limit without its quotes and escapes, and returns the position of the sign after it.
   private static int scan(String text, int start, StringBuilder out) {
     boolean quoted = false;
@@ -167,7 +205,12 @@ public final class RangeType extends DataType {
   private String limit(Range.End end, TypeContext context) {
     Object value = end.value();
     String text = value == null ? "" : element.definition().output(value, context);
-    return text.contains(" ") ? '"' + text + '"' : text;
+    boolean plain =
+        value == null
+            || (!text.isEmpty()
+                && text.chars()
+                    .noneMatch(c -> "\"\\()[],".indexOf(c) >= 0 || Members.isSpace((char) c)));
+    return plain ? text : '"' + text.replace("\\", "\\\\").replace("\"", "\"\"") + '"';
   }
 
   private static int flags(Range range) {

@@ -4,6 +4,7 @@ import dev.varve.sql.type.SqlType.Kind;
 import dev.varve.sql.type.geometry.GeometryType;
 import dev.varve.sql.type.hstore.HstoreType;
 import dev.varve.sql.type.jsonpath.JsonPathType;
+import dev.varve.sql.type.ltree.LtreeType;
 import dev.varve.sql.type.textsearch.LanguageType;
 import dev.varve.sql.type.textsearch.TsQueryType;
 import dev.varve.sql.type.textsearch.TsVectorType;
@@ -29,6 +30,9 @@ public final class Types {
           HalfVectorType.HALFVEC,
           HstoreType.HSTORE,
           InetType.INET,
+          LtreeType.LQUERY,
+          LtreeType.LTREE,
+          LtreeType.LTXTQUERY,
           MacAddressType.MACADDR,
           MoneyType.MONEY,
           NameType.BYTE,
@@ -77,6 +81,7 @@ public final class Types {
     }
     OTHERS.forEach(type -> add(type.definition()));
     RangeType.ALL.forEach(Types::add);
+    RangeType.ALL.forEach(range -> add(range.multirange()));
   }
 
   private Types() {}

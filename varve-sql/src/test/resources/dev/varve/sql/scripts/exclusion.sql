@@ -125,3 +125,10 @@ INSERT INTO t SELECT int4range(i * 7 % 1500, i * 7 % 1500 + 1) FROM generate_ser
 b: INSERT INTO t VALUES ('[0,1)') => @blocks
 COMMIT => ok
 b: ... => error 23P01
+
+## What pg_dump reads
+CREATE EXTENSION ltree => ok
+CREATE TABLE t (p ltree, a int, EXCLUDE (p WITH =, (a + 1) WITH =)) => ok
+SELECT count(*) > 0 FROM pg_depend WHERE classid = 'pg_constraint'::regclass => t
+SET search_path = '' => ok
+SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE contype = 'x' => EXCLUDE USING btree (p WITH OPERATOR(public.=), ((a + 1)) WITH =)

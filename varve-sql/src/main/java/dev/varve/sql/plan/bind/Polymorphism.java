@@ -1,5 +1,7 @@
 package dev.varve.sql.plan.bind;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.type.EnumType;
 import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.RangeType;
@@ -7,12 +9,19 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /// The types for which the placeholders in a routine's signature stand in one call.
 public final class Polymorphism {
   private SqlType element = SqlType.NULL;
   private SqlType compatible = SqlType.NULL;
+
+  /// The range type of the arguments, by whether their placeholder is `anycompatible`.
+  private final Map<Boolean, RangeType> ranges = new HashMap<>();
+
   private final List<SqlType> seen = new ArrayList<>();
 
   /// Returns whether a type is a placeholder, such as `anyelement`.
@@ -32,7 +41,20 @@ public final class Polymorphism {
 
   private static boolean isRange(SqlType placeholder) {
     return placeholder.equals(PseudoType.ANY_RANGE)
-        || placeholder.equals(PseudoType.ANY_COMPATIBLE_RANGE);
+        || placeholder.equals(PseudoType.ANY_COMPATIBLE_RANGE)
+        || isMultirange(placeholder);
+  }
+
+  private static boolean isMultirange(SqlType placeholder) {
+    return placeholder.equals(PseudoType.ANY_MULTIRANGE)
+        || placeholder.equals(PseudoType.ANY_COMPATIBLE_MULTIRANGE);
+  }
+
+  private boolean addRange(SqlType placeholder, SqlType given) {
+    RangeType range = RangeType.of(given);
+    return range != null
+        && isMultirange(placeholder) != (given.definition() instanceof RangeType)
+        && ranges.computeIfAbsent(isCompatible(placeholder), _ -> range).equals(range);
   }
 
   static boolean isUnknown(SqlType type) {
@@ -44,13 +66,13 @@ public final class Polymorphism {
     seen.add(placeholder);
     if (!isUnknown(given)) {
       if ((isArray(placeholder) && !given.isArray())
-          || (isRange(placeholder) && !(given.definition() instanceof RangeType))) {
+          || (isRange(placeholder) && !addRange(placeholder, given))) {
         return false;
       }
       SqlType part =
           isArray(placeholder)
               ? given.element()
-              : isRange(placeholder) ? ((RangeType) given.definition()).element() : given;
+              : isRange(placeholder) ? requireNonNull(RangeType.of(given)).element() : given;
       part = part.domain() == null ? part.unconstrained() : part;
       SqlType known = isCompatible(placeholder) ? compatible : element;
       SqlType merged =
@@ -86,10 +108,11 @@ public final class Polymorphism {
           "could not determine polymorphic type because input has type unknown");
     }
     if (isRange(type)) {
-      return RangeType.ALL.stream()
+      return Stream.concat(
+              Stream.ofNullable(ranges.get(isCompatible(type))), RangeType.ALL.stream())
           .filter(range -> range.element().isSame(part))
-          .map(RangeType::type)
-          .findAny()
+          .map(range -> isMultirange(type) ? range.multirange().type() : range.type())
+          .findFirst()
           .orElseThrow(
               () ->
                   new SqlException(

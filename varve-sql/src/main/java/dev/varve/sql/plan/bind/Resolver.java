@@ -13,6 +13,7 @@ import dev.varve.sql.catalog.StoredQuery.BoundColumn;
 import dev.varve.sql.catalog.StoredQuery.Form;
 import dev.varve.sql.catalog.StoredQuery.Mention;
 import dev.varve.sql.catalog.UserCollation;
+import dev.varve.sql.catalog.UserRange;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Var;
@@ -117,6 +118,20 @@ final class Resolver {
 
   void noteRoutine(Name name, Routine routine) {
     note(name, Form.ROUTINE, binder.schema().entry(routine.id()), List.of());
+  }
+
+  /// Returns the user's range or multirange type with a name, or null.
+  @Nullable SqlType rangeType(Name name) {
+    Binding binding = binding(true, name);
+    Entry entry =
+        binding != null
+            ? binder.schema().entry(binding.id())
+            : pinned != null ? null : binder.schema().findOccupant(true, name);
+    if (entry == null || !(entry.definition() instanceof UserRange range)) {
+      return null;
+    }
+    note(name, Form.TYPE, entry, List.of());
+    return range.type();
   }
 
   SqlType type(TypeName name) {

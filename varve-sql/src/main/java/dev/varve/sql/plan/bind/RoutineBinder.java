@@ -38,7 +38,7 @@ record RoutineBinder(Binder binder, Scope scope) {
   @Nullable Scalar call(Expr.Call call) {
     List<Routine> candidates = binder.resolver.routines(call.qualifiedName());
     if (candidates.isEmpty()) {
-      return null;
+      return constructor(call);
     }
     boolean plain =
         call.over() == null && !call.distinct() && call.filter() == null && call.order().isEmpty();
@@ -75,6 +75,28 @@ record RoutineBinder(Binder binder, Scope scope) {
     return SetReturning.lift(
         new Scalar.Call(call.name(), RoutineFunctions.plain(routine, types, placeholders), values),
         scope);
+  }
+
+  /// Binds a call of the name of a user's range or multirange type, or returns null.
+  private @Nullable Scalar constructor(Expr.Call call) {
+    SqlType type =
+        binder.functions.contains(call.name())
+                || call.over() != null
+                || call.distinct()
+                || call.filter() != null
+                || !call.order().isEmpty()
+            ? null
+            : binder.resolver.rangeType(call.qualifiedName());
+    if (type == null) {
+      return null;
+    }
+    List<Scalar> args = new ExprBinder(binder, scope).bindAll(call.arguments());
+    BoundFunction function =
+        binder.functions.resolveConstructor(call.name(), type, binder.types.argumentTypes(args));
+    for (int i = 0; i < args.size(); i++) {
+      args.set(i, binder.types.adopt(args.get(i), function.parameterTypes().get(i)));
+    }
+    return new Scalar.Call(call.name(), function, args);
   }
 
   /// Returns whether a routine has the right number of parameters for a call.

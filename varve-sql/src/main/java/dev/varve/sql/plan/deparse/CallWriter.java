@@ -1,5 +1,6 @@
 package dev.varve.sql.plan.deparse;
 
+import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.StoredQuery;
@@ -134,7 +135,9 @@ record CallWriter(ExprWriter exprs) {
   private String name(Expr.Call call) {
     StoredQuery.Binding binding = exprs.meanings.binding(call.position());
     int id =
-        binding != null && binding.isRoutine()
+        binding != null
+                && (binding.isRoutine()
+                    || types().schema().entry(binding.id()).kind() == EntryKind.RANGE)
             ? binding.id()
             : exprs.meanings.value(call) instanceof Scalar.Call bound
                 ? bound.function().routine()

@@ -17,6 +17,7 @@ import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.SqlType.Kind;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.textsearch.LanguageType;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,12 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
     if (symbol.matches("->?|\\?[|&]?|#=") && (left.isSame(HSTORE) || right.isSame(HSTORE))) {
       owner = ExtensionKind.HSTORE;
     }
+    if (!left.isSame(right)
+        && (ExtensionKind.of(left) == ExtensionKind.LTREE
+            || ExtensionKind.of(right) == ExtensionKind.LTREE)
+        && symbol.matches("[~?@]|@>|<@" + (left.isArray() || right.isArray() ? "" : "|\\|\\|"))) {
+      return operator(symbol, ExtensionKind.LTREE);
+    }
     return symbol.startsWith("IS") || left.isArray() ? symbol : operator(symbol, owner);
   }
 
@@ -70,6 +77,10 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
   }
 
   private String operator(String symbol, @Nullable ExtensionKind owner) {
+    return qualified(schema, symbol, owner);
+  }
+
+  static String qualified(Schema schema, String symbol, @Nullable ExtensionKind owner) {
     String prefix = prefix(schema, owner);
     return prefix.isEmpty() ? symbol : "OPERATOR(" + prefix + symbol + ")";
   }
@@ -81,7 +92,10 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
   }
 
   Term constant(Object value, SqlType type) {
-    String text = Values.output(value, type, session);
+    String text =
+        value.equals(LanguageType.UNACCENT)
+            ? member(schema, value.toString())
+            : Values.output(value, type, session);
     boolean unsigned = !text.isEmpty() && Character.isDigit(text.charAt(0));
     boolean bare =
         (type.kind() == Kind.INTEGER && unsigned)

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Domain;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.Policy;
 import dev.varve.sql.catalog.QueryText;
 import dev.varve.sql.catalog.Schema;
@@ -51,6 +52,11 @@ public record Deparser(
   @Override
   public String operatorClass(String name) {
     return Conversions.member(schema, name);
+  }
+
+  @Override
+  public String operator(String symbol, SqlType type) {
+    return Conversions.qualified(schema, symbol, type.isArray() ? null : ExtensionKind.of(type));
   }
 
   @Override
