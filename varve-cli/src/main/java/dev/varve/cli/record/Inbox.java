@@ -26,9 +26,10 @@ final class Inbox {
   private boolean stalled;
   private boolean closed;
 
-  Inbox(long heapBytes, Tally tally) {
+  /// A transaction needs about four times a value's size of the store's memory budget.
+  Inbox(long heapBytes, long budgetBytes, Tally tally) {
     this.tally = tally;
-    messageBytesMax = (int) Math.min(32 << 20, heapBytes / 32);
+    messageBytesMax = (int) Math.min(32 << 20, Math.min(heapBytes / 32, budgetBytes / 6));
     capacity = Math.min(16 << 20, heapBytes / 32);
     batchBytes = capacity / 4;
   }

@@ -47,7 +47,6 @@ final class MqttSource implements Source {
   private static final int KEEP_ALIVE_SECONDS = 30;
   private static final int DISCONNECT_SECONDS = 3;
   private static final long SESSION_SECONDS = TimeUnit.DAYS.toSeconds(7);
-  private static final int UNACKNOWLEDGED_MAX = 8192;
 
   /// The calls that differ between the versions of the protocol.
   private record Client(
@@ -115,6 +114,8 @@ final class MqttSource implements Source {
     return requireNonNullElse(subscription.password(), "").getBytes(UTF_8);
   }
 
+  /// Sets no receive maximum. Mosquitto 2.0 exceeds one under load, and the client then
+  /// disconnects.
   private Client version5(Mqtt5ClientBuilder builder) {
     String user = subscription.user();
     Mqtt5AsyncClient mqtt =
@@ -134,7 +135,6 @@ final class MqttSource implements Source {
                 .sessionExpiryInterval(SESSION_SECONDS)
                 .keepAlive(KEEP_ALIVE_SECONDS)
                 .restrictions()
-                .receiveMaximum(UNACKNOWLEDGED_MAX)
                 .maximumPacketSize(4 * inbox.messageBytesMax)
                 .applyRestrictions()
                 .send(),

@@ -38,7 +38,7 @@ public final class Recorder implements AutoCloseable {
 
   private final Subscription subscription;
   private final Tally tally = new Tally();
-  private final Inbox inbox = new Inbox(Runtime.getRuntime().maxMemory(), tally);
+  private final Inbox inbox;
   private final Readings readings;
   private final Database database;
   private final Session session;
@@ -56,6 +56,7 @@ public final class Recorder implements AutoCloseable {
   /// Creates the tables whose names are known, so that a sync can open them. Does not connect.
   public Recorder(Store store, Subscription subscription) {
     this.subscription = subscription;
+    inbox = new Inbox(Runtime.getRuntime().maxMemory(), store.options().memory().bytes(), tally);
     readings = new Readings(subscription.table(), subscription.timeField(), tally);
     database = Database.on(store);
     try {
@@ -111,6 +112,11 @@ public final class Recorder implements AutoCloseable {
   /// Returns the counts since the start.
   public Counts counts() {
     return tally.counts();
+  }
+
+  /// Describes the losses that are not in the log yet. After a signal the log takes no more lines.
+  public List<String> takeLosses() {
+    return tally.takeLosses();
   }
 
   /// Returns what has ended the recording, or null.
@@ -173,7 +179,7 @@ public final class Recorder implements AutoCloseable {
       if (!batch.isEmpty()) {
         store(batch, batch.stream().map(readings::of).toList());
       }
-      tally.report(false);
+      tally.report();
     }
   }
 
@@ -198,7 +204,7 @@ public final class Recorder implements AutoCloseable {
           break;
         }
         inbox.stall(true);
-        tally.report(false);
+        tally.report();
         if (!retry.after("cannot store messages: " + e.reason())) {
           long lost = batch.stream().filter(each -> each.acknowledgement == null).count();
           if (lost > 0) {
@@ -259,7 +265,6 @@ public final class Recorder implements AutoCloseable {
     } finally {
       source.close();
       database.close();
-      tally.report(true);
     }
   }
 }

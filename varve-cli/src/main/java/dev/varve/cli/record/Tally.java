@@ -1,5 +1,7 @@
 package dev.varve.cli.record;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Counts a recorder's messages, and logs the losses.
@@ -36,26 +38,36 @@ final class Tally {
     return new Recorder.Counts(stored, undecoded, dropped);
   }
 
-  /// Logs the totals that have grown, at most every ten seconds unless `now` is set.
-  synchronized void report(boolean now) {
-    if ((whyDropped == null && whyUndecoded == null)
-        || (!now && System.nanoTime() - reportedAt < REPORT_NANOS)) {
-      return;
+  /// Logs the totals that have grown, at most every ten seconds.
+  synchronized void report() {
+    if (System.nanoTime() - reportedAt >= REPORT_NANOS) {
+      for (String line : takeLosses()) {
+        reportedAt = System.nanoTime();
+        LOG.log(System.Logger.Level.WARNING, line);
+      }
     }
-    reportedAt = System.nanoTime();
+  }
+
+  /// Describes the totals that have grown since the last call.
+  synchronized List<String> takeLosses() {
+    List<String> lines = new ArrayList<>();
     if (whyDropped != null) {
-      warn("messages dropped so far: " + dropped + "; latest reason: " + whyDropped);
+      lines.add(line("messages dropped: " + dropped + "; latest reason: " + whyDropped));
     }
     if (whyUndecoded != null) {
-      warn("messages not fully decoded so far: " + undecoded + "; latest reason: " + whyUndecoded);
+      lines.add(line("messages not fully decoded: " + undecoded + "; latest: " + whyUndecoded));
     }
     whyDropped = null;
     whyUndecoded = null;
+    return lines;
   }
 
-  /// Logs one line. The text can quote a topic or a payload.
   static void warn(String text) {
-    String line = text.length() > REASON_CHARS_MAX ? text.substring(0, REASON_CHARS_MAX) : text;
-    LOG.log(System.Logger.Level.WARNING, line.replaceAll("\\p{Cc}", "?"));
+    LOG.log(System.Logger.Level.WARNING, line(text));
+  }
+
+  /// Makes one short line of a text that can quote a topic or a payload.
+  private static String line(String text) {
+    return text.substring(0, Math.min(text.length(), REASON_CHARS_MAX)).replaceAll("\\p{Cc}", "?");
   }
 }

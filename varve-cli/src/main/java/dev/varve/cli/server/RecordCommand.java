@@ -68,7 +68,7 @@ final class RecordCommand implements Callable<Integer> {
         LockSupport.parkNanos(POLL_NANOS);
       }
     }
-    print(recorder.counts(), console);
+    print(recorder, console);
     if (hasFailed(recorder, console)) {
       return ExitCode.FAILED;
     }
@@ -85,7 +85,9 @@ final class RecordCommand implements Callable<Integer> {
     return failure != null;
   }
 
-  static void print(Recorder.Counts counts, Console console) {
+  static void print(Recorder recorder, Console console) {
+    recorder.takeLosses().forEach(console::note);
+    Recorder.Counts counts = recorder.counts();
     if (console.isJson()) {
       console.json(
           new JsonLine()

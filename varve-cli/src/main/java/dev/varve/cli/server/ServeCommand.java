@@ -79,7 +79,7 @@ final class ServeCommand implements Callable<Integer> {
       }
     }
     if (recorder != null) {
-      RecordCommand.print(recorder.counts(), root.console());
+      RecordCommand.print(recorder, root.console());
     }
     root.console().note("stopped");
     root.console().interruption().succeed();

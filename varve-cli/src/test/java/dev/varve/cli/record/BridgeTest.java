@@ -195,7 +195,7 @@ final class BridgeTest {
     Readings readings = new Readings(null, "t", tally);
     int decoded = 0;
     for (int round = 0; round < 1000; round++) {
-      Inbox inbox = new Inbox(1L << 30, tally);
+      Inbox inbox = new Inbox(1L << 30, 1L << 30, tally);
       Topics all = new Topics(List.of("#"));
       Bridge bridge =
           random.nextBoolean()

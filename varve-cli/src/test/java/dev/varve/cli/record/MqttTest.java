@@ -154,16 +154,17 @@ final class MqttTest {
     await(() -> query("SELECT count(*) FROM pg_locks WHERE NOT granted").equals("1"));
     recorder.destroyForcibly().waitFor();
     holder.join();
-    publishNumbers(200, 300);
+    // Mosquitto sends such a backlog at once, whatever the receive maximum.
+    publishNumbers(200, 10_000);
 
     startVarve(serve);
-    await(() -> query("SELECT count(DISTINCT n) FROM t").equals("300"));
-    publishNumbers(300, 600);
+    await(() -> query("SELECT count(DISTINCT n) FROM t").equals("10000"));
+    publishNumbers(10_000, 10_300);
     broker.destroy();
     broker.waitFor();
     startBroker();
-    publishNumbers(600, 700);
-    await(() -> query("SELECT count(DISTINCT n) FROM t").equals("700"));
+    publishNumbers(10_300, 10_400);
+    await(() -> query("SELECT count(DISTINCT n) FROM t").equals("10400"));
   }
 
   @Test

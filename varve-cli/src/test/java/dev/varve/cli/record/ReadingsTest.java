@@ -81,7 +81,7 @@ final class ReadingsTest {
   @Test
   @Timeout(120)
   void a_full_inbox_holds_the_source_back_and_drops_only_while_stalled() throws Exception {
-    Inbox inbox = new Inbox(32 * 1024, tally);
+    Inbox inbox = new Inbox(32 * 1024, 1 << 20, tally);
     inbox.put(message("x".repeat(1024), null));
     inbox.stall(true);
     inbox.put(message("dropped", null));
