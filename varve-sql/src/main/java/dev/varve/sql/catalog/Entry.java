@@ -22,7 +22,8 @@ public record Entry(
     Map<String, String> comments,
     List<StoredQuery> references,
     Set<Flag> flags,
-    @Nullable StoredQuery source) {
+    @Nullable StoredQuery source,
+    Hints hints) {
   /// The key of the comment on the object itself.
   public static final String SELF = "";
 
@@ -44,6 +45,18 @@ public record Entry(
     /// A table, a sequence or a user's view that needs the privileges which releases before 0.3.0
     /// did not ask for.
     STRICT_PRIVILEGES
+  }
+
+  /// Creates an entry without hints.
+  public Entry(
+      Definition definition,
+      int namespace,
+      Grants grants,
+      Map<String, String> comments,
+      List<StoredQuery> references,
+      Set<Flag> flags,
+      @Nullable StoredQuery source) {
+    this(definition, namespace, grants, comments, references, flags, source, Hints.NONE);
   }
 
   /// Creates an entry without privileges or comments.
@@ -171,12 +184,17 @@ public record Entry(
 
   /// Returns a copy with another definition.
   public Entry with(Definition value) {
-    return new Entry(value, namespace, grants, comments, references, flags, source);
+    return new Entry(value, namespace, grants, comments, references, flags, source, hints);
   }
 
   /// Returns a copy with other privileges.
   public Entry with(Grants value) {
-    return new Entry(definition, namespace, value, comments, references, flags, source);
+    return new Entry(definition, namespace, value, comments, references, flags, source, hints);
+  }
+
+  /// Returns a copy with other hints.
+  public Entry with(Hints value) {
+    return new Entry(definition, namespace, grants, comments, references, flags, source, value);
   }
 
   /// Returns a copy with a flag set or cleared.
@@ -186,7 +204,7 @@ public record Entry(
     if (on ? !changed.add(flag) : !changed.remove(flag)) {
       return this;
     }
-    return new Entry(definition, namespace, grants, comments, references, changed, source);
+    return new Entry(definition, namespace, grants, comments, references, changed, source, hints);
   }
 
   /// Returns whether the entry has [Flag#STRICT_PRIVILEGES].
@@ -196,23 +214,23 @@ public record Entry(
 
   /// Returns a copy in another schema.
   public Entry withNamespace(int value) {
-    return new Entry(definition, value, grants, comments, references, flags, source);
+    return new Entry(definition, value, grants, comments, references, flags, source, hints);
   }
 
   /// Returns a copy with a comment set, or removed if it is null.
   public Entry withComment(String part, @Nullable String text) {
     Map<String, String> changed = new TreeMap<>(comments);
     changed.compute(part, (_, _) -> text);
-    return new Entry(definition, namespace, grants, changed, references, flags, source);
+    return new Entry(definition, namespace, grants, changed, references, flags, source, hints);
   }
 
   /// Returns a copy with other references.
   public Entry withReferences(List<StoredQuery> value) {
-    return new Entry(definition, namespace, grants, comments, value, flags, source);
+    return new Entry(definition, namespace, grants, comments, value, flags, source, hints);
   }
 
   /// Returns a materialized view of this query.
   public Entry withSource(StoredQuery value) {
-    return new Entry(definition, namespace, grants, comments, references, flags, value);
+    return new Entry(definition, namespace, grants, comments, references, flags, value, hints);
   }
 }

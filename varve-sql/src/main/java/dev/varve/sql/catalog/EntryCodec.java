@@ -27,6 +27,8 @@ public final class EntryCodec {
   /// The tag of a flag that an older node of a cluster drops, as it makes no such checks.
   private static final int STRICT_PRIVILEGES = TaggedRecord.IGNORABLE;
 
+  private static final int HINTS = TaggedRecord.IGNORABLE + 1;
+
   private EntryCodec() {}
 
   /// Encodes an entry.
@@ -47,7 +49,11 @@ public final class EntryCodec {
                 .records(6, entry.references(), EntryCodec::writeQuery)
                 .texts(7, names(entry.with(Entry.Flag.STRICT_PRIVILEGES, false).flags()))
                 .record(8, entry.source(), EntryCodec::writeQuery)
-                .flag(STRICT_PRIVILEGES, entry.isStrict()));
+                .flag(STRICT_PRIVILEGES, entry.isStrict())
+                .record(
+                    HINTS,
+                    entry.hints().equals(Hints.NONE) ? null : entry.hints(),
+                    (o, hints) -> hints.write(o)));
   }
 
   /// Decodes all entries, given by id. One that defines a type is decoded before its users.
@@ -87,7 +93,8 @@ public final class EntryCodec {
                   in.records(6, EntryCodec::readQuery),
                   constants(in, 7, Entry.Flag.class),
                   in.optionalRecord(8, EntryCodec::readQuery))
-              .with(Entry.Flag.STRICT_PRIVILEGES, in.flag(STRICT_PRIVILEGES));
+              .with(Entry.Flag.STRICT_PRIVILEGES, in.flag(STRICT_PRIVILEGES))
+              .with(requireNonNullElse(in.optionalRecord(HINTS, Hints::read), Hints.NONE));
         });
   }
 

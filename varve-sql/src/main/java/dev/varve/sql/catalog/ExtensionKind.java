@@ -13,6 +13,7 @@ public enum ExtensionKind {
   CITEXT("citext", "1.8", "text that ignores case", "citext"),
   HSTORE("hstore", "1.8", "maps from text to text", "hstore"),
   LTREE("ltree", "1.3", "paths in trees", "ltree", "lquery", "ltxtquery"),
+  PG_STAT_STATEMENTS("pg_stat_statements", "1.12", "counts and times of statements"),
   PG_TRGM("pg_trgm", "1.6", "similarity of texts by their trigrams"),
   PGCRYPTO("pgcrypto", "1.4", "digests, password hashes and random bytes"),
   /// Always installed. It has an entry only to hold a comment.
@@ -87,6 +88,7 @@ public enum ExtensionKind {
           "(\\w+_)?hstore(_\\w+)?|hs_(concat|contains|contained)|[as](keys|vals)|each|delete|fetchval"
               + "|slice(_array)?|exist|isexists|exists_(any|all)|(is)?defined|tconvert"
               + "|populate_record";
+      case PG_STAT_STATEMENTS -> "pg_stat_statements_reset";
       case PG_TRGM ->
           "(strict_word_|word_)?similarity|show_trgm|(show|set)_limit|gi(n|st)_trgm_ops";
       case PGCRYPTO -> "digest|hmac|crypt|gen_salt|gen_random_bytes";
@@ -125,6 +127,11 @@ public enum ExtensionKind {
   /// Returns the comment that a new installation has.
   public String description() {
     return description;
+  }
+
+  /// Returns whether a database has the extension.
+  public boolean isIn(Catalog catalog, int database) {
+    return catalog.find(InstalledExtension.key(database, sqlName)) != null;
   }
 
   /// Returns the entry that records the installation, or null.

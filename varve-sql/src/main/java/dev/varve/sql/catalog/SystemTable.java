@@ -44,6 +44,7 @@ public final class SystemTable {
   public static final String TABLE_OID = "tableoid";
 
   private static final long FIRST_VIEW = 12_000;
+  private static final long FIRST_ROW_TYPE = 10_000;
 
   private static final class Declared {
     static final Map<String, SystemTable> BY_NAME = new LinkedHashMap<>();
@@ -76,6 +77,7 @@ public final class SystemTable {
   private final Namespace namespace;
   private final String name;
   private final long oid;
+  private final long rowType;
   private final boolean view;
   private final String columnText;
   private final @Nullable String query;
@@ -89,6 +91,7 @@ public final class SystemTable {
     name = header[1];
     view = header[0].equals("view");
     oid = view ? viewOid : Long.parseLong(header[2]);
+    rowType = FIRST_ROW_TYPE + 2 * (viewOid - FIRST_VIEW);
     columnText = paragraph.substring(columns, select < 0 ? paragraph.length() : select).strip();
     query = select < 0 ? null : paragraph.substring(select + "\nAS ".length()).strip();
   }
@@ -135,6 +138,18 @@ public final class SystemTable {
   /// Returns the object identifier, which for a table is PostgreSQL's.
   public long oid() {
     return oid;
+  }
+
+  /// Returns the identifier of the row type. The next one is its array's. Neither is ever stored.
+  public long rowType() {
+    return rowType;
+  }
+
+  /// Returns the relation whose row type, or array of that, has this identifier; or null.
+  public static @Nullable SystemTable ofRowType(long oid) {
+    return oid < FIRST_ROW_TYPE || oid >= FIRST_VIEW
+        ? null
+        : all().stream().filter(table -> table.rowType == oid - oid % 2).findAny().orElse(null);
   }
 
   /// Returns whether PostgreSQL has this relation as a view.

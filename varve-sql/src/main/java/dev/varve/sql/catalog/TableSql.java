@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.sql.syntax.Identifiers;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -17,6 +18,11 @@ public record TableSql(SqlText text) {
 
   /// Returns `CREATE INDEX`. `tableName` is SQL text.
   public String index(Table table, Index index, String tableName) {
+    return index(table, index, tableName, Map.of());
+  }
+
+  /// Returns `CREATE INDEX` with options that are only [Hints].
+  public String index(Table table, Index index, String tableName, Map<String, String> hints) {
     String predicate = index.shape().predicate();
     return (index.unique() ? "CREATE UNIQUE INDEX " : "CREATE INDEX ")
         + text.name(index.name())
@@ -27,7 +33,7 @@ public record TableSql(SqlText text) {
         + parts(table, index.asDeclared(), false)
         + included(table, index)
         + (index.shape().nullsNotDistinct() ? " NULLS NOT DISTINCT" : "")
-        + options(index)
+        + options(index, hints)
         + (predicate == null ? "" : " WHERE " + text.predicate(predicate, table.columns()));
   }
 
@@ -53,11 +59,19 @@ public record TableSql(SqlText text) {
     return requireNonNull(index.shape().exclusion()).operators().get(part);
   }
 
-  private String options(Index index) {
+  private String options(Index index, Map<String, String> hints) {
     StringJoiner options = new StringJoiner(", ", " WITH (", ")").setEmptyValue("");
     new TreeMap<>(index.options())
         .forEach(
             (name, value) -> options.add(text.name(name) + "='" + value.replace("'", "''") + "'"));
+    hints.forEach(
+        (name, value) ->
+            options.add(
+                text.name(name)
+                    + "="
+                    + (text.name(value).equals(value)
+                        ? value
+                        : "'" + value.replace("'", "''") + "'")));
     return options.toString();
   }
 
@@ -110,7 +124,7 @@ public record TableSql(SqlText text) {
           + index.method()
           + parts(table, index.asDeclared(), true)
           + included(table, index)
-          + options(index)
+          + options(index, Map.of())
           + (predicate == null ? "" : " WHERE (" + text.predicate(predicate, table.columns()) + ")")
           + index.deferral().sql();
     }

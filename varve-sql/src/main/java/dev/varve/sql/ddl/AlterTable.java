@@ -187,12 +187,16 @@ final class AlterTable {
         new Attachments(ddl)
             .attachIndex(tableId, new IndexDefinitions(draft()).find(name), attach.partition());
       } else if (change instanceof Ddl.SetOptions set) {
-        if (!TableOptions.withoutHints(set.options()).isEmpty()) {
+        Index index = new IndexDefinitions(draft()).find(name);
+        if (!IndexMethods.withoutHints(index.method(), set.options()).isEmpty()) {
           throw error(
               SqlState.FEATURE_NOT_SUPPORTED,
               "index",
               name,
               "must be created again to change its options");
+        }
+        if (IndexMethods.has(ddl, index.method())) {
+          edit(draft -> draft.hint(Entry.part(index), set.options(), Map.of()));
         }
       } else if (change instanceof Ddl.IndexStatistics statistics) {
         List<Integer> parts = new IndexDefinitions(draft()).find(name).columns();
@@ -216,6 +220,7 @@ final class AlterTable {
     TableDraft draft = draft();
     EngineKind engine = TableOptions.engine(options, draft.space.engine());
     TableOptions.applyAutoIncrement(draft, options);
+    draft.hint(options);
     draft.series = SeriesOptions.alter(draft, options);
     boolean columnar = draft.series != null || TableOptions.isColumnar(options, draft.columnar);
     boolean moves = Distributing.alter(draft, options);
@@ -270,6 +275,7 @@ final class AlterTable {
       return;
     }
     draft.addColumn(name, ddl.type(add.column().type()));
+    draft.collate(name, add.column().type());
     ColumnDefinitions definitions = new ColumnDefinitions(draft);
     definitions.define(add.column());
     add.constraints().stream()

@@ -94,6 +94,7 @@ final class ColumnTypes {
     Column column = old.columns.get(position);
     new PartitionDefinitions(old).requireOutsideKey(position, "alter");
     SqlType type = ddl.type(set.type());
+    draft.collate(name, set.type());
     if (!changed.add(position) && !column.type().equals(draft.columns.get(position).type())) {
       throw error(
           SqlState.FEATURE_NOT_SUPPORTED,

@@ -47,6 +47,7 @@ final class CreateTable {
       if (i < create.columns().size()) {
         Ddl.ColumnSpec column = create.columns().get(i);
         draft.addColumn(column.name(), draft.ddl.type(column.type()));
+        draft.collate(column.name(), column.type());
       }
     }
     ColumnDefinitions columns = new ColumnDefinitions(draft);
@@ -55,6 +56,7 @@ final class CreateTable {
         .forEach(columns::define);
     draft.columns.stream().filter(c -> c.generatedSql() != null).forEach(columns::checkExpression);
     TableOptions.applyAutoIncrement(draft, create.options());
+    draft.hint(create.options());
     List<Ddl.Constraint> constraints = withoutRepeatedKeys(create.constraints());
     add(constraints, c -> c instanceof Ddl.NotNull);
     for (int i = 0; i < draft.columns.size(); i++) {
@@ -139,6 +141,7 @@ final class CreateTable {
     for (Column source : entry.definition().columns()) {
       Name name = new Name(source.name(), like.source().position());
       draft.addColumn(name, source.type());
+      draft.collate(name, entry.hints().collation(source));
       copyComment(like.included(), entry, Entry.part(source), Entry.part(draft.column(name)));
       if (source.rejectsNull()) {
         draft.requireNotNull(draft.position(name));
@@ -171,6 +174,7 @@ final class CreateTable {
       for (Index index : like.source().finishedIndexes()) {
         Index copy = new IndexDefinitions(draft).copy(index, like.offset());
         copyComment(like.included(), entry, Entry.part(index), Entry.part(copy));
+        draft.hint(Entry.part(copy), entry.hints().of(Entry.part(index)), Map.of());
       }
     }
   }

@@ -4,6 +4,7 @@ import static dev.varve.sql.ddl.DdlContext.at;
 import static dev.varve.sql.ddl.DdlContext.error;
 
 import dev.varve.sql.catalog.Deferral;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Exclusion;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.IndexShape;
@@ -246,20 +247,23 @@ record IndexDefinitions(TableDraft draft) {
     String name =
         name(create.name(), parts.stream().map(part -> part.name().text()).toList(), shape, suffix);
     Space space = role == Index.Role.PRIMARY ? draft.space : draft.indexSpace(kind);
-    return validate(
-        new Index(
-            space.id(),
-            name,
-            space,
-            kind,
-            role,
-            positions,
-            parts.stream().map(Ddl.IndexColumn::descending).toList(),
-            Map.copyOf(options),
-            true,
-            shape,
-            origin,
-            deferral));
+    Index index =
+        validate(
+            new Index(
+                space.id(),
+                name,
+                space,
+                kind,
+                role,
+                positions,
+                parts.stream().map(Ddl.IndexColumn::descending).toList(),
+                Map.copyOf(options),
+                true,
+                shape,
+                origin,
+                deferral));
+    draft.hint(Entry.part(index), create.options(), options);
+    return index;
   }
 
   private IndexShape shape(Ddl.CreateIndex create) {

@@ -69,6 +69,7 @@ record QueryTables(DdlContext ddl) {
             namespace,
             new Table(space.id(), text, space, List.of(), 0, List.of(), List.of(), List.of()));
     TableOptions.applyAutoIncrement(draft, options);
+    draft.hint(options);
     for (Column column : Views.columns(name, create.columns(), query.columns())) {
       draft.addColumn(new Name(column.name(), source.position()), column.type());
     }

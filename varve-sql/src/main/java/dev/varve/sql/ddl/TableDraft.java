@@ -5,7 +5,9 @@ import static dev.varve.sql.ddl.DdlContext.error;
 import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.ForeignKey;
+import dev.varve.sql.catalog.Hints;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.IndexShape;
 import dev.varve.sql.catalog.PartitionBound;
@@ -13,12 +15,15 @@ import dev.varve.sql.catalog.PartitionKey;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
+import dev.varve.sql.catalog.UserCollation;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.TypeName;
+import dev.varve.sql.type.Collation;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -53,6 +58,9 @@ final class TableDraft {
   Space space;
   boolean columnar;
   private int slots;
+
+  /// The changes of hints that the next [#save] applies.
+  private final List<UnaryOperator<Hints>> hintChanges = new ArrayList<>();
 
   TableDraft(DdlContext ddl, Table table) {
     this(ddl, ddl.schema().entry(table.id()).namespace(), table);
@@ -97,7 +105,54 @@ final class TableDraft {
     SeriesOptions.validate(this);
     Distributing.validate(this);
     new PartitionDefinitions(this).validate();
-    return ddl.put(namespace, build());
+    Table saved = ddl.put(namespace, build());
+    Entry entry = ddl.schema().entry(saved.id());
+    Hints hints = entry.hints();
+    for (UnaryOperator<Hints> change : hintChanges) {
+      hints = change.apply(hints);
+    }
+    hints = hints.retaining(saved);
+    if (!hints.equals(entry.hints())) {
+      ddl.editor().set(ddl.schema().with(entry.with(hints)));
+    }
+    return saved;
+  }
+
+  /// Records the options of the table or of an index that are only hints. `RESET` passes `none`.
+  ///
+  /// @param effective the options that are more than that
+  void hint(String part, Map<String, String> options, Map<String, String> effective) {
+    options.forEach(
+        (option, value) -> {
+          if (!effective.containsKey(option)
+              && !option.equals("oids")
+              && !option.startsWith("toast.")) {
+            hintChanges.add(hints -> hints.with(part, option, value.equals("none") ? null : value));
+          }
+        });
+  }
+
+  /// Records the table's own options that are only hints.
+  void hint(Map<String, String> options) {
+    hint(Entry.SELF, options, TableOptions.withoutHints(options));
+  }
+
+  /// Records the collation with which a column was declared, if its type does not hold it.
+  void collate(Name column, TypeName type) {
+    collate(
+        column,
+        type.collation() == null ? null : UserCollation.resolve(ddl.schema(), type.collation()));
+  }
+
+  void collate(Name column, @Nullable Collation collation) {
+    boolean kept =
+        collation != null
+            && collation.id() == 0
+            && collation.isByCodePoint()
+            && !collation.equals(Collation.DEFAULT);
+    String value = collation != null && kept ? collation.name() : null;
+    String part = Entry.part(column(column));
+    hintChanges.add(hints -> hints.with(part, Hints.COLLATION, value));
   }
 
   /// Chooses the layout of the next [#rewrite]. Only in a row table does the key hold the rows.

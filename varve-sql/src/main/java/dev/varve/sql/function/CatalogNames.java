@@ -27,6 +27,7 @@ import dev.varve.sql.type.Collation;
 import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.ObjectNames;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Types;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -65,6 +66,12 @@ public record CatalogNames(Schema schema, Caller caller) implements ObjectNames 
     for (Map.Entry<Long, String> pseudo : PgType.PSEUDO.entrySet()) {
       if (name.schema() == null && !name.array() && pseudo.getValue().equals(name.name())) {
         return pseudo.getKey();
+      }
+    }
+    if (Types.find(name.name()) == null && UserTypes.findEntry(schema, name) == null) {
+      Entry system = schema.findRelation(new Name(name.schema(), name.name(), 0));
+      if (system != null && system.id() == 0) {
+        return SystemTable.of((Table) system.definition()).rowType() + (name.array() ? 1 : 0);
       }
     }
     return PgType.of(schema.type(name)).oid();
@@ -125,6 +132,10 @@ public record CatalogNames(Schema schema, Caller caller) implements ObjectNames 
     }
     if (PgType.PSEUDO.containsKey(oid)) {
       return oid == PgType.ANY ? "\"any\"" : PgType.PSEUDO.get(oid);
+    }
+    SystemTable system = SystemTable.ofRowType(oid);
+    if (system != null) {
+      return relationName(system.oid()) + (oid == system.rowType() ? "" : "[]");
     }
     SqlType type = schema.findType(oid);
     return type == null ? null : UserTypes.declaration(schema, type);

@@ -105,7 +105,10 @@ final class DefinitionFunctions {
     TableSql sql = new TableSql(text(a, 2));
     if (column == 0) {
       return sql.index(
-          table, index, isPretty(a, 2) ? schema.displayName(entry) : schema.qualifiedName(entry));
+          table,
+          index,
+          isPretty(a, 2) ? schema.displayName(entry) : schema.qualifiedName(entry),
+          entry.hints().of(Entry.part(index)));
     }
     if (column < 0 || column > relation.columns().size()) {
       return "";

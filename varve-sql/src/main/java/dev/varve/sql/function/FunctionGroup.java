@@ -21,6 +21,7 @@ enum FunctionGroup {
   SEQUENCE,
   SESSION,
   ACTIVITY,
+  MONITOR,
   PRIVILEGE,
   LARGE_OBJECT,
   AGGREGATES,
@@ -71,6 +72,7 @@ enum FunctionGroup {
       case SEQUENCE -> SequenceFunctions.addTo(table);
       case SESSION -> SessionFunctions.addTo(table);
       case ACTIVITY -> ActivityFunctions.addTo(table);
+      case MONITOR -> MonitorFunctions.addTo(table);
       case PRIVILEGE -> PrivilegeFunctions.addTo(table);
       case LARGE_OBJECT -> LargeObjectFunctions.addTo(table);
       case AGGREGATES -> Aggregates.addTo(table);

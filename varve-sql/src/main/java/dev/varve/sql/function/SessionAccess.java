@@ -1,8 +1,10 @@
 package dev.varve.sql.function;
 
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.txn.Activities;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.txn.Channels;
+import dev.varve.sql.txn.RowCounts;
 import dev.varve.sql.txn.Signals;
 
 /// The live state that a statement's functions reach.
@@ -12,6 +14,12 @@ public interface SessionAccess {
 
   /// Returns all sessions.
   Activities activities();
+
+  /// Returns how many rows of a table were changed in one way.
+  long changedRows(Table table, RowCounts.Kind kind);
+
+  /// Returns the sequence number of the store's last commit.
+  long lastSequence();
 
   /// Returns the channels of notifications.
   Channels channels();

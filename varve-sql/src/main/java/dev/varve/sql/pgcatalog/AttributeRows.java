@@ -5,6 +5,7 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Composite;
 import dev.varve.sql.catalog.Definition;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Hints;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.NodeTree;
 import dev.varve.sql.catalog.Oids;
@@ -13,6 +14,8 @@ import dev.varve.sql.catalog.PgRoles;
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.UserCollation;
+import dev.varve.sql.type.Collation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +56,13 @@ final class AttributeRows {
       if (!index && definition instanceof Table table && table.bound() != null) {
         rows.added.getLast().set("attislocal", false).set("attinhcount", 1);
       }
+      Collation declared =
+          !index && definition instanceof Table table
+              ? collation(rows, table, columns.get(i))
+              : null;
+      if (declared != null) {
+        rows.added.getLast().set("attcollation", UserCollation.oid(declared));
+      }
       Acl acl = index ? Acl.EMPTY : relation.entry().grants().of(columns.get(i));
       if (!acl.items().isEmpty()) {
         rows.added.getLast().set("attacl", PgRoles.texts(relation.entry().grants(), acl));
@@ -60,6 +70,18 @@ final class AttributeRows {
       last = number;
     }
     dropped(rows, relation.oid(), last + 1, index ? 0 : count(definition));
+  }
+
+  /// Returns the declared collation that a column's type does not hold. A partition has its root's.
+  static @Nullable Collation collation(Rows rows, Table table, Column column) {
+    Table root =
+        table.bound() == null
+            ? table
+            : rows.schema().catalog().partitions().lineage(table).getLast();
+    Hints hints = rows.schema().entry(root.id()).hints();
+    return hints.parts().isEmpty()
+        ? null
+        : hints.collation(root.columns().get(root.columnIndex(column.name())));
   }
 
   private static void dropped(Rows rows, long relation, int from, int to) {

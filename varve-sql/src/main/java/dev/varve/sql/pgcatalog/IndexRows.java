@@ -8,6 +8,8 @@ import dev.varve.sql.catalog.NodeTree;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableSql;
+import dev.varve.sql.catalog.UserCollation;
+import dev.varve.sql.type.Collation;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -37,7 +39,13 @@ final class IndexRows {
     List<Long> classes = new ArrayList<>();
     List<Integer> options = new ArrayList<>();
     for (int i = 0; i < index.columns().size(); i++) {
-      collations.add(TypeTraits.of(index.type(table, i)).collation());
+      int position = index.columns().get(i);
+      Collation declared =
+          position < 0 ? null : AttributeRows.collation(rows, table, table.columns().get(position));
+      collations.add(
+          declared != null
+              ? UserCollation.oid(declared)
+              : TypeTraits.of(index.type(table, i)).collation());
       classes.add(OperatorClassRows.oid(table, index, i));
       options.add((index.descending().get(i) ? 1 : 0) + (index.nullsFirst(i) ? 2 : 0));
     }

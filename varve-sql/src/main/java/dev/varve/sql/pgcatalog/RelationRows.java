@@ -62,8 +62,9 @@ final class RelationRows {
 
   private static void systemTable(Rows rows, SystemTable table) {
     rows.add(
-        "oid relname relnamespace relowner relkind relam relnatts",
+        "oid reltype relname relnamespace relowner relkind relam relnatts",
         table.oid(),
+        table.rowType(),
         table.name(),
         Oids.of(table.namespace().id()),
         PgRoles.DEFAULT,
@@ -91,10 +92,12 @@ final class RelationRows {
       storage(rows, row, table, index == null ? table.space() : index.space());
     }
     if (index != null) {
+      Map<String, String> options = new LinkedHashMap<>(index.options());
+      options.putAll(entry.hints().of(Entry.part(index)));
       row.set("relam", AccessMethods.oid(index))
           .set("relfilenode", relation.oid())
           .set("relnatts", index.columns().size() + index.shape().included().size())
-          .set("reloptions", options(index.options()));
+          .set("reloptions", options(options));
       return;
     }
     row.set("relnatts", AttributeRows.count(entry.definition()))
@@ -153,6 +156,7 @@ final class RelationRows {
           column < 0 ? "replicated" : "distribute_by",
           column < 0 ? "true" : table.columns().get(column).name());
     }
+    options.putAll(entry.hints().of(Entry.SELF));
     row.set("reloptions", options(options));
     if (rows.needs("relhastriggers")) {
       // PostgreSQL enforces foreign keys with triggers, so clients look for keys only if this is

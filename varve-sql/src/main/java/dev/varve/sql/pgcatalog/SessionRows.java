@@ -1,5 +1,6 @@
 package dev.varve.sql.pgcatalog;
 
+import dev.varve.kv.CacheStats;
 import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Oids;
@@ -18,6 +19,7 @@ import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.CopyProgress;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.ModeLock;
+import dev.varve.sql.txn.RowCounts;
 import dev.varve.sql.type.Inet;
 import dev.varve.sql.type.SqlType;
 import java.net.InetSocketAddress;
@@ -154,6 +156,19 @@ final class SessionRows {
         totals.deadlocks(),
         totals.sessions(),
         all(rows).started());
+    SystemRow row = rows.added.getLast();
+    for (RowCounts.Kind kind : RowCounts.Kind.values()) {
+      row.set(
+          "tup_" + kind.name().toLowerCase(Locale.ROOT),
+          all(rows).changes(database.id()).get(kind));
+    }
+    if (rows.needs("blks_hit") || rows.needs("blks_read")) {
+      // All databases share one cache.
+      CacheStats cache =
+          database.id() == DatabaseSettings.ID ? rows.context().store().stats().cache() : null;
+      row.set("blks_hit", cache == null ? 0 : cache.hits())
+          .set("blks_read", cache == null ? 0 : cache.misses());
+    }
   }
 
   private static void locks(Rows rows) {

@@ -53,6 +53,7 @@ public final class SystemCatalog implements SystemRows {
     PolicyRows.addTo(this);
     PrivilegeRows.addTo(this);
     SessionRows.addTo(this);
+    MonitorRows.addTo(this);
     CounterRows.addTo(this);
     StatisticsRows.addTo(this);
     perEntry("pg_depend", new GroupingKeyRows(functions)::add);

@@ -13,6 +13,7 @@ import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgRoles;
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.catalog.SystemRow;
+import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.TypeRoutines;
 import dev.varve.sql.catalog.UserRange;
 import dev.varve.sql.catalog.UserTypes;
@@ -41,6 +42,7 @@ final class TypeRows {
 
   static void addTo(SystemCatalog catalog) {
     catalog.fixed("pg_type", TypeRows::builtIn);
+    catalog.fixed("pg_type", rows -> SystemTable.all().forEach(table -> rowType(rows, table)));
     catalog.live("pg_type", TypeRows::ofExtensions);
     catalog.perEntry("pg_type", TypeRows::defined);
     catalog.perEntry("pg_enum", TypeRows::labels);
@@ -88,6 +90,26 @@ final class TypeRows {
                 TypeRoutines.oid(name + "_out"),
                 TypeRoutines.oid(name + "_recv"),
                 TypeRoutines.oid(name + "_send")));
+  }
+
+  private static void rowType(Rows rows, SystemTable table) {
+    int oid = (int) table.rowType();
+    long schema = Oids.of(table.namespace().id());
+    SqlType row = RowType.RECORD;
+    add(rows, new PgType(oid, table.name(), -1, row), row, schema, PgRoles.DEFAULT, "record_")
+        .set("typtype", "c")
+        .set("typcategory", "C")
+        .set("typrelid", table.oid())
+        .set("typarray", oid + 1);
+    add(
+            rows,
+            new PgType(oid + 1, "_" + table.name(), -1, row.array()),
+            row.array(),
+            schema,
+            PgRoles.DEFAULT,
+            "array_")
+        .set("typtype", "b")
+        .set("typelem", oid);
   }
 
   private static void ofExtensions(Rows rows) {

@@ -15,6 +15,7 @@ import dev.varve.sql.syntax.Parsed;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.syntax.StatementShape;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Datum;
 import dev.varve.sql.type.DomainType;
@@ -39,6 +40,7 @@ public final class Command {
   @Nullable Statement tree;
   long cachedBytes;
   boolean hasRun;
+  @Nullable StatementShape shape;
 
   private final String sql;
   private final long treeBytes;

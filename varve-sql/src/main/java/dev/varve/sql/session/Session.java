@@ -69,6 +69,7 @@ public final class Session implements AutoCloseable {
   private final Consumer<Session> onClose;
   final Commands commands;
   final RoutineHost routines;
+  private final StatementTracker tracker = new StatementTracker(this);
   private final SqlMemory.Account memory;
   long lastInsertId;
   private long held;
@@ -211,7 +212,11 @@ public final class Session implements AutoCloseable {
     }
     try {
       return guarded(
-          command.sql(), cancellation, () -> dispatch(command, values, cancellation, written));
+          command.sql(),
+          cancellation,
+          () ->
+              StatementTracker.follow(
+                  tracker.start(command), dispatch(command, values, cancellation, written)));
     } finally {
       commands.releaseCurrent();
     }
@@ -249,7 +254,14 @@ public final class Session implements AutoCloseable {
                 command.sql(),
                 cancellation,
                 () -> {
-                  new Batches(this, functions, command, rows).run(cancellation, written, counts);
+                  StatementTracker.Run run = tracker.start(command);
+                  long[] changed = {0};
+                  new Batches(this, functions, command, rows)
+                      .run(
+                          cancellation,
+                          written,
+                          run == null ? counts : counts.andThen(count -> changed[0] += count));
+                  var _ = StatementTracker.follow(run, FixedResult.count(changed[0]));
                   commands.releaseCurrent();
                   return rows.size();
                 }));
@@ -385,7 +397,7 @@ public final class Session implements AutoCloseable {
         plan.execute(context, current == null ? values : cursors.locate(current, context, values));
     if (!plan.returnsRows()) {
       try (rows) {
-        return FixedResult.count(rows.updateCount());
+        return FixedResult.count(Math.max(0, rows.updateCount()));
       }
     }
     StreamingResult result = new StreamingResult(this, plan.columns(), rows, context, cancellation);

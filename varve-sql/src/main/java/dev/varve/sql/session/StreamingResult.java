@@ -23,6 +23,7 @@ final class StreamingResult implements SqlResult {
   private boolean exports;
   private boolean exhausted;
   private boolean closed;
+  private StatementTracker.@Nullable Run run;
 
   StreamingResult(
       Session session,
@@ -46,6 +47,12 @@ final class StreamingResult implements SqlResult {
     exhausted = first == null;
 
     context.keepOpen();
+  }
+
+  /// Adds the remaining rows and their time to a run, and reports it on closing.
+  void track(StatementTracker.Run started) {
+    run = started;
+    started.pause(exhausted ? 0 : 1);
   }
 
   @Override
@@ -77,8 +84,17 @@ final class StreamingResult implements SqlResult {
       }
       Object[] row = null;
       try {
+        StatementTracker.Run timed = run;
+        run = null; // A statement that fails is not reported.
+        if (timed != null) {
+          timed.resume();
+        }
         session.interrupts.check();
         row = exhausted ? null : exported(rows.next());
+        if (timed != null) {
+          timed.pause(row == null ? 0 : 1);
+          run = timed;
+        }
         exhausted = row == null;
         return row;
       } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
@@ -118,6 +134,9 @@ final class StreamingResult implements SqlResult {
       if (!closed) {
         closed = true;
         first = null;
+        if (run != null) {
+          run.report();
+        }
         session.results.removeLastOccurrence(this);
         try (context) {
           rows.close();

@@ -8,6 +8,7 @@ import dev.varve.sql.txn.Activities;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.txn.Channels;
 import dev.varve.sql.txn.ModeLock;
+import dev.varve.sql.txn.RowCounts;
 import dev.varve.sql.txn.Signals;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +54,23 @@ public record LiveState(StatementContext context) implements SessionAccess {
   @Override
   public LargeObjects largeObjects(int database) {
     return new LargeObjectPages(context, database);
+  }
+
+  /// Counts changed rows for their table and database.
+  public void count(TableRows rows, RowCounts.Kind kind, int count) {
+    SpaceState.of(rows.writes).changes.add(kind, count);
+    activities().changes(activity().database()).add(kind, count);
+  }
+
+  @Override
+  public long changedRows(Table table, RowCounts.Kind kind) {
+    SpaceState state = store().find(table.space());
+    return state == null ? 0 : state.changes.get(kind);
+  }
+
+  @Override
+  public long lastSequence() {
+    return context.store().lastSequence();
   }
 
   /// Returns the advisory locks and the locks on tables.

@@ -13,6 +13,7 @@ import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.SeriesKey;
+import dev.varve.sql.txn.RowCounts;
 import dev.varve.sql.txn.SharedSpace;
 import dev.varve.sql.txn.WriteScan;
 import dev.varve.sql.txn.WriteSet;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A space with what its table, index or sequence keeps in memory.
 public final class SpaceState extends SharedSpace {
+  /// The changes of a table's rows in this space since the store was opened.
+  public final RowCounts changes = new RowCounts();
+
   volatile @Nullable RowRules rules;
   volatile @Nullable SequenceCounter sequence;
   volatile @Nullable Consumer<WriteSet> onLeave;

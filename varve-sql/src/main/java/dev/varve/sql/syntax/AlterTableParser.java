@@ -35,7 +35,12 @@ final class AlterTableParser {
     if (in.accept("attach", "partition")) {
       return new Ddl.Attach(in.tableName(), null);
     }
-    if (!in.acceptAny("set", "reset")) {
+    if (in.accept("reset")) {
+      Map<String, String> options = tables.optionList();
+      options.replaceAll((_, _) -> "none");
+      return new Ddl.SetOptions(options);
+    }
+    if (!in.accept("set")) {
       throw in.expected("RENAME, SET or RESET");
     }
     return tables.tablespace() ? new Ddl.Hint(null, null) : new Ddl.SetOptions(tables.optionList());

@@ -5,6 +5,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,8 @@ public final class Activities {
 
   private final Map<Integer, Totals> closed = new HashMap<>();
   private Instant lastClosed = Instant.EPOCH;
+  private final Map<Integer, RowCounts> changes = new ConcurrentHashMap<>();
+  private final StatementTotals statements = new StatementTotals();
 
   /// Creates an empty list.
   public Activities(LockWaits waits) {
@@ -66,6 +69,17 @@ public final class Activities {
       sum = each.database() == database ? plus(sum, each) : sum;
     }
     return sum;
+  }
+
+  /// Returns the counts of the rows that were changed in a database.
+  public RowCounts changes(int database) {
+    RowCounts known = changes.get(database);
+    return known != null ? known : changes.computeIfAbsent(database, _ -> new RowCounts());
+  }
+
+  /// Returns the totals of the statements that were tracked.
+  public StatementTotals statements() {
+    return statements;
   }
 
   /// Returns whether no session has worked or had a transaction open since a time.

@@ -2,6 +2,7 @@ package dev.varve.sql.type;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.sql.storage.Identity;
 import org.jspecify.annotations.Nullable;
 
 /// Types of the system tables whose values are kept as their text.
@@ -14,7 +15,7 @@ public final class OpaqueType extends DataType {
   public static final SqlType NODE_TREE =
       new OpaqueType(new Identity("pg_node_tree", 194, 0, -1), "(?s).*").type();
 
-  /// A position in PostgreSQL's log. Varve has no such values, but system tables have the columns.
+  /// A position in the log, which in Varve is a commit's sequence number.
   public static final SqlType LSN =
       new OpaqueType(new Identity("pg_lsn", 3220, 3221, -1), "\\p{XDigit}{1,8}/\\p{XDigit}{1,8}")
           .type();

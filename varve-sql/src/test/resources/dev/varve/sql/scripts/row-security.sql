@@ -321,3 +321,32 @@ SELECT z FROM s.u => error 42P17
 RESET ROLE => ok
 DROP TABLE s.u => ok
 SELECT count(*) FROM pg_policy => 0
+
+## Partitions and exclusion constraints
+CREATE ROLE ann_rs8 => ok
+CREATE TABLE t (id int, shown int, PRIMARY KEY (id)) PARTITION BY RANGE (id) => ok
+CREATE TABLE low PARTITION OF t FOR VALUES FROM (0) TO (10) => ok
+CREATE TABLE high (shown int, id int NOT NULL) => ok
+ALTER TABLE t ATTACH PARTITION high FOR VALUES FROM (10) TO (20) => ok
+INSERT INTO t VALUES (1, 1), (2, 0), (11, 1), (12, 0) => ok 4
+CREATE TABLE booked (during int4range, shown int, EXCLUDE USING gist (during WITH &&)) => ok
+INSERT INTO booked VALUES ('[1,5)', 0) => ok 1
+GRANT ALL ON t, booked TO ann_rs8 => ok
+ALTER TABLE t ENABLE ROW LEVEL SECURITY => ok
+ALTER TABLE booked ENABLE ROW LEVEL SECURITY => ok
+CREATE POLICY p ON t USING (shown = 1) => ok
+CREATE POLICY p ON booked USING (shown = 1) => ok
+SET ROLE ann_rs8 => ok
+SELECT id FROM t WHERE 1 / shown = 1 ORDER BY id => 1; 11
+SELECT max(id), count(*) FROM t => 11|2
+SELECT id FROM high => error 42501
+SELECT count(*) FROM pg_stats WHERE tablename IN ('t', 'high', 'low') => 0
+INSERT INTO t VALUES (13, 0) => error 42501
+INSERT INTO t VALUES (13, 1) => ok 1
+INSERT INTO t VALUES (12, 1) ON CONFLICT (id) DO UPDATE SET shown = 1 => error 42501
+UPDATE t SET id = 14, shown = 0 WHERE id = 1 => error 42501
+UPDATE t SET id = 14 WHERE id = 1 => ok 1
+DELETE FROM t => ok 3
+INSERT INTO booked VALUES ('[2,3)', 1) => @detail error 23P01 booked||booked_during_excl|Key conflicts with existing key.
+RESET ROLE => ok
+SELECT id FROM t ORDER BY id => 2; 12

@@ -222,6 +222,7 @@ public final class Binder {
 
   Command bindChange(Statement.Dml dml, Scope enclosing) {
     Command instead = InsteadBinder.bind(this, dml, enclosing);
+    instead = instead != null ? instead : SettingsUpdate.bind(this, dml, enclosing);
     return instead != null ? instead : new DmlBinder(this, dml, enclosing).bind();
   }
 

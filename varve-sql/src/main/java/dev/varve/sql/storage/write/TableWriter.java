@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.storage.IndexKeys;
+import dev.varve.sql.storage.LiveState;
 import dev.varve.sql.storage.RowRules;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.StatementWriter;
@@ -19,6 +20,7 @@ import dev.varve.sql.storage.remote.RowOperation;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.syntax.RoutineCommand.Event;
 import dev.varve.sql.syntax.RoutineCommand.Timing;
+import dev.varve.sql.txn.RowCounts;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.txn.WriteSet.Node;
 import dev.varve.sql.type.SqlException;
@@ -321,7 +323,12 @@ public final class TableWriter implements StatementWriter {
     return inserted;
   }
 
+  private void count(RowCounts.Kind kind) {
+    new LiveState(context).count(rows, kind, 1);
+  }
+
   private void added(@Nullable Object[] row, boolean givesNumber) {
+    count(RowCounts.Kind.INSERTED);
     if (givesNumber) {
       rows.rules.follow(context, null, row);
     }
@@ -382,6 +389,7 @@ public final class TableWriter implements StatementWriter {
       report(row);
     }
     shards.change(table, key, row);
+    count(row == null ? RowCounts.Kind.DELETED : RowCounts.Kind.UPDATED);
     if (triggers != null) {
       triggers.changed(row == null ? Event.DELETE : Event.UPDATE, old, row);
     }
@@ -472,6 +480,7 @@ public final class TableWriter implements StatementWriter {
     }
     rows.remove(context, node, old, false);
     replicate(RowOperation.DELETE, node.key, null);
+    count(RowCounts.Kind.DELETED);
     if (triggers != null) {
       triggers.changed(Event.DELETE, old, null);
     }
@@ -500,6 +509,7 @@ public final class TableWriter implements StatementWriter {
     rows.rules.complete(context, rows.writes, row, RowRules.Purpose.UPDATE, guard);
     RowRules.requireSameSlot(table, old, table, row);
     replicate(RowOperation.UPDATE, node.key, row);
+    count(RowCounts.Kind.UPDATED);
     boolean moves =
         table.series() != null && TableRows.differ(old, row, List.of(table.timeColumn()));
     for (IndexKeys keys : rows.rules.immediateKeys) {

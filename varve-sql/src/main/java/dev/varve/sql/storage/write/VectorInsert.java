@@ -2,9 +2,11 @@ package dev.varve.sql.storage.write;
 
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.LiveState;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableRows;
 import dev.varve.sql.storage.ZoneLags;
+import dev.varve.sql.txn.RowCounts;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Decimals;
@@ -91,7 +93,9 @@ public final class VectorInsert {
     if (ZoneLags.apply(table)) {
       context.transaction().session().zoneLags.note(table, context.zone());
     }
-    return rows.append(columns, count, following);
+    boolean appended = rows.append(columns, count, following);
+    new LiveState(context).count(rows, RowCounts.Kind.INSERTED, appended ? count : 0);
+    return appended;
   }
 
   private static boolean hasNull(ColumnVector vector, int count) {
