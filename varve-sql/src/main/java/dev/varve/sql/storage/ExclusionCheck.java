@@ -156,8 +156,21 @@ final class ExclusionCheck {
       return below;
     }
     Entry above =
-        first(context, KeyRange.atLeast(position), false, e -> !Arrays.equals(e.key, own));
+        first(
+            context,
+            KeyRange.atLeast(position).intersect(KeyRange.lessThan(end())),
+            false,
+            e -> !Arrays.equals(e.key, own));
     return above != null && conflicts.test(above) ? above : null;
+  }
+
+  /// Returns the key before the ranges that start where the row's ends. A scan that went further
+  /// could pass any number of deleted entries.
+  private byte[] end() {
+    @Nullable Object[] limit = values.clone();
+    Range range = (Range) requireNonNull(values[values.length - 1]);
+    limit[limit.length - 1] = new Range(range.definition(), range.to(), new Range.End(null, false));
+    return keys.prefix(limit, limit.length);
   }
 
   /// Checks a conflict that was deferred.
