@@ -155,6 +155,12 @@ public final class Partitions {
             .orElse(null);
   }
 
+  /// Returns the topmost table that has a foreign key or its origin.
+  public Table declaring(Table table, ForeignKey key) {
+    ForeignKey origin = origin(table, key);
+    return origin == null ? table : declaring(requireNonNull(parent(table)), origin);
+  }
+
   /// Returns the foreign key of a partition that does the work of its parent's, or null.
   public static @Nullable ForeignKey member(Table partition, Table parent, ForeignKey key) {
     ForeignKey wanted = key.withPositions(partition.positionsOf(parent));

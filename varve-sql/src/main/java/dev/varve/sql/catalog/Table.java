@@ -138,6 +138,17 @@ public record Table(
     return id == 0;
   }
 
+  /// Returns one of the table's foreign keys as it was declared, given one that may refer to a
+  /// partition of its parent.
+  public ForeignKey declared(ForeignKey key) {
+    for (ForeignKey own : foreignKeys) {
+      if (own.name().equals(key.name())) {
+        return own;
+      }
+    }
+    return key;
+  }
+
   /// Returns whether the rows are in partitions.
   public boolean isPartitioned() {
     return partitionKey != null;

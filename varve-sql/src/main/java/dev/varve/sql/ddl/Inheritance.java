@@ -270,10 +270,12 @@ record Inheritance(DdlContext ddl, Catalog before, boolean only) {
         positions ->
             positions.stream().map(i -> Oids.position(parent, Oids.attnum(old, i))).toList();
     List<ForeignKey> added = new ArrayList<>(parent.foreignKeys());
-    for (ForeignKey was :
-        old.foreignKeys().stream().map(key -> key.withPositions(current)).toList()) {
+    List<ForeignKey> previous =
+        old.foreignKeys().stream().map(key -> key.withPositions(current)).toList();
+    added.removeAll(previous);
+    for (ForeignKey was : previous) {
       ForeignKey own =
-          added.remove(was) || was.columns().contains(-1)
+          parent.foreignKeys().contains(was) || was.columns().contains(-1)
               ? null
               : Partitions.member(table(id), parent, was);
       if (own == null) {
@@ -291,7 +293,7 @@ record Inheritance(DdlContext ddl, Catalog before, boolean only) {
       if (now != null) {
         added.remove(now);
         inherit(parent, own, now, id);
-      } else {
+      } else if (partitions().origin(table(id), own) == null) {
         TableDraft draft = new TableDraft(ddl, table(id));
         draft.foreignKeys.remove(own);
         draft.save();
@@ -303,6 +305,13 @@ record Inheritance(DdlContext ddl, Catalog before, boolean only) {
   /// @param outdated the partition's copy of an earlier form of the key
   private void inherit(Table parent, @Nullable ForeignKey outdated, ForeignKey key, int id) {
     ForeignKey own = outdated != null ? outdated : Partitions.member(table(id), parent, key);
+    if (outdated == null
+        && own != null
+        && !own.name().equals(key.name())
+        && !key.equals(partitions().origin(table(id), own))) {
+      // An equal key of the parent has this copy already.
+      own = null;
+    }
     ForeignKey wanted =
         own == null
             ? key.withPositions(table(id).positionsOf(parent))

@@ -56,6 +56,9 @@ public final class Prepared {
   /// A plan is replaced when a table has grown or shrunk by this factor.
   private static final int DRIFT = 3;
 
+  /// The most table sizes that are compared for each run, on average.
+  private static final int SIZES_PER_RUN = 16;
+
   private static final int BASE_BYTES = 2048;
 
   /// The most plans for given values that a statement keeps.
@@ -116,6 +119,7 @@ public final class Prepared {
   private final List<Integer> views;
   private final @Nullable Variants variants;
   private @Nullable Execution reusable;
+  private long checks;
 
   /// @param known null for the general plan, which fits any values
   private Prepared(
@@ -427,10 +431,15 @@ public final class Prepared {
         || !policyUses.isCurrent(context)) {
       return false;
     }
+    // A plan of many partitions may read only one, so it must not pay for all in each run.
+    if (checks++ % (1 + sizes.size() / SIZES_PER_RUN) != 0) {
+      return true;
+    }
     for (int i = 0; i < sizes.size(); i++) {
       long then = sizes.get(i).rows;
       long now = context.rowCount(sizes.get(i).table);
       if (hasDrifted(then, now)) {
+        checks = 0;
         return false;
       }
     }

@@ -278,6 +278,11 @@ public final class SettingTable {
     add("superuser_reserved_connections", 0, integer(0, 0), READ_ONLY);
     add("track_activity_query_size", 1L, KILOBYTES, READ_ONLY);
     add("wal_level", "minimal", TEXT, READ_ONLY);
+    // No vacuum runs. Job queues read its schedule to pace their own maintenance.
+    add("autovacuum", false, FLAG, READ_ONLY);
+    add("autovacuum_naptime", "1min", TEXT, READ_ONLY);
+    add("autovacuum_vacuum_scale_factor", "0.2", TEXT, READ_ONLY);
+    add("autovacuum_vacuum_threshold", 50, integer(0, Integer.MAX_VALUE), READ_ONLY);
     add("cluster_name", "", TEXT, READ_ONLY);
     add("shared_preload_libraries", "", TEXT, READ_ONLY);
     // Hints: these are checked and remembered, and nothing reads them.

@@ -611,7 +611,9 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
       return systemRows().estimate(schema, SystemTable.of(table));
     }
     if (table.isPartitioned()) {
-      return schema.catalog().partitions().of(table).stream().mapToLong(this::rowCount).sum();
+      return schema.catalog().partitions().map(table).partitions.stream()
+          .mapToLong(this::rowCount)
+          .sum();
     }
     WriteSet own = transaction.findWrites(table.space());
     SpaceState state = own != null ? SpaceState.of(own) : transaction.store.find(table.space());

@@ -151,13 +151,8 @@ public record Violations(StatementContext context, Table table) {
   }
 
   public SqlException noParent(ForeignKey key, @Nullable Object[] row) {
-    // The given key may refer to a partition of the declared parent.
-    ForeignKey declared =
-        table.foreignKeys().stream()
-            .filter(own -> own.name().equals(key.name()))
-            .findAny()
-            .orElse(key);
-    String parent = Names.quote(context.schema().table(declared.parentId()).name());
+
+    String parent = Names.quote(context.schema().table(table.declared(key).parentId()).name());
     return error(
             SqlState.FOREIGN_KEY_VIOLATION,
             "insert or update on table %s violates foreign key constraint %s",

@@ -160,6 +160,13 @@ SELECT count(*) FROM (SELECT 1 AS side UNION ALL SELECT 2) u WHERE side = 2 => 1
 WITH s AS (SELECT i FROM generate_series(1, 6) i) SELECT a.i + b.i FROM s a, s b WHERE a.i = 1 AND b.i = 2 => 3
 SELECT k, sum(n) FROM t GROUP BY ROLLUP (k) ORDER BY k => 0|12; 1|9; NULL|21
 
+## A scan skips partitions
+CREATE TABLE t (k integer) PARTITION BY LIST (k) => ok
+CREATE TABLE t1 PARTITION OF t FOR VALUES IN (1) => ok
+CREATE TABLE t2 PARTITION OF t DEFAULT => ok
+INSERT INTO t VALUES (1), (2) => ok 2
+SELECT k FROM t WHERE k = 2 => 2
+
 ## Segment headers answer count, min and max
 CREATE TABLE t (n integer) WITH (engine = columnar) => @varve ok
 INSERT INTO t SELECT nullif(i, 9) FROM generate_series(1, 9) i => @varve ok 9

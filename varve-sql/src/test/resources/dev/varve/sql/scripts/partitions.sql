@@ -285,3 +285,81 @@ BEGIN => ok
 DROP TABLE t1 => ok
 ROLLBACK => ok
 SELECT k FROM t ORDER BY k => 1; 2
+
+## Actions and twins of foreign keys
+CREATE TABLE p (id int PRIMARY KEY) => ok
+INSERT INTO p VALUES (1), (2), (3) => ok 3
+CREATE TABLE c (p int DEFAULT 1 CONSTRAINT one REFERENCES p ON DELETE SET DEFAULT) PARTITION BY LIST (p) => ok
+CREATE TABLE c1 PARTITION OF c FOR VALUES IN (1) => ok
+CREATE TABLE c2 PARTITION OF c (p DEFAULT 3) DEFAULT => ok
+INSERT INTO c VALUES (2) => ok 1
+DELETE FROM p WHERE id = 2 => ok 1
+SELECT tableoid::regclass, p FROM c => c1|1
+ALTER TABLE c ADD CONSTRAINT two FOREIGN KEY (p) REFERENCES p ON DELETE SET DEFAULT => ok
+SELECT conname FROM pg_constraint WHERE conrelid = 'c2'::regclass ORDER BY 1 => one; two
+ALTER TABLE c DROP CONSTRAINT one => ok
+INSERT INTO c VALUES (9) => error 23503
+ALTER TABLE c ALTER CONSTRAINT two DEFERRABLE => ok
+BEGIN => ok
+SET CONSTRAINTS two DEFERRED => ok
+INSERT INTO c VALUES (9) => ok 1
+INSERT INTO p VALUES (9) => ok 1
+COMMIT => ok
+
+## COPY and exclusion constraints
+CREATE EXTENSION btree_gist => ok
+CREATE TABLE bad (room int, r int4range, EXCLUDE USING gist (room WITH <>, r WITH &&)) PARTITION BY LIST (room) => error 0A000
+CREATE TABLE b (room int, r int4range, EXCLUDE USING gist (r WITH &&, room WITH =)) PARTITION BY LIST (room) => ok
+CREATE TABLE b1 PARTITION OF b FOR VALUES IN (1) => ok
+CREATE TABLE b2 (r int4range, room int) => ok
+ALTER TABLE b ATTACH PARTITION b2 FOR VALUES IN (2) => ok
+COPY b FROM STDIN <<< 1{t}[1,5){n}2{t}[1,5){n} => ok 2
+COPY b FROM STDIN <<< 1{t}[7,9){n}3{t}[1,5){n} => error 23514
+COPY b1 FROM STDIN <<< 2{t}[7,9){n} => error 23514
+INSERT INTO b VALUES (2, '[4,6)') => error 23P01
+INSERT INTO b VALUES (2, '[4,6)'), (2, '[6,8)') ON CONFLICT DO NOTHING => ok 1
+UPDATE b SET room = 2 WHERE room = 1 => error 23P01
+SELECT tableoid::regclass, * FROM b ORDER BY room, r => b1|1|[1,5); b2|2|[1,5); b2|2|[6,8)
+
+## Privileges and policies are those of the named table
+CREATE ROLE ann_pt1 => ok
+CREATE TABLE t (k int, who text) PARTITION BY LIST (k) => ok
+CREATE TABLE t1 PARTITION OF t FOR VALUES IN (1) => ok
+CREATE TABLE t2 (who text, k int) => ok
+ALTER TABLE t ATTACH PARTITION t2 DEFAULT => ok
+INSERT INTO t VALUES (1, 'bob'), (2, 'bob') => ok 2
+GRANT ALL ON t TO ann_pt1 => ok
+GRANT CREATE ON SCHEMA public TO ann_pt1 => ok
+ALTER TABLE t ENABLE ROW LEVEL SECURITY => ok
+CREATE POLICY own ON t USING (who = 'ann' AND k < 5) => ok
+SET ROLE ann_pt1 => ok
+INSERT INTO t VALUES (1, 'ann'), (3, 'ann') => ok 2
+INSERT INTO t VALUES (3, 'bob') => error 42501
+UPDATE t SET k = 7 WHERE k = 1 => error 42501
+UPDATE t SET k = 4 WHERE k = 1 => ok 1
+UPDATE t SET k = 1, who = 'bob' => error 42501
+SELECT tableoid::regclass, * FROM t ORDER BY k => t2|3|ann; t2|4|ann
+SELECT count(*) FROM ONLY t => 0
+SELECT * FROM t2 => error 42501
+CREATE TABLE mine PARTITION OF t FOR VALUES IN (9) => error 42501
+CREATE TABLE mine (k int, who text) PARTITION BY LIST (k) => ok
+ALTER TABLE t DETACH PARTITION t1 => error 42501
+DELETE FROM t => ok 2
+RESET ROLE => ok
+SELECT count(*) FROM t => 2
+DROP OWNED BY ann_pt1 => ok
+DROP ROLE ann_pt1 => ok
+
+## What is left out
+CREATE TABLE t (k int, v text) PARTITION BY LIST (k) => @varve ok
+CREATE TABLE t1 PARTITION OF t DEFAULT WITH (engine = columnar) => @varve ok
+INSERT INTO t VALUES (1, 'a') => @varve ok 1
+BEGIN => @varve ok
+DECLARE c CURSOR FOR SELECT * FROM t FOR UPDATE => @varve ok
+FETCH c => @varve 1|a
+DELETE FROM t WHERE CURRENT OF c => @varve error 0A000
+ROLLBACK => @varve ok
+CREATE TABLE bad (a int[]) PARTITION BY HASH (a) => @varve error 0A000
+CREATE TABLE bad (a text) PARTITION BY RANGE (a text_pattern_ops) => @varve error 0A000
+CREATE TABLE bad (a int AUTO_INCREMENT) PARTITION BY RANGE (a) => @varve error 0A000
+CREATE TABLE bad (at timestamp) PARTITION BY RANGE (at) TIMESERIES (at) => @varve error 0A000

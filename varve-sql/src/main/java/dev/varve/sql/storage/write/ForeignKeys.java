@@ -24,6 +24,7 @@ import dev.varve.sql.syntax.RoutineCommand;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.txn.WriteSet.Node;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -189,6 +190,11 @@ final class ForeignKeys {
             .mapToInt(each -> context.schema().referencesTo(each).size())
             .sum();
     int left = references.size() - shared;
+    if (left > context.schema().referencesTo(rows.table).size()) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "cannot move a row out of a partitioned partition to which a foreign key refers");
+    }
     removeKeys(references.subList(0, left), old, null);
     removeKeys(references.subList(left, references.size()), old, row);
   }
@@ -254,16 +260,7 @@ final class ForeignKeys {
             if (action == ForeignKey.Action.CASCADE && parent.replacement() == null) {
               act(writer, List.of(), () -> writer.remove(node, row));
             } else if (action != ForeignKey.Action.NO_ACTION) {
-              act(
-                  writer,
-                  key.columns(),
-                  () ->
-                      writer.change(
-                          node,
-                          row,
-                          repoint(row, key, action, parent),
-                          null,
-                          PartitionWriter.above(context, writer.table)));
+              act(writer, key.columns(), () -> repoint(writer, node, row, key, action, parent));
             }
           });
       required.keys().close();
@@ -296,6 +293,29 @@ final class ForeignKeys {
   static boolean mayCallRoutines(Entry table) {
     return !table.references().isEmpty()
         || table.definition().columns().stream().anyMatch(each -> each.type().domain() != null);
+  }
+
+  /// A partition's copy of a key acts like an update of the table that declares it.
+  private boolean repoint(
+      TableWriter child,
+      Node node,
+      Object[] old,
+      ForeignKey key,
+      ForeignKey.Action action,
+      Removal parent) {
+    @Nullable Object[] row = repoint(old, key, action, parent);
+    Table owner =
+        context.schema().catalog().partitions().declaring(child.table, child.table.declared(key));
+    if (!owner.isPartitioned()) {
+      return child.change(node, old, row);
+    }
+    TableWriter above = TableWriter.of(context, owner);
+    for (int i : key.columns()) {
+      if (row[i] == TableWriter.DEFAULT) {
+        row[i] = above.defaultOf(owner.columnIndex(child.table.columns().get(i).name()));
+      }
+    }
+    return child.change(node, old, row, null, above.partitions);
   }
 
   private static Object[] repoint(

@@ -91,14 +91,6 @@ final class PartitionWriter {
     table = rows.table;
   }
 
-  /// Returns the writer of the topmost table above a partition, or null for another table.
-  static @Nullable PartitionWriter above(StatementContext context, Table table) {
-    return table.bound() == null
-        ? null
-        : TableWriter.of(context, context.schema().catalog().partitions().lineage(table).getLast())
-            .partitions;
-  }
-
   private Partitions partitions() {
     return context.schema().catalog().partitions();
   }
