@@ -7,6 +7,7 @@ import dev.varve.Varve;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.BulkLoad;
 import dev.varve.kv.ByteSize;
+import dev.varve.kv.Cursor;
 import dev.varve.kv.Durability;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
@@ -75,6 +76,31 @@ class SpaceReclaimTest {
       Thread.sleep(10);
     }
     assertTrue(actual.call() <= most, actual.call() + " is more than " + most);
+  }
+
+  @Test
+  void scans_over_scattered_tombstones_in_memory_cause_a_flush() throws Exception {
+    Keyspace data = store.keyspace("data", KeyspaceOptions.of(EngineKind.LSM));
+    for (int i = 0; i < 10_000; i++) {
+      data.put(key(i), new byte[1]);
+      if (i % 20 != 0) {
+        data.delete(key(i));
+      }
+    }
+    awaitAtMost(
+        0,
+        () -> {
+          for (int pass = 0; pass < 10; pass++) {
+            int live = 0;
+            try (Cursor cursor = data.cursor(KeyRange.all())) {
+              for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
+                live++;
+              }
+            }
+            assertEquals(500, live);
+          }
+          return data.stats().fileBytes() == 0 ? 1L : 0L;
+        });
   }
 
   private static void awaitShrunk(Keyspace data) throws Exception {

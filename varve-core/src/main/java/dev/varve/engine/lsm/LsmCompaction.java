@@ -47,7 +47,7 @@ final class LsmCompaction implements CompactionEnvironment {
   private volatile boolean squeezing;
   private final long targetFileBytes;
   private final Duration tombstoneAge;
-  private final ReadLoad load = new ReadLoad(this::wake);
+  private final ReadLoad load = new ReadLoad(this::readsGrew);
 
   /** Whether a look for old tombstones is arranged. */
   private final AtomicBoolean looking = new AtomicBoolean();
@@ -179,6 +179,11 @@ final class LsmCompaction implements CompactionEnvironment {
     files.install(edit, List.of(), List.of());
     // What died in blob files did so in this edit.
     filesChanged();
+  }
+
+  private void readsGrew() {
+    wake();
+    reclaimer.readsGrew();
   }
 
   /// Looks for space to free after a flush or a compaction.

@@ -89,7 +89,9 @@ public final class LsmEngine implements Engine {
     this.settings = settings;
     this.state = new LsmState(context.budget(), epochs, context.services());
     this.files = new LsmFiles(context, settings, state);
-    this.reclaimer = new SpaceReclaimer(context, settings, state, this::startBackgroundWork);
+    this.reclaimer =
+        new SpaceReclaimer(
+            context, settings, state, emptyRanges::skippedEntries, this::startBackgroundWork);
     this.compaction = new LsmCompaction(context, settings, state, files, reclaimer);
     this.flush = new LsmFlush(context, settings, state, files, compaction);
     this.ingest = new LsmIngest(context, settings, state, files, compaction);

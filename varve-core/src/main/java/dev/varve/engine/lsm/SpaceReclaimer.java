@@ -10,6 +10,7 @@ import dev.varve.engine.lsm.version.SstableMeta.Counts;
 import dev.varve.engine.lsm.version.Version;
 import dev.varve.kv.VarveException;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,8 +18,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
-/// Finds the tombstones that are worth a flush or a compaction for the disk space they free.
+/// Finds the tombstones that are worth a flush or a compaction for the disk space they free, or
+/// because scans keep stepping over them in the memtable.
 ///
 /// Tombstones are small, so sizes alone would never trigger either. The check runs in the
 /// background about once a second while deletes arrive or a snapshot holds deleted data back.
@@ -36,6 +40,11 @@ final class SpaceReclaimer {
   private static final double GARBAGE_SHARE = 1.0 / 16;
   private static final long FREED_BYTES_MIN = 256 << 10;
 
+  /** A memtable with this many tombstones is flushed once scans have skipped it this often. */
+  private static final long SLOW_TOMBSTONES_MIN = 4096;
+
+  private static final int SLOW_PASSES = 8;
+
   private final EngineContext context;
   private final LsmState state;
   private final long memtableBytes;
@@ -43,9 +52,22 @@ final class SpaceReclaimer {
   private final Runnable startWork;
   private final AtomicBoolean requested = new AtomicBoolean();
   private volatile Set<Long> wanted = Set.of();
+  private final LongSupplier skipped;
 
+  /** The memtable that the last check saw, and the skipped entries when one first saw it. */
+  private volatile WeakReference<@Nullable Memtable> watched = new WeakReference<>(null);
+
+  private volatile long skippedBefore;
+
+  /// @param skipped counts the deleted entries that scans have stepped over
   /// @param startWork flushes sealed memtables and starts due compactions
-  SpaceReclaimer(EngineContext context, LsmSettings settings, LsmState state, Runnable startWork) {
+  SpaceReclaimer(
+      EngineContext context,
+      LsmSettings settings,
+      LsmState state,
+      LongSupplier skipped,
+      Runnable startWork) {
+    this.skipped = skipped;
     this.context = context;
     this.state = state;
     this.memtableBytes = settings.memtableBytes();
@@ -89,6 +111,28 @@ final class SpaceReclaimer {
     }
   }
 
+  /// Called after many reads.
+  void readsGrew() {
+    if (hasManyTombstones(state.now().active())) {
+      request();
+    }
+  }
+
+  private static boolean hasManyTombstones(Memtable memtable) {
+    MemtableStats stats = memtable.stats();
+    return stats.tombstones() >= Math.max(SLOW_TOMBSTONES_MIN, stats.entries() / COST_FACTOR);
+  }
+
+  /** In a file, tombstones are cheaper to skip, and a compaction can drop them. */
+  private boolean slowsScans(Memtable memtable) {
+    if (!watched.refersTo(memtable)) {
+      watched = new WeakReference<>(memtable);
+      skippedBefore = skipped.getAsLong();
+    }
+    return hasManyTombstones(memtable)
+        && skipped.getAsLong() - skippedBefore >= SLOW_PASSES * memtable.stats().entries();
+  }
+
   private void check() {
     requested.set(false);
     if (state.isClosed()) {
@@ -99,7 +143,7 @@ final class SpaceReclaimer {
       try {
         wanted = worthCompacting(files);
         boolean flush =
-            isWorthFlushing(state.now().active(), files)
+            (slowsScans(state.now().active()) || isWorthFlushing(state.now().active(), files))
                 && context.services().betweenCommits(state::seal);
         if (flush || !wanted.isEmpty()) {
           startWork.run();

@@ -115,7 +115,7 @@ final class LsmCompactionTest {
         settings,
         state,
         new LsmFiles(context, settings, state),
-        new SpaceReclaimer(context, settings, state, () -> {}));
+        new SpaceReclaimer(context, settings, state, () -> 0, () -> {}));
   }
 
   @Test
