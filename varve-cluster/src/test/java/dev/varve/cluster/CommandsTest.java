@@ -76,6 +76,15 @@ final class CommandsTest {
   }
 
   @Test
+  void documents_are_replicated_and_sql_reads_them() {
+    assertEquals("OK", call(leader, "JSON.SET document $ {\"a\":4711}"));
+    awaitReplicated("4711", "JSON.GET document .a");
+    String rows =
+        text(leader.call("SQL", "RUN", "SELECT value FROM redis_json('document', '$.a')"));
+    assertTrue(rows.contains("4711"), rows);
+  }
+
+  @Test
   void only_reads_after_readonly_stay_on_a_follower() {
     String moved = "-MOVED 12182 " + cluster.address(0);
     assertEquals("12182", call(learner, "CLUSTER KEYSLOT foo"));
