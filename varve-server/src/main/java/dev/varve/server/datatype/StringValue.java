@@ -3,6 +3,9 @@ package dev.varve.server.datatype;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.tuning.Threshold;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /// A string or bitmap. A missing key reads as empty.
@@ -14,6 +17,9 @@ public final class StringValue {
 
   /// Part of the stored format.
   private static final int CHUNK = 2048;
+
+  private static final VarHandle WORDS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
   private final Entry entry;
   private boolean written;
@@ -82,6 +88,37 @@ public final class StringValue {
       System.arraycopy(entry.record(), entry.bodyOffset() + from, bytes, 0, end - from);
     }
     return bytes;
+  }
+
+  /// Returns the number of set bits in a range of bytes within the string.
+  public long countBits(int from, int end) {
+    if (entry.isInline()) {
+      return countBits(entry.record(), entry.bodyOffset() + from, entry.bodyOffset() + end);
+    }
+    Blocks blocks = Blocks.of(entry);
+    long count = 0;
+    for (int at = from, size; at < end; at += size) {
+      loadBlock(blocks, at / Blocks.BYTES);
+      int unit = block == null ? CHUNK : Blocks.BYTES;
+      byte[] part = block == null ? chunkAt(at) : block;
+      size = span(at, end, unit);
+      if (part != null) {
+        count += countBits(part, at % unit, Math.min(at % unit + size, part.length));
+      }
+    }
+    return count;
+  }
+
+  private static int countBits(byte[] bytes, int from, int end) {
+    int count = 0;
+    int words = (end - from) / Long.BYTES;
+    for (int i = 0; i < words; i++) {
+      count += Long.bitCount((long) WORDS.get(bytes, from + i * Long.BYTES));
+    }
+    for (int at = from + words * Long.BYTES; at < end; at++) {
+      count += Integer.bitCount(bytes[at] & 0xff);
+    }
+    return count;
   }
 
   private void loadBlock(Blocks blocks, int index) {

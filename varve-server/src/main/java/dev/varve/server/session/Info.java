@@ -1,5 +1,7 @@
 package dev.varve.server.session;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.StoreStats;
 import dev.varve.server.command.Fields;
 import dev.varve.server.command.Texts;
@@ -12,6 +14,7 @@ import dev.varve.server.stats.CommandStats;
 import dev.varve.server.stats.Durations;
 import dev.varve.server.stats.ProcessUsage;
 import dev.varve.server.stats.ServerStats;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -25,10 +28,12 @@ import java.util.Random;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// The sections of `INFO`.
 public final class Info {
@@ -52,11 +57,16 @@ public final class Info {
   }
 
   public Reply render(ClientSession session, List<String> requested) {
+    AtomicReference<@Nullable StoreStats> read = new AtomicReference<>();
+    Supplier<StoreStats> store =
+        () ->
+            requireNonNull(
+                read.updateAndGet(known -> known == null ? service.store().stats() : known));
     Map<String, Supplier<Fields>> sections = new LinkedHashMap<>();
     sections.put("Server", () -> server(session));
     sections.put("Clients", this::clients);
-    sections.put("Memory", this::memory);
-    sections.put("Persistence", this::persistence);
+    sections.put("Memory", () -> memory(store.get()));
+    sections.put("Persistence", () -> persistence(store.get()));
     sections.put("Stats", this::stats);
     sections.put("Replication", () -> service.following.replication());
     sections.put("CPU", ProcessUsage::cpu);
@@ -74,7 +84,9 @@ public final class Info {
           if (wanted.contains(name)
               || wanted.contains("all")
               || wanted.contains("everything")
-              || (wanted.contains("default") && !name.matches("Commandstats|Latencystats"))) {
+              || (wanted.contains("default")
+                  && !name.equals("Commandstats")
+                  && !name.equals("Latencystats"))) {
             text.add("# " + name + "\r\n" + fields.get().toText(":", "\r\n"));
           }
         });
@@ -156,11 +168,12 @@ public final class Info {
   private static void putBytes(Fields fields, String name, long bytes) {
     fields
         .put(name, bytes)
-        .put(name + "_human", String.format(Locale.ROOT, "%.2fM", bytes / 1048576.0));
+        .put(
+            name + "_human",
+            BigDecimal.valueOf(Math.round(bytes / 10485.76), 2).toPlainString() + "M");
   }
 
-  private Fields memory() {
-    StoreStats store = service.store().stats();
+  private Fields memory(StoreStats store) {
     Fields fields = new Fields();
     putBytes(fields, "used_memory", usedBytes());
     ProcessUsage.residentBytes().ifPresent(bytes -> putBytes(fields, "used_memory_rss", bytes));
@@ -217,20 +230,21 @@ public final class Info {
 
   /// Returns the Unix time up to which all writes are synced.
   public long syncedUntil() {
-    return Instant.now()
-        .minusNanos(service.store().stats().log().unsyncedAgeNanos())
-        .getEpochSecond();
+    return syncedUntil(service.store().stats());
   }
 
-  private Fields persistence() {
-    StoreStats store = service.store().stats();
+  private static long syncedUntil(StoreStats store) {
+    return Instant.now().minusNanos(store.log().unsyncedAgeNanos()).getEpochSecond();
+  }
+
+  private Fields persistence(StoreStats store) {
     Maintenance.Status backup = service.maintenance().backupStatus();
     Maintenance.Status verify = service.maintenance().verifyStatus();
     return new Fields()
         .put("loading", service.following.isLoading() ? 1 : 0)
         .put("rdb_changes_since_last_save", unsyncedCommits(store))
         .put("rdb_bgsave_in_progress", 0)
-        .put("rdb_last_save_time", syncedUntil())
+        .put("rdb_last_save_time", syncedUntil(store))
         .put("rdb_last_bgsave_status", status(!store.failed()))
         .put("aof_enabled", 1)
         .put("aof_rewrite_in_progress", 0)

@@ -4,21 +4,21 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.varve.server.command.Fields;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.OptionalLong;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// The CPU time and resident memory of this process, from `/proc`. Other systems report neither.
 public final class ProcessUsage {
   /// Linux counts CPU time in hundredths of a second on all platforms that Java runs on.
-  private static final double TICKS_PER_SECOND = 100;
+  private static final int TICK_DIGITS = 2;
 
   // Positions in /proc/self/stat, counted after the program's name.
   private static final int USER_TICKS = 11;
   private static final int SYSTEM_TICKS = 12;
+
+  private static final OptionalLong SYSTEM_BYTES = bytes("meminfo", "MemTotal");
 
   private ProcessUsage() {}
 
@@ -42,7 +42,7 @@ public final class ProcessUsage {
   }
 
   private static String seconds(String ticks) {
-    return String.format(Locale.ROOT, "%.6f", Long.parseLong(ticks) / TICKS_PER_SECOND);
+    return BigDecimal.valueOf(Long.parseLong(ticks), TICK_DIGITS).setScale(6).toPlainString();
   }
 
   public static OptionalLong residentBytes() {
@@ -50,13 +50,16 @@ public final class ProcessUsage {
   }
 
   public static OptionalLong systemBytes() {
-    return bytes("meminfo", "MemTotal");
+    return SYSTEM_BYTES;
   }
 
   private static OptionalLong bytes(String file, String name) {
-    Matcher line = Pattern.compile("(?m)^" + name + ":\\s*(\\d+) kB").matcher(read(file));
-    return line.find()
-        ? OptionalLong.of(1024 * Long.parseLong(line.group(1)))
-        : OptionalLong.empty();
+    String text = read(file);
+    int start = text.indexOf(name + ":");
+    int end = text.indexOf(" kB", start);
+    return start < 0 || end < 0
+        ? OptionalLong.empty()
+        : OptionalLong.of(
+            1024 * Long.parseLong(text.substring(start + name.length() + 1, end).strip()));
   }
 }

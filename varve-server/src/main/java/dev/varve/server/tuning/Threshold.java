@@ -38,7 +38,7 @@ public enum Threshold {
 
   /// The entries that one step of expiry or cleanup removes.
   CLEANUP_STEP(512, 1),
-  /// The bytes that `BITCOUNT` and `BITPOS` read at a time.
+  /// The bytes that `BITPOS` reads at a time.
   BITMAP_WINDOW_BYTES(16 << 10, 1),
   /// The bytes of a shard's read cache, which has at least 128 KiB.
   READ_CACHE_BYTES(256 << 20, 0),

@@ -17,7 +17,6 @@ import dev.varve.server.reply.Reply;
 import dev.varve.server.tuning.Threshold;
 import dev.varve.server.tuning.Tuning;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.Locale;
 import java.util.function.IntBinaryOperator;
 
@@ -149,11 +148,13 @@ final class BitmapCommands {
     }
     Span span = bits(string, start, end, unit(args, 4));
     long count = 0;
-    Tuning tuning = context.db().tuning();
-    for (long at = span.from() & -8;
-        at < span.to();
-        at += 8L * tuning.get(Threshold.BITMAP_WINDOW_BYTES)) {
-      count += BitSet.valueOf(window(tuning, string, span, at, false)).cardinality();
+    if (span.from() < span.to()) {
+      int first = (int) (span.from() / 8);
+      int last = (int) ((span.to() - 1) / 8);
+      count =
+          string.countBits(first, last + 1)
+              - Integer.bitCount((string.read(first, 1)[0] & 0xff) >> (8 - span.from() % 8))
+              - Integer.bitCount(string.read(last, 1)[0] & (0x7f >> ((span.to() - 1) % 8)));
     }
     return Reply.of(count);
   }

@@ -1,9 +1,13 @@
 package dev.varve.server.command.data;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.server.reply.CommandException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A HyperLogLog in Redis's string format, so that `GET` and `SET` move one between the two systems
 /// and both give the same counts.
@@ -21,105 +25,255 @@ final class HyperLogLog {
   private static final int DENSE_BYTES = HEADER.length + REGISTERS * 6 / 8;
   private static final int SPARSE_BYTES_MAX = 3000;
   private static final int SPARSE_VALUE_MAX = 32;
+  private static final int SPARSE_CHANGES_MAX = 4;
 
-  private final byte[] registers = new byte[REGISTERS];
-  private boolean dense;
+  private byte[] encoded;
 
-  /// Adds everything that an encoded HyperLogLog has counted.
-  void merge(byte[] encoded) {
+  /// Receives `length` registers from `index` on that have the same value.
+  private interface Runs {
+    void accept(int index, int length, int value);
+  }
+
+  /// Creates an empty counter.
+  HyperLogLog() {
+    SparseWriter out = new SparseWriter();
+    out.add(REGISTERS, 0);
+    encoded = requireNonNull(out.finish());
+  }
+
+  /// @param string an array that this object may change
+  /// @throws CommandException if the string is not a counter
+  HyperLogLog(byte[] string) {
+    encoded = string;
     boolean marked =
-        encoded.length >= HEADER.length
-            && Arrays.mismatch(encoded, 0, ENCODING_AT, HEADER, 0, ENCODING_AT) < 0;
-    if (marked && encoded[ENCODING_AT] == 1) {
-      mergeSparse(encoded);
-    } else if (marked && encoded[ENCODING_AT] == 0 && encoded.length == DENSE_BYTES) {
-      mergeDense(encoded);
-    } else {
+        string.length >= HEADER.length
+            && Arrays.mismatch(string, 0, ENCODING_AT, HEADER, 0, ENCODING_AT) < 0;
+    if (!marked || (isDense() ? string.length != DENSE_BYTES : string[ENCODING_AT] != 1)) {
       throw new CommandException("WRONGTYPE Key is not a valid HyperLogLog string value.");
     }
   }
 
-  private void mergeDense(byte[] encoded) {
-    dense = true;
-    for (int index = 0, at = HEADER.length; index < REGISTERS; index += 4, at += 3) {
-      int four = (encoded[at] & 0xff) | ((encoded[at + 1] & 0xff) << 8) | (encoded[at + 2] << 16);
-      for (int i = 0; i < 4; i++) {
-        raise(index + i, (four >> (6 * i)) & 63);
-      }
-    }
+  private boolean isDense() {
+    return encoded[ENCODING_AT] == 0;
   }
 
-  private void mergeSparse(byte[] encoded) {
+  byte[] encoded() {
+    return encoded;
+  }
+
+  private static int runLength(int code, int next) {
+    return 1 + (code < 0 ? code & 3 : code < 0x40 ? code : ((code & 63) << 8) | (next & 0xff));
+  }
+
+  private static int runValue(int code) {
+    return code < 0 ? ((code >> 2) & 31) + 1 : 0;
+  }
+
+  private static CommandException corrupt() {
+    return new CommandException("INVALIDOBJ Corrupted HLL object detected");
+  }
+
+  private void visitSparse(Runs runs) {
     int index = 0;
-    for (int at = HEADER.length; at < encoded.length && index <= REGISTERS; at++) {
+    for (int at = HEADER.length; at < encoded.length; at++) {
       int code = encoded[at];
-      if (code < 0) {
-        for (int i = 0; i <= (code & 3); i++) {
-          raise(index++ % REGISTERS, ((code >> 2) & 31) + 1);
-        }
-      } else if (code < 0x40) {
-        index += code + 1;
-      } else {
-        index +=
-            1 + (++at < encoded.length ? ((code & 63) << 8) | (encoded[at] & 0xff) : REGISTERS);
+      if (code >= 0x40 && ++at == encoded.length) {
+        throw corrupt();
       }
+      int length = runLength(code, encoded[at]);
+      if (index + length > REGISTERS) {
+        throw corrupt();
+      }
+      runs.accept(index, length, runValue(code));
+      index += length;
     }
     if (index != REGISTERS) {
-      throw new CommandException("INVALIDOBJ Corrupted HLL object detected");
+      throw corrupt();
     }
   }
 
-  private void raise(int index, int value) {
-    registers[index] = (byte) Math.max(registers[index], value);
+  /// Returns the group of four dense registers that has `index`, from the lowest bits up.
+  private int fourRegisters(int index) {
+    int at = HEADER.length + index / 4 * 3;
+    return (encoded[at] & 0xff)
+        | ((encoded[at + 1] & 0xff) << 8)
+        | ((encoded[at + 2] & 0xff) << 16);
   }
 
-  /// Counts an element and returns whether a register changed.
-  boolean add(byte[] element) {
-    long hash = murmurHash64A(element);
-    int index = (int) hash & (REGISTERS - 1);
-    int old = registers[index];
-    raise(index, 1 + Math.min(RANK_BITS, Long.numberOfTrailingZeros(hash >>> INDEX_BITS)));
-    return registers[index] != old;
-  }
-
-  byte[] encode() {
-    ByteBuffer out = ByteBuffer.allocate(SPARSE_BYTES_MAX).put(HEADER).put(ENCODING_AT, (byte) 1);
-    for (int index = 0; index < REGISTERS; ) {
-      int value = registers[index];
-      if (dense || value > SPARSE_VALUE_MAX || out.remaining() < 2) {
-        return encodeDense();
+  /// Raises each of `registers` to this counter's value.
+  private void raise(byte[] registers) {
+    if (isDense()) {
+      for (int index = 0; index < REGISTERS; index += 4) {
+        int four = fourRegisters(index);
+        for (int i = 0; i < 4; i++) {
+          registers[index + i] = (byte) Math.max(registers[index + i], (four >> (6 * i)) & 63);
+        }
       }
-      int end = value == 0 ? REGISTERS : Math.min(REGISTERS, index + 4);
-      int mismatch = Arrays.mismatch(registers, index, end - 1, registers, index + 1, end);
-      int repeats = mismatch < 0 ? end - index - 1 : mismatch;
-      if (value > 0) {
-        out.put((byte) (0x80 | ((value - 1) << 2) | repeats));
-      } else if (repeats < 0x40) {
-        out.put((byte) repeats);
+      return;
+    }
+    visitSparse(
+        (index, length, value) -> {
+          for (int i = index; value > 0 && i < index + length; i++) {
+            registers[i] = (byte) Math.max(registers[i], value);
+          }
+        });
+  }
+
+  /// Returns a counter of everything that these have counted.
+  static HyperLogLog union(Iterable<HyperLogLog> counters) {
+    byte[] registers = new byte[REGISTERS];
+    boolean dense = false;
+    for (HyperLogLog each : counters) {
+      each.raise(registers);
+      dense |= each.isDense();
+    }
+    return new HyperLogLog(encode(registers, dense));
+  }
+
+  /// Counts elements and returns whether a register changed.
+  boolean add(List<byte[]> elements) {
+    // Each change of a sparse counter copies it, so many are made in expanded registers.
+    byte[] registers = !isDense() && elements.size() > SPARSE_CHANGES_MAX ? expand() : null;
+    boolean changed = false;
+    for (byte[] element : elements) {
+      long hash = murmurHash64A(element);
+      int index = (int) hash & (REGISTERS - 1);
+      int rank = 1 + Math.min(RANK_BITS, Long.numberOfTrailingZeros(hash >>> INDEX_BITS));
+      if (registers == null) {
+        changed |= isDense() ? raiseDense(index, rank) : raiseSparse(index, rank);
+      } else if (rank > registers[index]) {
+        registers[index] = (byte) rank;
+        changed = true;
+      }
+    }
+    if (changed && registers != null) {
+      encoded = encode(registers, false);
+    }
+    return changed;
+  }
+
+  private byte[] expand() {
+    byte[] registers = new byte[REGISTERS];
+    raise(registers);
+    return registers;
+  }
+
+  private boolean raiseDense(int index, int rank) {
+    int four = fourRegisters(index);
+    int shift = 6 * (index % 4);
+    if (((four >> shift) & 63) >= rank) {
+      return false;
+    }
+    System.arraycopy(HEADER, 0, encoded, 0, HEADER.length);
+    four = (four & ~(63 << shift)) | (rank << shift);
+    for (int i = 0; i < 3; i++) {
+      encoded[HEADER.length + index / 4 * 3 + i] = (byte) (four >> (8 * i));
+    }
+    return true;
+  }
+
+  private boolean raiseSparse(int target, int rank) {
+    SparseWriter out = new SparseWriter();
+    boolean[] raised = {false};
+    visitSparse(
+        (index, length, value) -> {
+          if (index <= target && target < index + length && value < rank) {
+            raised[0] = true;
+            out.add(target - index, value);
+            out.add(1, rank);
+            out.add(index + length - target - 1, value);
+          } else {
+            out.add(length, value);
+          }
+        });
+    if (raised[0]) {
+      byte[] sparse = out.finish();
+      if (sparse == null) {
+        byte[] registers = expand();
+        registers[target] = (byte) rank;
+        encoded = encodeDense(registers);
       } else {
-        out.putShort((short) (0x4000 | repeats));
+        encoded = sparse;
       }
-      index += repeats + 1;
     }
-    return Arrays.copyOf(out.array(), out.position());
+    return raised[0];
   }
 
-  private byte[] encodeDense() {
-    byte[] encoded = Arrays.copyOf(HEADER, DENSE_BYTES);
-    for (int i = 0, at = HEADER.length; i < REGISTERS; i += 4) {
-      encoded[at++] = (byte) (registers[i] | (registers[i + 1] << 6));
-      encoded[at++] = (byte) ((registers[i + 1] >> 2) | (registers[i + 2] << 4));
-      encoded[at++] = (byte) ((registers[i + 2] >> 4) | (registers[i + 3] << 2));
+  /// Joins neighboring runs, and writes them with the fewest codes.
+  private static final class SparseWriter {
+    private final byte[] out = Arrays.copyOf(HEADER, SPARSE_BYTES_MAX);
+    private int size = HEADER.length;
+    private boolean fits = true;
+    private int length;
+    private int value;
+
+    void add(int count, int next) {
+      if (count > 0 && next != value) {
+        flush();
+        value = next;
+      }
+      length += count;
     }
-    return encoded;
+
+    private void flush() {
+      while (length > 0 && fits) {
+        fits = value <= SPARSE_VALUE_MAX && size + 2 <= out.length;
+        int repeats = (value == 0 ? length : Math.min(length, 4)) - 1;
+        if (fits && value > 0) {
+          out[size++] = (byte) (0x80 | ((value - 1) << 2) | repeats);
+        } else if (fits) {
+          if (repeats >= 0x40) {
+            out[size++] = (byte) (0x40 | (repeats >> 8));
+          }
+          out[size++] = (byte) repeats;
+        }
+        length -= repeats + 1;
+      }
+    }
+
+    /// Returns null if the registers need the dense encoding.
+    byte @Nullable [] finish() {
+      flush();
+      out[ENCODING_AT] = 1;
+      return fits ? Arrays.copyOf(out, size) : null;
+    }
+  }
+
+  private static byte[] encode(byte[] registers, boolean dense) {
+    SparseWriter out = new SparseWriter();
+    for (int index = 0, end; index < REGISTERS && !dense && out.fits; index = end) {
+      int mismatch =
+          Arrays.mismatch(registers, index, REGISTERS - 1, registers, index + 1, REGISTERS);
+      end = mismatch < 0 ? REGISTERS : index + mismatch + 1;
+      out.add(end - index, registers[index]);
+    }
+    byte[] sparse = dense ? null : out.finish();
+    return sparse == null ? encodeDense(registers) : sparse;
+  }
+
+  private static byte[] encodeDense(byte[] registers) {
+    byte[] dense = Arrays.copyOf(HEADER, DENSE_BYTES);
+    for (int i = 0, at = HEADER.length; i < REGISTERS; i += 4) {
+      dense[at++] = (byte) (registers[i] | (registers[i + 1] << 6));
+      dense[at++] = (byte) ((registers[i + 1] >> 2) | (registers[i + 2] << 4));
+      dense[at++] = (byte) ((registers[i + 2] >> 4) | (registers[i + 3] << 2));
+    }
+    return dense;
   }
 
   /// Estimates the count as in Ertl, "New cardinality estimation algorithms for HyperLogLog
   /// sketches" (2017), which also defines the series sigma and tau.
   long count() {
     int[] histogram = new int[64];
-    for (byte register : registers) {
-      histogram[register]++;
+    if (isDense()) {
+      for (int index = 0; index < REGISTERS; index += 4) {
+        int four = fourRegisters(index);
+        for (int i = 0; i < 4; i++) {
+          histogram[(four >> (6 * i)) & 63]++;
+        }
+      }
+    } else {
+      visitSparse((_, length, value) -> histogram[value] += length);
     }
     double m = REGISTERS;
     double sum = m * tau(1 - histogram[RANK_BITS + 1] / m);

@@ -29,7 +29,8 @@ final class HyperLogLogCommands {
         "readonly",
         READS_ALL,
         "Estimates the number of distinct elements.",
-        (c, a) -> Reply.of(union(c, a).count()));
+        (c, a) ->
+            Reply.of((a.size() == 2 ? load(StringCommands.open(c, a)) : union(c, a)).count()));
     table.add(
         "pfmerge destination [key ...]",
         -2,
@@ -41,11 +42,10 @@ final class HyperLogLogCommands {
 
   private static Reply add(Context context, Args args) {
     StringValue string = StringCommands.open(context, args);
-    HyperLogLog counter = new HyperLogLog();
-    load(counter, string);
-    boolean changed = Replies.count(args.from(2), counter::add) > 0 || !string.exists();
+    HyperLogLog counter = load(string);
+    boolean changed = counter.add(args.from(2)) || !string.exists();
     if (changed) {
-      string.set(counter.encode());
+      string.set(counter.encoded());
       string.announce("pfadd");
     }
     return Reply.of(changed);
@@ -53,21 +53,23 @@ final class HyperLogLogCommands {
 
   private static Reply merge(Context context, Args args) {
     StringValue string = StringCommands.open(context, args);
-    string.set(union(context, args).encode());
+    string.set(union(context, args).encoded());
     string.announce("pfadd");
     return Reply.OK;
   }
 
   private static HyperLogLog union(Context context, Args args) {
-    HyperLogLog union = new HyperLogLog();
-    args.from(1).forEach(key -> load(union, new StringValue(context.db().entry(key))));
-    return union;
+    return HyperLogLog.union(
+        () ->
+            args.from(1).stream()
+                .map(key -> load(new StringValue(context.db().entry(key))))
+                .iterator());
   }
 
-  private static void load(HyperLogLog counter, StringValue string) {
-    if (string.exists()) {
-      // No valid encoding reaches 64 KiB, so a longer string is rejected without reading it all.
-      counter.merge(string.read(0, Math.min(string.length(), 64 << 10)));
-    }
+  private static HyperLogLog load(StringValue string) {
+    // No valid encoding reaches 64 KiB, so a longer string is rejected without reading it all.
+    return string.exists()
+        ? new HyperLogLog(string.read(0, Math.min(string.length(), 64 << 10)))
+        : new HyperLogLog();
   }
 }
