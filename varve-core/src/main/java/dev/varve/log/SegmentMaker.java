@@ -32,6 +32,9 @@ final class SegmentMaker {
 
   private static final long TRIED_BYTES_MAX = 256 << 10;
 
+  /// The size from which a segment that one record will fill is first synced as a sparse file.
+  static final int SPARSE_BYTES_MIN = 1 << 20;
+
   /** An old segment that may become a new one. */
   private record Reusable(Path path, long bytes) {}
 
@@ -144,7 +147,7 @@ final class SegmentMaker {
     }
     @Nullable Segment segment = null;
     try {
-      segment = make(bytes, previous);
+      segment = make(bytes, previous, false);
     } catch (IOException e) {
       // Nothing depends on this file: whoever needs a segment tries again, and hears of it.
     } finally {
@@ -211,7 +214,7 @@ final class SegmentMaker {
     full = null;
     for (long size = bytes; ; size = Math.max(bytesMin, size / 8)) {
       try {
-        return make(size, previous);
+        return make(size, previous, size == bytesMin && size >= SPARSE_BYTES_MIN);
       } catch (NoSpaceException e) {
         if (size == bytesMin) {
           full = e;
@@ -223,8 +226,12 @@ final class SegmentMaker {
     }
   }
 
-  /** Makes a segment; called by one thread at a time, the one that set MAKING. */
-  private Segment make(long wanted, long previous) throws IOException {
+  /// Makes a segment; called by one thread at a time, the one that set MAKING.
+  ///
+  /// @param filledAtOnce whether the next record fills the segment. Its zeros are then written
+  ///   after the sync, so that the record replaces them in the page cache. They still reserve the
+  ///   space, and after a crash the sparse file reads as zeros too.
+  private Segment make(long wanted, long previous, boolean filledAtOnce) throws IOException {
     long bytes = (wanted + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
     boolean copyOnWrite = margin.applies();
     SegmentPlace place;
@@ -257,10 +264,18 @@ final class SegmentMaker {
       byte[] header =
           new SegmentHeader(place, bytes, previous, incarnation, lanes, env.clock().wallMillis())
               .encode(env.store());
-      file.preallocate(bytes);
+      boolean sparse = filledAtOnce && old == null && !copyOnWrite;
+      if (sparse) {
+        writeZeros(file, bytes - PAGE_BYTES, bytes);
+      } else {
+        file.preallocate(bytes);
+      }
       file.write(0, MemorySegment.ofArray(header));
       file.sync(SyncMode.FULL);
       fs.syncDirectory(env.directory());
+      if (sparse) {
+        writeZeros(file, header.length, bytes - PAGE_BYTES);
+      }
       MappedRegion region = file.map(MapMode.READ_WRITE);
       Segment segment = new Segment(place, file, region);
       if (!copyOnWrite && pace.isFast()) {
@@ -271,6 +286,13 @@ final class SegmentMaker {
     } catch (Throwable failure) {
       undo(file, path, failure);
       throw failure;
+    }
+  }
+
+  private static void writeZeros(StoreFile file, long from, long to) throws IOException {
+    MemorySegment zeros = MemorySegment.ofArray(new byte[(int) Math.min(to - from, 256 << 10)]);
+    for (long at = from; at < to; at += zeros.byteSize()) {
+      file.write(at, zeros.asSlice(0, Math.min(to - at, zeros.byteSize())));
     }
   }
 
@@ -398,7 +420,7 @@ final class SegmentMaker {
       if (old != null) {
         discard(old);
       }
-      segment = make(limited(bytes), previous);
+      segment = make(limited(bytes), previous, false);
     } finally {
       finishMaking(segment, previous);
     }

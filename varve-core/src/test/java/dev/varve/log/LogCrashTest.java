@@ -144,6 +144,22 @@ final class LogCrashTest {
   }
 
   @Test
+  void every_cut_around_a_record_with_its_own_segment_recovers_a_prefix() throws IOException {
+    Run run = new Run(1);
+    try (LogFixture f = run.open(new FaultFileSystem(run.memory, _ -> run.cut()), ReplayFrom.BEGIN)) {
+      for (int length : new int[] {10, SegmentMaker.SPARSE_BYTES_MIN, 20, 30}) {
+        String payload = "x".repeat(length);
+        run.appended.add(payload);
+        long number = f.append(0, RecordKind.COMMIT, payload, length != 30);
+        run.cut();
+        f.log.syncNow();
+        run.acknowledged = number;
+        run.cut();
+      }
+    }
+  }
+
+  @Test
   void every_cut_recovers_a_prefix_with_everything_acknowledged() throws IOException {
     long first = Long.getLong("varve.seed", 1);
     int cuts = 0;
