@@ -185,6 +185,10 @@ public final class MutationReader {
 
   /** Reads a length, or answers -1. */
   private int length(int max) {
+    // A commit is read several times, and most of its numbers have one byte.
+    if (at < limit && array[at] >= 0 && array[at] <= max) {
+      return array[at++];
+    }
     long value = Varints.read(array, at, limit);
     if (value < 0 || value > max) {
       return -1;

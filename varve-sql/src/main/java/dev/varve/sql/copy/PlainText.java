@@ -1,6 +1,7 @@
 package dev.varve.sql.copy;
 
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.CharType;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.SqlType;
@@ -41,7 +42,9 @@ public final class PlainText {
         && (type.precision() == 0 || length <= type.precision())) {
       return text;
     }
-    return Casts.convert(text, SqlType.TEXT, type.base(), false, context);
+    return type.definition() instanceof CharType padded
+        ? padded.fit(text, type, false, context)
+        : Casts.convert(text, SqlType.TEXT, type.base(), false, context);
   }
 
   /// Like [#decode], into a row of a vector.
@@ -53,7 +56,23 @@ public final class PlainText {
       TypeContext context,
       ColumnVector into,
       int row) {
-    into.set(row, decode(bytes, from, to - from, type, context));
+    long number =
+        into.layout == SqlType.Layout.LONG && isSigned(type)
+            ? digits(bytes, from, to, -1)
+            : NOT_A_NUMBER;
+    if (number == NOT_A_NUMBER) {
+      into.set(row, decode(bytes, from, to - from, type, context));
+    } else {
+      into.longs[row] = Casts.checkRange(number, type);
+      into.nulls[row] = false;
+    }
+  }
+
+  private static boolean isSigned(SqlType type) {
+    DataType kind = type.definition();
+    return kind == SqlType.INTEGER.definition()
+        || kind == SqlType.BIGINT.definition()
+        || kind == SqlType.SMALLINT.definition();
   }
 
   /// Returns the value of the bytes from `from` to `to`, before any modifiers, or null.
@@ -65,6 +84,11 @@ public final class PlainText {
     DataType kind = type.definition();
     if (kind == SqlType.DECIMAL.definition() || kind == SqlType.DOUBLE.definition()) {
       return fraction(bytes, from, to, kind == SqlType.DOUBLE.definition());
+    }
+    if (kind == SqlType.BOOLEAN.definition()) {
+      return to - from == 1 && (bytes[from] == 't' || bytes[from] == 'f')
+          ? (Object) (bytes[from] == 't')
+          : null;
     }
     if (kind == SqlType.TIMESTAMP.definition()) {
       return timestamp(bytes, from, to);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;
@@ -16,7 +17,10 @@ import org.junit.jupiter.api.Test;
 class PlainTextTest {
   private static final List<SqlType> TYPES =
       List.of(
+          SqlType.BOOLEAN,
+          SqlType.named("char", List.of(6)),
           SqlType.SMALLINT,
+          SqlType.INTEGER,
           SqlType.BIGINT,
           SqlType.DECIMAL,
           SqlType.decimal(6, 2),
@@ -28,6 +32,8 @@ class PlainTextTest {
           SqlType.named("varchar", List.of(4)));
   private static final List<String> SEEDS =
       List.of(
+          "t",
+          "f",
           "-0",
           "32767",
           "-12.50",
@@ -46,6 +52,13 @@ class PlainTextTest {
     } catch (SqlException e) {
       return e.state();
     }
+  }
+
+  private static Object stored(byte[] bytes, SqlType type) {
+    ColumnVector vector = new ColumnVector(type, 1);
+    vector.set(0, null);
+    PlainText.store(bytes, 1, bytes.length, type, TypeContext.DEFAULT, vector, 0);
+    return vector.get(0);
   }
 
   @Test
@@ -69,6 +82,10 @@ class PlainTextTest {
           assertEquals(
               outcome(() -> Casts.convert(text, SqlType.TEXT, type, false, TypeContext.DEFAULT)),
               outcome(() -> PlainText.decode(bytes, 1, text.length(), type, TypeContext.DEFAULT)),
+              text + " as " + type);
+          assertEquals(
+              outcome(() -> PlainText.decode(bytes, 1, text.length(), type, TypeContext.DEFAULT)),
+              outcome(() -> stored(bytes, type)),
               text + " as " + type);
         }
       }
