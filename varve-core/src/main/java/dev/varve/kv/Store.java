@@ -296,6 +296,12 @@ public interface Store extends AutoCloseable {
   /// Returns the registered change-feed consumers, sorted by name.
   List<FeedConsumer> feedConsumers();
 
+  /// Returns whether the log is retained now: for an open feed, a consumer, a backup of every
+  /// commit or the [HistoryOptions]. These readers do not get the entries of a [BulkLoad].
+  default boolean retainsHistory() {
+    return true;
+  }
+
   /// Unregisters a consumer and releases the log retained for it.
   ///
   /// @throws UsageException if it does not exist or has an open feed

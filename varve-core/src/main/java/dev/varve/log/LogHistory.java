@@ -77,6 +77,11 @@ public final class LogHistory {
     heldBytesMax = Math.min(bytes, options.heldMax().bytes());
   }
 
+  /// Returns whether flushed records are kept for a present or a future reader.
+  public synchronized boolean isRetained() {
+    return !holds.isEmpty() || options.bytes().bytes() > 0 || !options.age().isZero();
+  }
+
   /// Every record behind this number is in the log.
   public long keptAfter() {
     return keptAfter;

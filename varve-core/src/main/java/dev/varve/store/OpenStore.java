@@ -470,6 +470,12 @@ public final class OpenStore implements ImportJournal.Host {
   }
 
   @Override
+  public boolean retainsHistory() {
+    core.pipeline().requireOpen();
+    return core.log().history().isRetained();
+  }
+
+  @Override
   public void forgetConsumer(String name) {
     core.pipeline().requireUsable();
     core.consumers().forget(name);

@@ -146,7 +146,8 @@ final class LogCrashTest {
   @Test
   void every_cut_around_a_record_with_its_own_segment_recovers_a_prefix() throws IOException {
     Run run = new Run(1);
-    try (LogFixture f = run.open(new FaultFileSystem(run.memory, _ -> run.cut()), ReplayFrom.BEGIN)) {
+    try (LogFixture f =
+        run.open(new FaultFileSystem(run.memory, _ -> run.cut()), ReplayFrom.BEGIN)) {
       for (int length : new int[] {10, SegmentMaker.SPARSE_BYTES_MIN, 20, 30}) {
         String payload = "x".repeat(length);
         run.appended.add(payload);

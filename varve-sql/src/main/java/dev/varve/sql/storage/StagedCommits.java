@@ -118,7 +118,17 @@ public final class StagedCommits {
 
   Spill newSpill() {
     return new Spill(
-        lastId.incrementAndGet(), store.keyspace(KEYSPACE), batchBytes(store), this::commitAside);
+        lastId.incrementAndGet(),
+        store.keyspace(KEYSPACE),
+        batchBytes(store),
+        this::commitAside,
+        this::mayBypassLog);
+  }
+
+  /// Replicas and feeds get only batches, and a backup of every commit cannot restore a bulk load
+  /// whose files are gone.
+  private boolean mayBypassLog() {
+    return store.storage.isLocal() && !store.storage.store().retainsHistory();
   }
 
   private void commitAside(WriteBatch batch) {

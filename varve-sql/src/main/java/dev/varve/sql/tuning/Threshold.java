@@ -59,6 +59,8 @@ public enum Threshold {
   BULK_WRITES(256, 0),
   /// The size of a transaction's writes and locks at which they are staged, whatever the budget.
   STAGED_BYTES(768 << 20, 1),
+  /// The size of the writes and locks in memory that are staged as a sorted file, outside the log.
+  STAGED_FILE_BYTES(4 << 20, 1),
   /// The keys at which a step of a staged commit ends.
   STAGED_STEP_KEYS(16_384, 1),
   /// The entries at which a transaction of a concurrent index build ends.

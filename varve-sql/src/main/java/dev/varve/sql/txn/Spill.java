@@ -2,6 +2,7 @@ package dev.varve.sql.txn;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.kv.BulkLoad;
 import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
@@ -14,7 +15,9 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Moves a transaction's writes and locks from memory to the staging keyspace.
 ///
@@ -31,7 +34,12 @@ public final class Spill {
   private final Keyspace keyspace;
   private final int batchBytes;
   private final Consumer<WriteBatch> commit;
+  private final BooleanSupplier mayLoad;
   private WriteBatch batch = new WriteBatch();
+
+  /// Takes the entries of the keys while a large spill bypasses the log.
+  private @Nullable BulkLoad load;
+
   private boolean removes;
 
   /// Whether a failed attempt may have left entries for writes that are still in memory.
@@ -41,12 +49,20 @@ public final class Spill {
   private long live;
 
   /// Creates the spill of a transaction, which hands batches of about `batchBytes` to `commit`.
-  public Spill(int id, Keyspace keyspace, int batchBytes, Consumer<WriteBatch> commit) {
+  ///
+  /// @param mayLoad whether entries may go to the keyspace as a bulk load instead
+  public Spill(
+      int id,
+      Keyspace keyspace,
+      int batchBytes,
+      Consumer<WriteBatch> commit,
+      BooleanSupplier mayLoad) {
     writes = new StagedWrites(id, new long[0]);
     view = keyspace;
     this.keyspace = keyspace;
     this.batchBytes = batchBytes;
     this.commit = commit;
+    this.mayLoad = mayLoad;
   }
 
   /// Returns whether a staged write would be part of a commit.
@@ -60,12 +76,18 @@ public final class Spill {
     sets.forEach(set -> set.spills++);
   }
 
-  /// Stages the nodes of the sets. Nothing in memory changes if this fails.
+  /// Stages the nodes of the sets, which come in the order of their keys. Nothing in memory changes
+  /// if this fails.
   ///
   /// @param written the node of each write from the position `first` on
   /// @param onlyRemoves whether the transaction may use the reserve of a full disk
+  /// @param large whether the nodes are worth a file of their own
   void stage(
-      Collection<WriteSet> sets, List<WriteSet.Node> written, long first, boolean onlyRemoves) {
+      Collection<WriteSet> sets,
+      List<WriteSet.Node> written,
+      long first,
+      boolean onlyRemoves,
+      boolean large) {
     boolean again = incomplete;
     incomplete = true;
     removes = onlyRemoves;
@@ -74,17 +96,25 @@ public final class Spill {
       batch.deleteRange(keyspace, KeyRange.of(writes.counts(first), writes.counts(Long.MAX_VALUE)));
     }
     byte[] counts = new byte[written.size()];
-    for (WriteSet set : sets) {
-      for (WriteSet.Node node = set.first(); node != null; node = node.next) {
-        if (node.locks != 0 || node.version != null || again) {
-          stage(node, first, counts, again);
+    // Only batches can use the reserve of a full disk.
+    try (BulkLoad files =
+        large && !onlyRemoves && mayLoad.getAsBoolean() ? keyspace.bulkLoad() : null) {
+      load = files;
+      for (WriteSet set : sets) {
+        for (WriteSet.Node node = set.first(); node != null; node = node.next) {
+          if (node.locks != 0 || node.version != null || again) {
+            stage(node, first, counts, again);
+          }
+        }
+        if (set.packed != null) {
+          stage(set.packed, written, first, counts);
         }
       }
-    }
-    for (WriteSet set : sets) {
-      if (set.packed != null) {
-        stage(set.packed, written, first, counts);
+      if (files != null) {
+        files.commit();
       }
+    } finally {
+      load = null;
     }
     stageCounts(written, first, counts);
     flush();
@@ -105,7 +135,7 @@ public final class Spill {
     if (again
         || (latest != null && latest.position() >= first)
         || (node.locks & ~node.stagedLocks) != 0) {
-      put(writes.entry(node.key), StagedWrites.encode(node.locks | node.stagedLocks, latest));
+      putEntry(node.key, StagedWrites.encode(node.locks | node.stagedLocks, latest));
     }
   }
 
@@ -119,8 +149,8 @@ public final class Spill {
     }
     int locks = packed.unique ? WriteSet.WRITE : 0;
     for (int entry : packed.order()) {
-      put(
-          writes.entry(packed.key(entry)),
+      putEntry(
+          packed.key(entry),
           StagedWrites.encode(locks, packed.version(entry, first + places[entry])));
     }
   }
@@ -143,6 +173,16 @@ public final class Spill {
         }
       }
       put(writes.counts(first + start), Arrays.copyOf(out.array(), out.position()));
+    }
+  }
+
+  /// The other kinds of records stay out of a load, so that the files of rising keys do not overlap
+  /// and need no compaction.
+  private void putEntry(byte[] key, byte[] value) {
+    if (load != null) {
+      load.put(writes.entry(key), value);
+    } else {
+      put(writes.entry(key), value);
     }
   }
 

@@ -8,6 +8,7 @@ import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -248,9 +249,14 @@ public abstract class Transaction {
   protected final Spill spill() {
     Spill target = spill == null ? newSpill() : spill;
     spill = target;
-    List<WriteSet> staged = sets.values().stream().filter(set -> !set.space.isCatalog()).toList();
+    List<WriteSet> staged =
+        sets.values().stream()
+            .filter(set -> !set.space.isCatalog())
+            .sorted(Comparator.comparingInt(set -> set.space.space.id()))
+            .toList();
     assert staged.stream().allMatch(WriteSet::isValid);
-    target.stage(staged, written, firstWrite, onlyRemoves());
+    boolean large = tuning.reaches(Threshold.STAGED_FILE_BYTES, held);
+    target.stage(staged, written, firstWrite, onlyRemoves(), large);
     keptWrites = new ArrayList<>(keptWrites);
     written.stream().filter(node -> node.set.space.isCatalog()).forEach(keptWrites::add);
     keptLocks = new ArrayList<>(keptLocks);

@@ -13,6 +13,7 @@ import static dev.varve.sql.tuning.Threshold.SENT_LIST_ROWS;
 import static dev.varve.sql.tuning.Threshold.SHARED_GROUPS;
 import static dev.varve.sql.tuning.Threshold.SPILL_BYTES;
 import static dev.varve.sql.tuning.Threshold.STAGED_BYTES;
+import static dev.varve.sql.tuning.Threshold.STAGED_FILE_BYTES;
 import static dev.varve.sql.tuning.Threshold.STAGED_STEP_KEYS;
 
 import dev.varve.sql.tuning.Shortcut;
@@ -33,7 +34,7 @@ enum Configuration {
   SMALL_BATCHES(with(fastPaths(), Map.of(BATCH_ROWS, 2))),
   /// An operator has memory for one or two rows.
   SPILLS(Map.of(SPILL_BYTES, 64, BATCH_ROWS, 1, BACKLOG_BYTES, 1, INDEX_SORT_BYTES, 200)),
-  STAGING(Map.of(STAGED_BYTES, 1, STAGED_STEP_KEYS, 2, BULK_WRITES, 1)),
+  STAGING(Map.of(STAGED_BYTES, 1, STAGED_FILE_BYTES, 500, STAGED_STEP_KEYS, 2, BULK_WRITES, 1)),
   PARALLEL(with(fastPaths(), Map.of(DIVIDED_RANGE_ROWS, 0, SHARED_GROUPS, 4))),
   /// Tables are column tables, and each insert writes a segment.
   COLUMNS(with(fastPaths(), Map.of(APPENDED_ROWS, 1, GATHERED_ROWS, 1, DICTIONARY_MEMO_ROWS, 1))),
@@ -70,6 +71,7 @@ enum Configuration {
             INDEX_SORT_BYTES,
             SENT_LIST_ROWS,
             STAGED_BYTES,
+            STAGED_FILE_BYTES,
             STAGED_STEP_KEYS,
             DIVIDED_RANGE_ROWS,
             SHARED_GROUPS,

@@ -171,3 +171,8 @@ SELECT k FROM t WHERE k = 2 => 2
 CREATE TABLE t (n integer) WITH (engine = columnar) => @varve ok
 INSERT INTO t SELECT nullif(i, 9) FROM generate_series(1, 9) i => @varve ok 9
 SELECT count(*), count(n), min(n), max(n) FROM t => @varve 9|8|1|8
+
+## Long rows are staged as files
+CREATE TABLE t (n integer PRIMARY KEY, s text) => ok
+INSERT INTO t SELECT i, repeat('x', 1000) FROM generate_series(1, 3) i => ok 3
+SELECT sum(length(s)) FROM t => 3000
