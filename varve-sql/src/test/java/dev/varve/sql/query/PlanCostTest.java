@@ -135,6 +135,16 @@ class PlanCostTest {
   }
 
   @Test
+  void runs_of_joined_keys_form_the_same_groups() {
+    String groups =
+        "SELECT count(*), sum(n * n), sum(n * length(s)) FROM (SELECT s, count(*) n FROM t JOIN"
+            + " (SELECT i, nullif(repeat('x', i % 7), '') s, nullif(i % 3, 0) / 2.0 d FROM"
+            + " generate_series(0, 2000) i OFFSET 0) v ON i = k GROUP BY s, d, nullif(g / 5, 0)) u";
+    String scattered = groups.replace("FROM t", "FROM (SELECT * FROM t ORDER BY g, id) t");
+    assertEquals(db.text(scattered), db.text(groups));
+  }
+
+  @Test
   void a_limit_ends_a_grouping() {
     assertReads("0,9 | 1,10", 100, "SELECT k, count(*) FROM t GROUP BY k ORDER BY k LIMIT 2");
     assertReads("0,9 | 1,10", 100, "SELECT k, count(*) FROM t GROUP BY k LIMIT 2");

@@ -97,3 +97,23 @@ SELECT * FROM closed_set() => error 42501
 RESET ROLE => ok
 DROP OWNED BY inlining_reader => ok
 DROP ROLE inlining_reader => ok
+
+## A function sees the rows that its caller's policies allow, in all partitions
+CREATE ROLE inlining_tenant => ok
+CREATE TABLE t (id integer, owner text) PARTITION BY RANGE (id) => ok
+CREATE TABLE low PARTITION OF t FOR VALUES FROM (0) TO (3) => ok
+CREATE TABLE high PARTITION OF t FOR VALUES FROM (3) TO (9) => ok
+INSERT INTO t VALUES (1, 'inlining_tenant'), (2, 'other'), (3, 'inlining_tenant'), (4, 'other') => ok 4
+CREATE FUNCTION mine(owner text) RETURNS boolean STABLE RETURN owner = current_user => ok
+CREATE FUNCTION above(id integer) RETURNS SETOF t STABLE LANGUAGE sql AS 'SELECT * FROM t WHERE id > $1' => ok
+CREATE VIEW v AS SELECT * FROM above(0) => ok
+ALTER TABLE t ENABLE ROW LEVEL SECURITY => ok
+CREATE POLICY own ON t USING (mine(owner) AND id > 0) => ok
+GRANT SELECT ON t, v TO inlining_tenant => ok
+WITH s AS (SELECT * FROM above(0)) SELECT a.id, b.id FROM s a, s b WHERE a.id = 1 AND b.id = 4 => 1|4
+SET ROLE inlining_tenant => ok
+SELECT id FROM above(1) => 3
+SELECT id FROM v WHERE 1 / (id - 2) <> 7 ORDER BY id => 1; 3
+RESET ROLE => ok
+DROP OWNED BY inlining_tenant => ok
+DROP ROLE inlining_tenant => ok

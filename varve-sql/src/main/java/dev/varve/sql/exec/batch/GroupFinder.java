@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// series, get a new position for each run.
 public final class GroupFinder {
   private static final int CELLS_MAX = 1 << 16;
+  private static final int RUN_SAMPLE = 32;
 
   private final Tuning tuning;
   private final KeyTable table;
@@ -60,12 +61,66 @@ public final class GroupFinder {
     credit = Math.min(credit + batch.size, CELLS_MAX);
     ready = (ready && locate(batch)) || (credit > 0 && setUp(batch) && locate(batch));
     if (!ready) {
-      table.find(batch, numbers, true);
+      findByRuns(batch, numbers);
     } else if (!lookUp(batch.size, numbers)) {
       assert tuning.marks.hit(Threshold.GROUP_ARRAY_ROWS);
       learn(batch);
       var _ = lookUp(batch.size, numbers);
     }
+  }
+
+  /// Looks up only the first of adjacent rows with identical keys, if that halves the lookups. A
+  /// join yields such runs for the rows that share a match.
+  private void findByRuns(Batch batch, int[] numbers) {
+    int size = batch.size;
+    Arrays.fill(numbers, 0, size, 0);
+    int starts = size < 2 ? size : 0;
+    for (int c = 0; c < types.size() && 2 * starts < size; c++) {
+      starts = markChanges(batch.columns[c], size, numbers);
+    }
+    if (2 * starts >= size || types.isEmpty()) {
+      table.find(batch, numbers, true);
+      return;
+    }
+    missingRows = Batch.fit(missingRows, size);
+    missingNumbers = Batch.fit(missingNumbers, size);
+    numbers[0] = 1;
+    int count = 0;
+    for (int row = 0; row < size; row++) {
+      missingRows[count] = row;
+      count += numbers[row];
+      numbers[row] = count - 1;
+    }
+    missing = missing != null ? missing : new Batch(types);
+    table.find(missing.select(batch, missingRows, count), missingNumbers, true);
+    for (int row = 0; row < size; row++) {
+      numbers[row] = missingNumbers[numbers[row]];
+    }
+  }
+
+  /// Sets the mark of each row whose value may differ from that of the row before, and returns the
+  /// number of marks. Objects are compared by identity.
+  private static int markChanges(ColumnVector column, int size, int[] marks) {
+    if (column.layout == SqlType.Layout.DOUBLE) {
+      return size;
+    }
+    boolean longs = column.layout == SqlType.Layout.LONG || column.unboxedScale >= 0;
+    int count = 0;
+    for (int row = 1; row < size; row++) {
+      boolean differs =
+          longs
+              ? column.longs[row] != column.longs[row - 1]
+              : column.dictionary != null
+                  ? column.codes[row] != column.codes[row - 1]
+                  : column.objects[row] != column.objects[row - 1];
+      marks[row] |= differs || column.nulls[row] != column.nulls[row - 1] ? 1 : 0;
+      count += marks[row];
+      // Scattered keys cost only a sample.
+      if (row == RUN_SAMPLE && 2 * count > RUN_SAMPLE) {
+        return size;
+      }
+    }
+    return count;
   }
 
   /// Returns whether all the rows' cells are known.

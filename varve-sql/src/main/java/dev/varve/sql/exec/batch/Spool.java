@@ -30,7 +30,23 @@ public final class Spool {
       return;
     }
     rows.appendRow(batch, row);
-    bytes += batch.bytes(row, row + 1);
+    grown(batch.bytes(row, row + 1));
+  }
+
+  private void add(Batch batch) {
+    if (run != null) {
+      for (int row = 0; row < batch.size; row++) {
+        add(batch, row);
+      }
+    } else {
+      size += batch.size;
+      rows.append(batch, 0, batch.size);
+      grown(batch.bytes(0, batch.size));
+    }
+  }
+
+  private void grown(long more) {
+    bytes += more;
     if (!memory.resize(bytes)) {
       file = new BlockFile(workspace, types);
       run = file.newRun().addAll(rows.read());
@@ -42,9 +58,7 @@ public final class Spool {
   /// Appends the rest of a stream.
   public Spool addAll(Source source) {
     for (Batch batch = source.next(); batch != null; batch = source.next()) {
-      for (int row = 0; row < batch.size; row++) {
-        add(batch, row);
-      }
+      add(batch);
     }
     return this;
   }
@@ -70,8 +84,8 @@ public final class Spool {
       @Override
       public @Nullable Batch next() {
         Batch added = at < size ? null : more.next();
-        for (int row = 0; added != null && row < added.size; row++) {
-          add(added, row);
+        if (added != null) {
+          add(added);
         }
         if (at == size) {
           return null;

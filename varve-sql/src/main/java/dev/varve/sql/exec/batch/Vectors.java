@@ -3,11 +3,15 @@ package dev.varve.sql.exec.batch;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.math.BigDecimal;
 import java.util.Arrays;
 
 /// Copies, compares and hashes the values of vectors that have the same layout. The target of a
 /// copy must not be encoded.
 public final class Vectors {
+  /// The size that an unboxed decimal has once it is copied.
+  private static final long UNBOXED_DECIMAL_BYTES = Values.memoryBytes(BigDecimal.ONE);
+
   private Vectors() {}
 
   /// Copies consecutive values.
@@ -46,8 +50,9 @@ public final class Vectors {
         }
       }
       case OBJECT -> {
+        boolean encoded = from.isEncoded();
         for (int i = 0; i < count; i++) {
-          to.objects[at + i] = from.get(rows[start + i]);
+          to.objects[at + i] = encoded ? from.get(rows[start + i]) : from.objects[rows[start + i]];
         }
       }
     }
@@ -104,6 +109,9 @@ public final class Vectors {
   /// Estimates the heap that values occupy in a growing batch, including its spare capacity.
   public static long bytes(ColumnVector column, int start, int end) {
     long bytes = 14L * (end - start);
+    if (column.unboxedScale >= 0) {
+      return bytes + UNBOXED_DECIMAL_BYTES * (end - start);
+    }
     for (int row = start; column.layout == SqlType.Layout.OBJECT && row < end; row++) {
       Object value = column.get(row);
       bytes += value instanceof String text ? 40 + 2L * text.length() : Values.memoryBytes(value);
