@@ -1,6 +1,7 @@
 package dev.varve.sql.ddl;
 
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
@@ -8,6 +9,7 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,27 @@ record PartitionColumns(DdlContext ddl) {
             .toList();
     if (!repeated.isEmpty()) {
       below.forEach(each -> new AlterTable(ddl, each.id()).apply(repeated));
+    }
+    if (!below.isEmpty()) {
+      alter.changes().forEach(change -> complete(altered, below, change));
+    }
+  }
+
+  /// Runs what needs the partitions in their new state.
+  private void complete(Table table, List<Table> below, Ddl.Change change) {
+    switch (change) {
+      case Ddl.SetType set ->
+          ColumnTypes.recheckForeignKeys(
+              ddl, table, Set.of(table.columnIndex(set.column().text())));
+      case Ddl.SetExpression set ->
+          ColumnTypes.recheckForeignKeys(
+              ddl, table, Set.of(table.columnIndex(set.column().text())));
+      case Ddl.SwitchTriggers set when set.all() -> {
+        Entry.Flag flag = Entry.Flag.FOREIGN_KEYS_DISABLED;
+        boolean disabled = ddl.schema().entry(table.id()).flags().contains(flag);
+        below.forEach(each -> ddl.put(ddl.schema().entry(each.id()).with(flag, disabled)));
+      }
+      default -> {}
     }
   }
 

@@ -32,7 +32,7 @@ final class RelationFunctions {
         a -> {
           PgRelation relation = find(a);
           Table stored = relation == null ? null : relation.table();
-          return stored == null ? 0 : a.context().rowCount(stored);
+          return stored == null || stored.isPartitioned() ? 0 : a.context().rowCount(stored);
         },
         STABLE);
     table.add(

@@ -306,6 +306,20 @@ INSERT INTO c VALUES (9) => ok 1
 INSERT INTO p VALUES (9) => ok 1
 COMMIT => ok
 
+## Foreign keys follow changes of the partitioned table
+CREATE TABLE p (k int, n int, PRIMARY KEY (k, n)) PARTITION BY LIST (k) => ok
+CREATE TABLE p1 PARTITION OF p DEFAULT => ok
+CREATE TABLE c (k int, n int, FOREIGN KEY (k, n) REFERENCES p) PARTITION BY LIST (k) => ok
+CREATE TABLE c1 PARTITION OF c DEFAULT => ok
+INSERT INTO p VALUES (1, 1) => ok 1
+INSERT INTO c VALUES (1, 1) => ok 1
+ALTER TABLE p ALTER n TYPE bigint USING n + 1 => error 23503
+ALTER TABLE p ALTER n TYPE bigint => ok
+ALTER TABLE c DISABLE TRIGGER ALL => ok
+INSERT INTO c VALUES (2, 2) => ok 1
+ALTER TABLE c ENABLE TRIGGER ALL => ok
+INSERT INTO c VALUES (2, 2) => error 23503
+
 ## COPY and exclusion constraints
 CREATE EXTENSION btree_gist => ok
 CREATE TABLE bad (room int, r int4range, EXCLUDE USING gist (room WITH <>, r WITH &&)) PARTITION BY LIST (room) => error 0A000
