@@ -1,6 +1,9 @@
 package dev.varve.sql.catalog;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.PolicyCommand;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,18 +38,40 @@ public record Policy(
   /// Returns a condition as it was written, with the names that find its objects now.
   public static String text(Schema schema, StoredQuery condition) {
     List<StoredQuery.Binding> bindings = new ArrayList<>();
-    int start = 0;
+    StoredQuery.Binding own = null;
     for (StoredQuery.Binding each : condition.bindings()) {
       List<StoredQuery.Mention> rest =
           each.mentions().stream().filter(m -> m.position() != START.length()).toList();
       if (rest.size() < each.mentions().size()) {
-        start = prefix(new Name(each.schema(), each.name(), 0)).length();
+        own = each;
       }
       bindings.add(
           new StoredQuery.Binding(
               each.type(), each.schema(), each.name(), each.id(), each.columns(), rest));
     }
-    return QueryText.of(schema, new StoredQuery(condition.sql(), bindings, true)).substring(start);
+    int start = prefix(new Name(requireNonNull(own).schema(), own.name(), 0)).length();
+    return withOldNames(
+        schema.entry(own.id()),
+        own,
+        QueryText.of(schema, new StoredQuery(condition.sql(), bindings, true)).substring(start));
+  }
+
+  /// After a rename, wraps a condition in a subquery that shows the row under its former names.
+  private static String withOldNames(Entry table, StoredQuery.Binding then, String condition) {
+    boolean renamed = !table.name().equals(then.name());
+    List<String> columns = new ArrayList<>();
+    for (StoredQuery.BoundColumn old : then.columns()) {
+      for (Column now : table.definition().columns()) {
+        if (old.used() && now.slot() == old.slot()) {
+          renamed |= !now.name().equals(old.name());
+          columns.add(Parser.quote(now.name()) + " AS " + Parser.quote(old.name()));
+        }
+      }
+    }
+    return renamed
+        ? "EXISTS (SELECT FROM (SELECT %s) %s WHERE %s)"
+            .formatted(String.join(", ", columns), Parser.quote(then.name()), condition)
+        : condition;
   }
 
   /// Returns the name under which the policy is unique in its schema.

@@ -243,8 +243,9 @@ final class SessionRows {
     T value = settings.get(setting);
     T reset = settings.resetValue(setting);
     rows.add(
-        "name setting unit context vartype source boot_val reset_val pending_restart",
+        "name short_desc setting unit context vartype source boot_val reset_val pending_restart",
         setting.name(),
+        "",
         setting.unit() == null ? settings.show(setting) : setting.plain(value),
         setting.unit(),
         setting.is(Setting.Trait.READ_ONLY) ? "internal" : "user",

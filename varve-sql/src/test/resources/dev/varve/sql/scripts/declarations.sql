@@ -56,3 +56,4 @@ CREATE TABLE t (a int PRIMARY KEY) => ok
 SELECT count(*) FROM pg_stat_bgwriter, pg_stat_archiver => 1
 SELECT sum(confl_lock) FROM pg_stat_database_conflicts => 0
 SELECT pg_wal_lsn_diff(pg_current_wal_lsn(), '0/0') > 0, pg_wal_lsn_diff('1/A', pg_lsn('0/10')), pg_last_wal_replay_lsn() => t|4294967290|NULL
+SELECT count(*) FROM pg_settings WHERE short_desc IS NULL AND name = 'work_mem' => 0

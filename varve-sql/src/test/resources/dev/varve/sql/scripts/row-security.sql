@@ -350,3 +350,12 @@ DELETE FROM t => ok 3
 INSERT INTO booked VALUES ('[2,3)', 1) => @detail error 23P01 booked||booked_during_excl|Key conflicts with existing key.
 RESET ROLE => ok
 SELECT id FROM t ORDER BY id => 2; 12
+
+## A condition that is shown as it was written follows a rename
+CREATE TABLE t (a int) => ok
+CREATE POLICY p ON t USING (EXISTS (SELECT FROM (SELECT 1 k) x JOIN (SELECT 1 k) y USING (k) AS j WHERE j.k = t.a)) => ok
+ALTER TABLE t RENAME a TO b => ok
+ALTER TABLE t ADD a int => ok
+INSERT INTO t VALUES (1, 0), (0, 1) => ok 2
+DO $$ BEGIN EXECUTE 'CREATE VIEW passed AS SELECT b FROM t WHERE ' || (SELECT qual FROM pg_policies); END $$ => ok
+SELECT b FROM passed => 1
