@@ -139,6 +139,20 @@ public final class PartitionMap {
     return found;
   }
 
+  /// Returns whether the ranges of a key with one part leave no gap from `low` up to `high`.
+  public boolean covers(Object low, Object high, boolean inclusive) {
+    Object[] reached = {low};
+    for (int i = countUpTo(upper, reached, true);
+        i < upper.size() && compare(lower.get(i), reached) <= 0;
+        i++) {
+      reached[0] = requireNonNull(upper.get(i)[0]);
+      if (compare(reached, new Object[] {high}) >= (inclusive ? 1 : 0)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /// Returns a partition that shares a key with a new bound, or null.
   public @Nullable Table overlapping(PartitionBound bound) {
     if (bound.isDefault()) {

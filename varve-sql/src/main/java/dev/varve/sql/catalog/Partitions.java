@@ -2,6 +2,8 @@ package dev.varve.sql.catalog;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -120,7 +122,13 @@ public final class Partitions {
 
   /// Returns the partition whose rows are in a space.
   public Table inSpace(int space) {
-    return requireNonNull(bySpace.get(space));
+    Table partition = bySpace.get(space);
+    if (partition == null) {
+      throw new SqlException(
+          SqlState.OBJECT_IN_USE,
+          "a routine dropped or rewrote a partition that its statement uses");
+    }
+    return partition;
   }
 
   /// Returns the index of a table that is, or belongs to, an index of it or of a table above it; or

@@ -88,7 +88,27 @@ public record Pruning(List<Scalar> operands, Level root, Map<Integer, Integer> b
           found.and(map.beyond(prefix, each.op.holds(1), each.op.holds(0)));
         }
       }
+      if (map.defaultPartition() != null
+          && map.key.strategy() == Ddl.Strategy.RANGE
+          && key.length == 1
+          && isCovered(map, values)) {
+        found.clear(map.partitions.size() - 1);
+      }
       return found;
+    }
+
+    /// Returns whether all keys between a lower and an upper bound have a partition of their own.
+    private boolean isCovered(PartitionMap map, @Nullable Object[] values) {
+      for (Comparison low : comparisons) {
+        Object from = low.op == Op.GT || low.op == Op.GE ? values[low.operand] : null;
+        for (Comparison high : comparisons) {
+          Object to = high.op == Op.LT || high.op == Op.LE ? values[high.operand] : null;
+          if (from != null && to != null && map.covers(from, to, high.op == Op.LE)) {
+            return true;
+          }
+        }
+      }
+      return false;
     }
   }
 

@@ -34,7 +34,12 @@ class PartitionsTest {
           "ALTER TABLE p2 ATTACH PARTITION p23 DEFAULT",
           "CREATE TABLE p3 PARTITION OF p FOR VALUES FROM (5, MINVALUE) TO (5, 2)",
           "CREATE TABLE p4 PARTITION OF p DEFAULT PARTITION BY HASH (b, c)",
-          "CREATE TABLE p41 PARTITION OF p4 FOR VALUES WITH (MODULUS 2, REMAINDER 0)",
+          "CREATE TABLE p41 PARTITION OF p4 FOR VALUES WITH (MODULUS 2, REMAINDER 0) PARTITION BY"
+              + " RANGE (c)",
+          "CREATE TABLE p411 PARTITION OF p41 FOR VALUES FROM (1) TO (2)",
+          "CREATE TABLE p412 PARTITION OF p41 FOR VALUES FROM (2) TO (4)",
+          "CREATE TABLE p413 PARTITION OF p41 FOR VALUES FROM (5) TO (MAXVALUE)",
+          "CREATE TABLE p414 PARTITION OF p41 DEFAULT",
           "CREATE TABLE p42 PARTITION OF p4 FOR VALUES WITH (MODULUS 2, REMAINDER 1)");
 
   @TempDir Path directory;
@@ -88,6 +93,14 @@ class PartitionsTest {
       case 1 -> column + " IN (" + value(random, values) + ", " + value(random, values) + ")";
       case 2 -> column + " = ANY (ARRAY[" + value(random, values) + ", 5, NULL])";
       case 3 -> value(random, values) + operator + column;
+      case 4 ->
+          column
+              + " >= "
+              + value(random, values)
+              + " AND "
+              + column
+              + (random.nextBoolean() ? " < " : " <= ")
+              + value(random, values);
       default -> column + operator + value(random, values);
     };
   }
@@ -108,6 +121,9 @@ class PartitionsTest {
               .toString();
       assertTrue(plan.contains("on p21") && plan.contains("on p22"), plan);
       assertFalse(plan.matches(".*on p(1|23|3|4).*"), plan);
+      String range = "EXPLAIN SELECT * FROM p41 WHERE c >= 1 AND c ";
+      assertFalse(rows(db, range + "< 4", List.of()).toString().contains("p414"));
+      assertTrue(rows(db, range + "<= 4", List.of()).toString().contains("p414"));
     }
   }
 
