@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// `REINDEX`. Each index is built in a new space, so readers keep the old one until the commit. An
 /// index that holds the rows has nothing to be rebuilt from.
@@ -38,10 +39,9 @@ record Reindexing(DdlContext ddl) {
                   && !index.holdsRows()
                   && (command.wholeTable()
                       || table.indexes().stream()
-                          .anyMatch(
-                              named ->
-                                  named.name().equals(name.text())
-                                      && index.equals(partitions.member(each, named.id())))));
+                          .filter(named -> named.name().equals(name.text()))
+                          .flatMap(named -> Stream.ofNullable(partitions.member(each, named.id())))
+                          .anyMatch(own -> own.id() == index.id())));
     }
   }
 

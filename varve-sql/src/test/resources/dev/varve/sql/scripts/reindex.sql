@@ -14,3 +14,10 @@ INSERT INTO t VALUES (4, 'c') => error 23505
 INSERT INTO child VALUES ('b') => ok 1
 REINDEX INDEX t => error 42809
 REINDEX TABLE missing => error 42P01
+
+## A rebuilt index has the entries of all rows
+CREATE TABLE t (n integer) => ok
+CREATE UNIQUE INDEX i ON t (n) => ok
+INSERT INTO t VALUES (1) => ok 1
+REINDEX INDEX i => ok
+INSERT INTO t VALUES (1) => error 23505
