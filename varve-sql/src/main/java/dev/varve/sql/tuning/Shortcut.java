@@ -22,6 +22,8 @@ public enum Shortcut {
   SHARED_FILTERS,
   /// Grouping sets are computed from the groups of the finest one.
   FINEST_GROUPING,
+  /// A grouping looks up only the first of adjacent rows with identical keys.
+  KEY_RUNS,
   /// `min` and `max` read one end of an index.
   INDEXED_EXTREMES,
   /// A window of which only the first rows are wanted skips the others.

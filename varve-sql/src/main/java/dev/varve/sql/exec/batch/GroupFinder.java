@@ -1,5 +1,6 @@
 package dev.varve.sql.exec.batch;
 
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.ColumnVector;
@@ -78,7 +79,7 @@ public final class GroupFinder {
     for (int c = 0; c < types.size() && 2 * starts < size; c++) {
       starts = markChanges(batch.columns[c], size, numbers);
     }
-    if (2 * starts >= size || types.isEmpty()) {
+    if (2 * starts >= size || types.isEmpty() || !tuning.allows(Shortcut.KEY_RUNS)) {
       table.find(batch, numbers, true);
       return;
     }
