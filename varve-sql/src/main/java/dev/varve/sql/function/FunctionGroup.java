@@ -119,6 +119,7 @@ enum FunctionGroup {
           SEQUENCE,
           SESSION,
           ACTIVITY,
+          MONITOR,
           PRIVILEGE,
           LARGE_OBJECT ->
           true;
