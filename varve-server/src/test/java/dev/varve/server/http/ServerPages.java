@@ -118,7 +118,7 @@ abstract class ServerPages {
       workbench.redis.call("config set slowlog-log-slower-than 0");
       workbench.redis.call("client setname " + MARKUP, "set k v", "del k");
       workbench.redis.call("config set slowlog-log-slower-than 10000");
-      Browser browser = workbench.open("sync");
+      Browser browser = workbench.open("replication");
       browser.await(
           "the lag", () -> browser.text("main").matches(".*<b>robot \\S+ \\d+ commits? behind.*"));
       for (String page : List.of("Clients", "Slow log")) {
@@ -164,7 +164,7 @@ abstract class ServerPages {
   @Test
   void every_page_fits_a_phone_and_the_theme_changes() {
     for (String page :
-        "overview sql load keys console statements clients slowlog devices sync users backups storage advice"
+        "overview sql load keys console statements clients slowlog devices replication users backups storage advice"
             .split(" ", -1)) {
       Browser browser = workbench.open(page);
       browser.resize(360);

@@ -123,8 +123,9 @@ final class TypeModifierFunctions {
     if (type != null && type.isArray()) {
       return "ARRAY";
     }
-    return a.integer(0) >= Oids.FIRST
-            || (type != null && !ExtensionKind.schemaOf(a.context().schema(), type).isSystem())
+    // The types of older extensions keep the names that released programs read here.
+    ExtensionKind extension = type == null ? null : ExtensionKind.of(type);
+    return a.integer(0) >= Oids.FIRST || (extension != null && extension.isRecent())
         ? "USER-DEFINED"
         : new CatalogNames(a.context().schema()).typeName(a.integer(0), -2);
   }
