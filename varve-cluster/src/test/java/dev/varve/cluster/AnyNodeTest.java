@@ -165,6 +165,9 @@ final class AnyNodeTest {
     String login = "varve?user=ann&password=secret";
     try (Connection ann = nodes.connect(List.of(follower), "secondary", login)) {
       run(ann, "SET ROLE clerk");
+      // A follower checks its sessions' users after each change of the server's data.
+      assertEquals("OK", Nodes.call(nodes.redisPort(leader), "ACL", "SETUSER", "bystander"));
+      Thread.sleep(500);
       assertEquals("42501", state(ann, "TABLE docs"));
       assertFalse(isOnLeader(ann));
       assertEquals("42501", state(ann, "DELETE FROM docs"));

@@ -54,6 +54,10 @@ public final class ClientSession {
 
   public String user = User.DEFAULT;
   volatile boolean loggedIn;
+
+  /// Whether [#user] names a SQL role, which has no ACL user.
+  boolean isSqlRole;
+
   long anonymousSince = createdAt;
   long activeAt = createdAt;
   String name = "";

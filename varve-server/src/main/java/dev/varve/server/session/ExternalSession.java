@@ -113,6 +113,7 @@ public final class ExternalSession implements AutoCloseable {
                 return checked == Logins.Outcome.LIMITED ? checked : Logins.Outcome.REJECTED;
               }
               session.user = name;
+              session.isSqlRole = role != 0;
               session.loggedIn = true;
               session.lastCommand = entry.name();
               session.libraryName = "postgresql";
@@ -148,6 +149,7 @@ public final class ExternalSession implements AutoCloseable {
                     return false;
                   }
                   session.user = name;
+                  session.isSqlRole = roleId != 0;
                   session.loggedIn = true;
                   session.lastCommand = entry.name();
                   session.libraryName = library;

@@ -388,6 +388,9 @@ final class Routing {
   }
 
   private void recheck(ClientSession session) {
+    if (session.isSqlRole) {
+      return;
+    }
     User user = service.users.find(session.user);
     if (user == null || (session.subscriptions > 0 && !service.pubSub.permits(user, session))) {
       session.kill(null);
