@@ -69,7 +69,10 @@ class ParallelReadTest {
       List<String> usual = reads.stream().map(client::call).toList();
       makeReadsFast(server);
       client.expect("config resetstat", "OK");
-      client.expect("object freq once", "5");
+      // A snapshot cannot answer this, and a session whose read has failed waits for the evaluator.
+      TestClient other = server.connect();
+      other.expect("select 3", "OK");
+      other.expect("object freq once", "5");
       whileBusy(
           server,
           () -> {
