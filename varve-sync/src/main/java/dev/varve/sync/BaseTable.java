@@ -14,7 +14,6 @@ import dev.varve.sql.catalog.RowSecurity;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.outbox.RowIdentity;
-import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -97,8 +96,7 @@ record BaseTable(Statements statements, Shape shape) {
     }
     var _ = positions(statements.schema(), current());
     for (Shape.Lookup lookup : lookups) {
-      if ((isNew || owns)
-          && current().indexes().stream().noneMatch(index -> isLike(current(), index, lookup))) {
+      if ((isNew || owns) && !lookup.existsOn(current(), shape.fields())) {
         index(lookup);
       }
     }
@@ -223,37 +221,12 @@ record BaseTable(Statements statements, Shape shape) {
         "the base's table " + shape.name() + " " + problem + "; alter or rename it there");
   }
 
-  private boolean isLike(Table table, Index index, Shape.Lookup lookup) {
-    return index.method().equals(lookup.method())
-        && index
-            .columns()
-            .equals(
-                lookup.parts().stream()
-                    .map(part -> table.columnIndex(shape.fields().get(part.position()).name()))
-                    .toList());
-  }
-
   private void index(Shape.Lookup lookup) {
     if (current().indexes().size() > Shape.INDEXES_MAX || !ownerMayIndex()) {
       return;
     }
-    // Queries name text and vector indexes, so an index keeps its name if that is free.
-    Name wanted = new Name(shape.schema(), lookup.name(), -1);
-    boolean free = statements.schema().findOccupant(false, wanted) == null;
     statements.execute(
-        "CREATE INDEX %s ON %s USING %s (%s)%s"
-            .formatted(
-                free ? name(lookup.name()) : "",
-                sqlName(),
-                name(lookup.method()),
-                lookup.parts().stream().map(this::part).collect(joining(", ")),
-                lookup.options().isEmpty()
-                    ? ""
-                    : lookup.options().stream()
-                        .map(
-                            option ->
-                                name(option.name()) + " = " + Statements.literal(option.value()))
-                        .collect(joining(", ", " WITH (", ")"))));
+        lookup.definition(statements.schema(), shape.schema(), shape.table(), shape.fields()));
   }
 
   private boolean ownerMayIndex() {
@@ -261,11 +234,5 @@ record BaseTable(Statements statements, Shape shape) {
     Entry home = statements.schema().entry(table.namespace());
     return !table.isStrict()
         || statements.caller().rights().allows(table.grants().owner(), home, Privilege.CREATE);
-  }
-
-  private String part(Shape.Part part) {
-    return name(shape.fields().get(part.position()).name())
-        + (part.operatorClass().isEmpty() ? "" : " " + name(part.operatorClass()))
-        + (part.descending() ? " DESC" : "");
   }
 }

@@ -59,13 +59,18 @@ final class BatchWriter {
         changes.stream().sorted(Comparator.comparing(each -> !each.deleted())).toList(), retried);
   }
 
+  /// Returns whether single rows can be the cause of an error.
+  static boolean isOfRows(SqlException error) {
+    return !NOT_OF_ROWS.contains(error.code().substring(0, 2));
+  }
+
   private void bisect(List<Outbox.Change> changes, boolean retried) {
     SqlTransaction transaction = statements.caller().transaction();
     SqlTransaction.Mark start = transaction.mark();
     try {
       apply(changes);
     } catch (SqlException e) {
-      if (NOT_OF_ROWS.contains(e.code().substring(0, 2)) || transaction.isEnded()) {
+      if (!isOfRows(e) || transaction.isEnded()) {
         throw e;
       }
       transaction.rollbackTo(start);

@@ -5,6 +5,8 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.ValueCodec;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -18,6 +20,14 @@ final class Bytes {
 
   static SqlException invalid(String problem) {
     return new SqlException(SqlState.PROTOCOL_VIOLATION, "invalid sync message: " + problem);
+  }
+
+  static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   static final class Out extends ByteArrayOutputStream {
@@ -41,6 +51,11 @@ final class Bytes {
       number(values.size());
       values.forEach(element);
       return this;
+    }
+
+    /// Returns the first 8 bytes of the contents' SHA-256 hash.
+    long hash() {
+      return ByteBuffer.wrap(sha256().digest(toByteArray())).getLong();
     }
 
     ByteBuffer contents() {

@@ -29,10 +29,16 @@ final class ColumnCodec {
 
   private ColumnCodec() {}
 
-  private static boolean isBinary(SqlType type) {
+  static boolean isBinary(SqlType type) {
     return NUMBERS.contains(type.kind())
         || type.kind() == SqlType.Kind.BYTES
         || type.kind() == SqlType.Kind.VECTOR;
+  }
+
+  static byte[] encode(Object value, SqlType type, boolean binary) {
+    return binary
+        ? type.definition().send(value, type.base(), TypeContext.DEFAULT)
+        : ValueCodec.utf8(Values.output(value, type, TypeContext.DEFAULT));
   }
 
   /// Writes each length plus one, or 0 for null, and then the values.
@@ -45,10 +51,7 @@ final class ColumnCodec {
       if (value == null) {
         out.number(0);
       } else {
-        encoded[present] =
-            binary
-                ? type.definition().send(value, type.base(), TypeContext.DEFAULT)
-                : ValueCodec.utf8(Values.output(value, type, TypeContext.DEFAULT));
+        encoded[present] = encode(value, type, binary);
         out.number(encoded[present++].length + 1L);
       }
     }

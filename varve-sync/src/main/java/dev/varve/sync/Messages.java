@@ -26,6 +26,10 @@ final class Messages {
   static final int SUMS = 4;
   static final int LIST = 5;
   static final int REMOVE = 6;
+  static final int STAMP = 7;
+  static final int SURVEY = 8;
+  static final int FETCH = 9;
+  static final int REPORT = 10;
   static final int ROWS_MAX = 65_536;
   static final List<Outbox.Action> ACTIONS =
       List.of(Outbox.Action.STORE, Outbox.Action.DELETE, Outbox.Action.DELETE_AT);
@@ -37,7 +41,7 @@ final class Messages {
   private static final int RATIO_MAX = 1032;
 
   /// Keeps sums of a device's counts and times from overflowing.
-  private static final long COUNT_MAX = 1L << 42;
+  static final long COUNT_MAX = 1L << 42;
 
   private Messages() {}
 
@@ -184,7 +188,7 @@ final class Messages {
   static Opened open(byte[] message, LongConsumer memory) {
     Bytes.In in = new Bytes.In(ByteBuffer.wrap(message));
     int version = requireVersion(in.number());
-    int kind = in.count(version == 1 ? BATCH : REMOVE);
+    int kind = in.count(version == 1 ? BATCH : REPORT);
     int length = (int) in.upTo(Math.min(BODY_BYTES_MAX, (long) RATIO_MAX * message.length));
     memory.accept(length);
     // The spare byte lets zlib reach its checksum, and shows a body that is too long.

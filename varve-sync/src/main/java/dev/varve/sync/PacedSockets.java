@@ -2,8 +2,10 @@ package dev.varve.sync;
 
 import static java.util.Objects.requireNonNull;
 
+import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -31,6 +33,8 @@ public final class PacedSockets extends SocketFactory {
     private static final int CHUNK_MAX = 16 << 10;
 
     private final long bytesPerSecond;
+    private final boolean countsReads;
+    private final int chunk;
     private long nextNanos = System.nanoTime();
     private volatile @Nullable Socket socket;
     private volatile boolean closed;
@@ -39,23 +43,40 @@ public final class PacedSockets extends SocketFactory {
     private volatile long writingSince;
 
     /// @param bytesPerSecond 0 for no limit
-    Pace(long bytesPerSecond) {
+    /// @param countsReads whether the limit covers both directions
+    Pace(long bytesPerSecond, boolean countsReads) {
       this.bytesPerSecond = bytesPerSecond;
+      this.countsReads = countsReads && bytesPerSecond > 0;
+      chunk = bytesPerSecond == 0 ? CHUNK_MAX : Math.clamp(bytesPerSecond / 10, 1, CHUNK_MAX);
+    }
+
+    private void await(int count) {
+      if (bytesPerSecond > 0 && count > 0) {
+        // Idle time earns one chunk at most.
+        long cost = count * 1_000_000_000L / bytesPerSecond;
+        long earliest = System.nanoTime() - cost;
+        nextNanos = (nextNanos - earliest < 0 ? earliest : nextNanos) + cost;
+        while (nextNanos - System.nanoTime() > 0) {
+          LockSupport.parkNanos(nextNanos - System.nanoTime());
+        }
+      }
+    }
+
+    private InputStream paced(InputStream source) {
+      return new FilterInputStream(source) {
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+          int count = in.read(bytes, offset, Math.min(length, chunk));
+          await(count);
+          return count;
+        }
+      };
     }
 
     private void write(OutputStream out, byte[] bytes, int offset, int length) throws IOException {
-      int chunk = bytesPerSecond == 0 ? CHUNK_MAX : Math.clamp(bytesPerSecond / 10, 1, CHUNK_MAX);
       for (int done = 0; done < length; done += chunk) {
         int count = Math.min(chunk, length - done);
-        if (bytesPerSecond > 0) {
-          // Idle time earns one chunk at most.
-          long cost = count * 1_000_000_000L / bytesPerSecond;
-          long earliest = System.nanoTime() - cost;
-          nextNanos = (nextNanos - earliest < 0 ? earliest : nextNanos) + cost;
-          while (nextNanos - System.nanoTime() > 0) {
-            LockSupport.parkNanos(nextNanos - System.nanoTime());
-          }
-        }
+        await(count);
         writingSince = System.nanoTime() | 1;
         try {
           out.write(bytes, offset + done, count);
@@ -94,6 +115,11 @@ public final class PacedSockets extends SocketFactory {
   public Socket createSocket() throws IOException {
     Socket socket =
         new Socket() {
+          @Override
+          public InputStream getInputStream() throws IOException {
+            return pace.countsReads ? pace.paced(super.getInputStream()) : super.getInputStream();
+          }
+
           @Override
           public OutputStream getOutputStream() throws IOException {
             return new FilterOutputStream(super.getOutputStream()) {

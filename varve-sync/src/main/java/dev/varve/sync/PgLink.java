@@ -30,12 +30,12 @@ final class PgLink implements Link {
   private int replyMillis;
 
   @SuppressWarnings("FutureReturnValueIgnored")
-  PgLink(String url, Properties login, long bytesPerSecond, Duration timeout) {
+  PgLink(String url, Properties login, PacedSockets.Pace pace, Duration timeout) {
     this.url = url;
     properties = login;
     timeoutMillis = (int) Math.min(timeout.toMillis(), REPLY_MILLIS_MAX);
     replyMillis = timeoutMillis;
-    pace = new PacedSockets.Pace(bytesPerSecond);
+    this.pace = pace;
     PacedSockets.OPEN.put(id, pace);
     String seconds = Long.toString(Math.clamp(timeout.toSeconds(), 1, 10));
     properties.setProperty("connectTimeout", seconds);
@@ -45,6 +45,8 @@ final class PgLink implements Link {
     properties.setProperty("socketFactoryArg", id);
     properties.setProperty("ApplicationName", "varve sync");
     properties.setProperty("assumeMinServerVersion", "15");
+    // The first replies would otherwise come as text, at twice the size.
+    properties.setProperty("prepareThreshold", "-1");
     properties.setProperty("gssEncMode", "disable");
     properties.setProperty("hostRecheckSeconds", "0");
     properties.setProperty("targetServerType", url.contains(",") ? "primary" : "any");

@@ -36,9 +36,12 @@ final class Receiver {
     base = new BaseTable(statements, shape);
   }
 
-  static byte[] receive(StatementContext caller, byte[] message) {
+  static byte[] receive(StatementContext caller, byte[] message, Publisher publisher) {
     // The body is held once as it is, and once decoded.
     Messages.Opened opened = Messages.open(message, bytes -> caller.charge(2 * bytes));
+    if (opened.kind() >= Messages.STAMP) {
+      return publisher.answer(caller, opened);
+    }
     Receiver receiver = new Receiver(caller, opened, message.length);
     Registry registry = new Registry(receiver.statements);
     registry.authorize(receiver.shape);
@@ -54,7 +57,8 @@ final class Receiver {
   }
 
   private Messages.Welcome hello() {
-    List<Shape.Lookup> lookups = in.list(Shape.INDEXES_MAX, () -> shape.readLookup(in));
+    List<Shape.Lookup> lookups =
+        in.list(Shape.INDEXES_MAX, () -> Shape.readLookup(in, shape.fields().size()));
     Messages.Claim claim = version == 1 ? null : Messages.Claim.read(in);
     in.requireEnd();
     boolean owns = base.isOwnedByCaller();

@@ -13,7 +13,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.List;
 
-/// The base's schema `varve_sync`: who may send what, and how far each device has got.
+/// The base's schema `varve_sync`: who may send and receive what, and how far each device has got.
 record Registry(Statements statements) {
   static final String SCHEMA = "varve_sync";
 
@@ -72,7 +72,18 @@ record Registry(Statements statements) {
           CREATE VIEW varve_sync.rejected AS
             SELECT device, table_name, action <> 0 AS deletion, names, texts,
               code, error, rejected_at FROM varve_sync.rejected_v1\
-          """);
+          """,
+          """
+          CREATE TABLE varve_sync.publications (user_name text NOT NULL, device text,
+            table_name text, condition text NOT NULL, meaning text NOT NULL, rejected bigint,
+            last_contact timestamptz, complete_at timestamptz, PRIMARY KEY (device, table_name))\
+          """,
+          """
+          CREATE VIEW varve_sync.deliveries AS
+            SELECT device, table_name, rejected, last_contact, now() - complete_at AS lag
+              FROM varve_sync.publications\
+          """,
+          "GRANT SELECT ON varve_sync.deliveries TO pg_monitor");
 
   /// Returns one of the schema's tables.
   static Table table(StatementContext context, String name) {
@@ -90,22 +101,12 @@ record Registry(Statements statements) {
   /// Creates what the schema lacks. The caller is an administrator, or has a grant.
   void install() {
     if (!isInstalled()) {
-      define(DEFINITION);
+      DEFINITION.forEach(statements::administer);
     }
     if (Statements.find(statements.schema(), SCHEMA, "sources_v1") == null) {
       var _ = statements.run(context -> table(context, "grants"));
-      define(UPGRADE);
+      UPGRADE.forEach(statements::administer);
     }
-  }
-
-  private void define(List<String> definition) {
-    var _ =
-        statements.as(
-            null,
-            () -> {
-              definition.forEach(statements::execute);
-              return true;
-            });
   }
 
   private boolean isInstalled() {
@@ -136,15 +137,15 @@ record Registry(Statements statements) {
     }
   }
 
-  private static String quoted(String text) {
+  static String quoted(String text) {
     return "'" + text.replace("'", "''") + "'";
   }
 
-  private static boolean isMember(Rights rights, String user) {
+  static boolean isMember(Rights rights, String user) {
     return rights.groups(user, _ -> true).contains(GROUP);
   }
 
-  private static void requireOrdinary(String schema) {
+  static void requireOrdinary(String schema) {
     if (schema.equals(SCHEMA) || schema.startsWith("pg_") || schema.equals("information_schema")) {
       throw new SqlException(
           SqlState.RESERVED_NAME,
@@ -154,29 +155,35 @@ record Registry(Statements statements) {
 
   /// Lets a user send tables as a device, and returns their number.
   long grant(String user, String device, List<String> tables) {
-    Rights rights = requireAdministrator();
+    enrol(user);
     Shape.requireDeviceName(device);
+    for (String table : tables) {
+      statements.administer(
+          "INSERT INTO varve_sync.grants VALUES (%s, %s, %s) ON CONFLICT DO NOTHING"
+              .formatted(literal(user), literal(device), literal(normalized(table))));
+    }
+    return tables.size();
+  }
+
+  /// Adds a user to the group. Throws unless the caller is an administrator.
+  void enrol(String user) {
+    Rights rights = requireAdministrator();
     var _ = rights.require(user);
     install();
     // Another user's table could have a trigger, which would run as an administrator.
-    var _ = statements.run(context -> table(context, "grants"));
-    return statements.as(
-        null,
-        () -> {
-          if (!isMember(new Rights(statements.schema().catalog(), rights.caller()), user)) {
-            if (new Rights(statements.schema().catalog(), rights.caller()).find(GROUP) == null) {
-              statements.execute("CREATE ROLE " + GROUP);
-            }
-            statements.execute("DELETE FROM varve_sync.grants WHERE user_name = " + literal(user));
-            statements.execute("GRANT " + GROUP + " TO " + Statements.name(user));
-          }
-          for (String table : tables) {
-            statements.execute(
-                "INSERT INTO varve_sync.grants VALUES (%s, %s, %s) ON CONFLICT DO NOTHING"
-                    .formatted(literal(user), literal(device), literal(normalized(table))));
-          }
-          return (long) tables.size();
-        });
+    var _ =
+        statements.run(
+            context -> List.of(table(context, "grants"), table(context, "publications")));
+    Rights latest = new Rights(statements.schema().catalog(), rights.caller());
+    if (!isMember(latest, user)) {
+      if (latest.find(GROUP) == null) {
+        statements.administer("CREATE ROLE " + GROUP);
+      }
+      statements.administer("DELETE FROM varve_sync.grants WHERE user_name = " + literal(user));
+      statements.administer(
+          "DELETE FROM varve_sync.publications WHERE user_name = " + literal(user));
+      statements.administer("GRANT " + GROUP + " TO " + Statements.name(user));
+    }
   }
 
   private String normalized(String table) {

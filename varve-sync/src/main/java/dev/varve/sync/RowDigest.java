@@ -9,7 +9,6 @@ import dev.varve.sql.type.ValueCodec;
 import dev.varve.sql.type.Values;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,18 +25,13 @@ final class RowDigest {
   private final Shape shape;
   private final List<SqlType> own;
   private final List<SqlType> onBase;
-  private final MessageDigest digest;
+  private final MessageDigest digest = Bytes.sha256();
 
   /// @param own the types of the values that this is given
   RowDigest(Shape shape, List<SqlType> own, List<SqlType> onBase) {
     this.shape = shape;
     this.own = own;
     this.onBase = onBase;
-    try {
-      digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   long id(Outbox.Change change) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which table sends next, and when to try again after a failure.
+/// Decides which table sends or receives next, and when to try again after a failure.
 ///
 /// Pinned rows of any table go first. Otherwise a table sends only while none of a higher priority
 /// is behind, and equal ones take turns.
@@ -24,7 +24,7 @@ final class Sender {
   /// A server locks out a user after a few failed logins in a minute.
   private static final long LASTING_RETRY_NANOS = 30_000_000_000L;
 
-  final List<TableSender> tables;
+  final List<Flow> tables;
   volatile @Nullable Failure linkFailure;
   volatile boolean closed;
 
@@ -39,11 +39,11 @@ final class Sender {
   private long linkDue = System.nanoTime();
   private int linkFailures;
 
-  Sender(Link link, List<TableSender> tables, long intervalNanos) {
+  Sender(Link link, List<? extends Flow> tables, long intervalNanos) {
     this.link = link;
     this.tables =
-        tables.stream()
-            .sorted(Comparator.comparingInt((TableSender t) -> t.priority).reversed())
+        List.<Flow>copyOf(tables).stream()
+            .sorted(Comparator.comparingInt((Flow t) -> t.priority).reversed())
             .toList();
     this.intervalNanos = intervalNanos;
   }
@@ -52,22 +52,25 @@ final class Sender {
   void hurry() {
     linkDue = System.nanoTime();
     linkFailure = null;
-    for (TableSender table : tables) {
-      table.due = linkDue;
-      table.behind = true;
-      table.failure = null;
+    for (Flow table : tables) {
+      table.hurry(linkDue);
     }
   }
 
   /// Sends at most one batch of rows, and returns the nanoseconds until there is more to do.
   long step() {
+    return step(tables);
+  }
+
+  /// Like [#step()], for some of the tables.
+  long step(List<Flow> chosen) {
     long now = System.nanoTime();
     if (linkDue - now > 0) {
       return linkDue - now;
     }
-    TableSender next = null;
+    Flow next = null;
     long wait = Long.MAX_VALUE;
-    for (TableSender table : tables) {
+    for (Flow table : chosen) {
       wait = Math.min(wait, table.due - now);
       if (table.due - now <= 0
           && (next == null || (table.priority == next.priority && table.due - next.due < 0))) {
@@ -83,15 +86,15 @@ final class Sender {
     boolean more = attempt(next, Outbox.Scope.ALL);
     if (next.failure == null && linkFailure == null) {
       next.behind = more;
-      next.due = System.nanoTime() + (more ? 0 : intervalNanos);
+      next.due = System.nanoTime() + (more ? 0 : Math.max(intervalNanos, next.restNanos()));
     }
     return 0;
   }
 
   /// While a table is behind, the others still send their pinned rows and report their progress.
   /// Returns whether `next` has to wait.
-  private boolean sendsFirst(TableSender next) {
-    for (TableSender table : tables) {
+  private boolean sendsFirst(Flow next) {
+    for (Flow table : tables) {
       if (table.failure != null && table.due - System.nanoTime() > 0) {
         continue;
       }
@@ -109,12 +112,13 @@ final class Sender {
   }
 
   /// Returns whether the step succeeded and left more to send.
-  private boolean attempt(TableSender table, Outbox.Scope scope) {
+  private boolean attempt(Flow table, Outbox.Scope scope) {
     Failure failure;
     try {
       long before = table.delivered();
+      boolean awaited = table.isAwaited();
       boolean more = table.step(link, scope);
-      advances += more || table.delivered() > before ? 1 : 0;
+      advances += awaited && (more || table.delivered() > before) ? 1 : 0;
       report("the base", linkFailure, null);
       linkFailure = null;
       // A table whose rows are rejected can still report its progress.
@@ -134,7 +138,7 @@ final class Sender {
     }
     if (failure.ofLink()) {
       link.disconnect();
-      tables.forEach(TableSender::disconnected);
+      tables.forEach(Flow::disconnected);
       report("the base", linkFailure, failure);
       linkFailure = failure;
       linkDue = retryTime(failure, linkFailures++);
@@ -152,7 +156,7 @@ final class Sender {
 
   /// An exchange with the base outside the schedule.
   interface Exchange<T> {
-    T run(TableSender table, Link link) throws SQLException;
+    T run(Flow table, Link link) throws SQLException;
   }
 
   /// Runs an exchange for each table, and throws [SyncException] if one fails.
@@ -160,7 +164,7 @@ final class Sender {
   /// @param verb says in an error what was tried
   <T> List<T> forEach(String verb, Exchange<T> exchange) {
     List<T> results = new ArrayList<>();
-    for (TableSender table : tables) {
+    for (Flow table : tables) {
       Failure failure;
       try {
         results.add(exchange.run(table, link));
@@ -171,7 +175,7 @@ final class Sender {
         failure = Failure.ofDevice(e);
       }
       link.disconnect();
-      tables.forEach(TableSender::disconnected);
+      tables.forEach(Flow::disconnected);
       throw new SyncException("cannot " + verb + " " + table.name + ": " + failure.message());
     }
     return results;

@@ -1,12 +1,15 @@
 package dev.varve.sync;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
 
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.storage.outbox.Outbox;
 import dev.varve.sql.storage.outbox.RowIdentity;
+import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.term.TermClasses;
 import dev.varve.sql.type.CollatedType;
@@ -49,10 +52,42 @@ record Shape(
   record Field(String name, String type) {}
 
   /// A column of an index, with its operator class or the empty string.
-  record Part(int position, boolean descending, String operatorClass) {}
+  record Part(int position, boolean descending, String operatorClass) {
+    private String definition(List<Field> fields) {
+      return Statements.name(fields.get(position).name)
+          + (operatorClass.isEmpty() ? "" : " " + Statements.name(operatorClass))
+          + (descending ? " DESC" : "");
+    }
+  }
 
   /// An index on plain columns.
-  record Lookup(String name, String method, List<Part> parts, List<Option> options) {}
+  record Lookup(String name, String method, List<Part> parts, List<Option> options) {
+    boolean existsOn(Table table, List<Field> fields) {
+      List<Integer> columns =
+          parts.stream().map(part -> table.columnIndex(fields.get(part.position).name)).toList();
+      return table.indexes().stream()
+          .anyMatch(index -> index.method().equals(method) && index.columns().equals(columns));
+    }
+
+    /// Returns the `CREATE INDEX` statement.
+    String definition(Schema existing, String schema, String table, List<Field> fields) {
+      // Queries name text and vector indexes, so an index keeps its name if that is free.
+      boolean free = existing.findOccupant(false, new Name(schema, name, -1)) == null;
+      String with =
+          options.stream()
+              .map(
+                  option -> Statements.name(option.name) + " = " + Statements.literal(option.value))
+              .collect(joining(", "));
+      return "CREATE INDEX %s ON %s.%s USING %s (%s)%s"
+          .formatted(
+              free ? Statements.name(name) : "",
+              Statements.name(schema),
+              Statements.name(table),
+              Statements.name(method),
+              parts.stream().map(part -> part.definition(fields)).collect(joining(", ")),
+              with.isEmpty() ? "" : " WITH (" + with + ")");
+    }
+  }
 
   /// A storage parameter of an index.
   record Option(String name, String value) {}
@@ -106,10 +141,14 @@ record Shape(
         schema,
         table.name(),
         RowIdentity.of(table),
-        table.columns().stream()
-            .map(column -> new Field(column.name(), sent(column.type()).toString()))
-            .toList(),
+        fields(table),
         RowIdentity.columns(table));
+  }
+
+  static List<Field> fields(Table table) {
+    return table.columns().stream()
+        .map(column -> new Field(column.name(), sent(column.type()).toString()))
+        .toList();
   }
 
   /// Returns the type that the base gets. A domain has its base type, and a type that depends on
@@ -213,12 +252,11 @@ record Shape(
         .list(lookup.options, option -> out.text(option.name).text(option.value));
   }
 
-  Lookup readLookup(Bytes.In in) {
+  static Lookup readLookup(Bytes.In in, int columns) {
     return new Lookup(
         in.text(),
         in.text(),
-        in.list(
-            PARTS_MAX, () -> new Part(in.count(fields.size() - 1), in.count(1) == 1, in.text())),
+        in.list(PARTS_MAX, () -> new Part(in.count(columns - 1), in.count(1) == 1, in.text())),
         in.list(PARTS_MAX, () -> new Option(in.text(), in.text())));
   }
 }

@@ -65,6 +65,17 @@ record Statements(StatementContext caller) {
         .anonymous(caller, new Statement.Do(block, "plpgsql"), false);
   }
 
+  /// Runs SQL as the administrators.
+  void administer(String sql) {
+    var _ =
+        as(
+            null,
+            () -> {
+              execute(sql);
+              return true;
+            });
+  }
+
   static String literal(String text) {
     return "E'" + text.replace("\\", "\\\\").replace("'", "''") + "'";
   }

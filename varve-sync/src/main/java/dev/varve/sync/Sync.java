@@ -3,6 +3,7 @@ package dev.varve.sync;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.UsageException;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.storage.outbox.Outbox;
 import dev.varve.sql.type.SqlException;
@@ -10,16 +11,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Sends tables of a device's database to a base, which is a Varve server or cluster.
+/// Sends tables of a device's database to a base, which is a Varve server or cluster, and receives
+/// the tables that the base publishes.
 ///
 /// ```java
 /// try (Sync sync = Sync.to("postgresql://r1@base:5432/varve").as("r1").table("imu").open(db)) {
@@ -100,8 +104,12 @@ public final class Sync implements AutoCloseable {
     if (table.rejected() > (before == null ? 0 : before.rejected())) {
       log.log(
           System.Logger.Level.WARNING,
-          "the base has rejected %d rows of %s: %s"
-              .formatted(table.rejected(), table.table(), table.rejection()));
+          "the %s has rejected %d rows of %s: %s"
+              .formatted(
+                  table.incoming() ? "device" : "base",
+                  table.rejected(),
+                  table.table(),
+                  table.rejection()));
     }
   }
 
@@ -115,7 +123,7 @@ public final class Sync implements AutoCloseable {
     }
   }
 
-  /// Returns when the base has everything that was committed before the call.
+  /// Returns when each side has everything that was committed before the call.
   ///
   /// @throws SyncException if the base rejects the login, a table or a [row][TableStatus#rejected],
   ///   or if nothing has arrived for the [timeout][Builder#timeout]. The rest is sent first.
@@ -123,10 +131,14 @@ public final class Sync implements AutoCloseable {
     return locked(
         false,
         () -> {
-          catchUp();
+          catchUp(sender.tables);
           List<TableStatus> tables = status();
           for (TableStatus table : tables) {
-            if (table.rejected() > 0) {
+            if (table.rejected() > 0 && table.incoming()) {
+              throw new SyncException(
+                  "cannot receive all of %s: the device has rejected %d rows (%s)"
+                      .formatted(table.table(), table.rejected(), table.rejection()));
+            } else if (table.rejected() > 0) {
               throw new SyncException(
                   "cannot sync all of %s: the base has rejected %d rows (%s); see varve_sync.rejected there"
                       .formatted(table.table(), table.rejected(), table.rejection()));
@@ -137,7 +149,8 @@ public final class Sync implements AutoCloseable {
   }
 
   /// Sends what is waiting, as [#once] does, and compares each table with the base's by checksums.
-  /// A row that changes during the call can count as a difference.
+  /// A row that changes during the call can count as a difference. A received table is compared as
+  /// it is, without fetching what is waiting.
   ///
   /// @throws SyncException if the tables cannot be sent or compared
   public List<TableCheck> check() {
@@ -145,7 +158,8 @@ public final class Sync implements AutoCloseable {
   }
 
   /// Like [#check], but also sends missing and changed rows again, and deletes the base's extra
-  /// rows. Returns the differences from before the repair.
+  /// rows. Returns the differences from before the repair. A received table gets the rows of the
+  /// base, even if it has rows of its own.
   public List<TableCheck> repair() {
     return compare(Comparison.Mode.REPAIR);
   }
@@ -154,18 +168,19 @@ public final class Sync implements AutoCloseable {
     return locked(
         false,
         () -> {
-          catchUp();
+          List<Flow> sent = sender.tables.stream().filter(TableSender.class::isInstance).toList();
+          catchUp(sent);
           List<TableCheck> found = sender.forEach("check", (table, to) -> table.compare(to, mode));
           if (mode == Comparison.Mode.REPAIR) {
-            catchUp();
+            catchUp(sender.tables);
           }
           return found;
         });
   }
 
-  private void catchUp() {
+  private void catchUp(List<Flow> tables) {
     try {
-      sendThrough(System.nanoTime());
+      sendThrough(tables, System.nanoTime());
       // A row may have been rejected for lack of one that another table has sent since.
       for (long before = Long.MAX_VALUE, left = rejected();
           left > 0 && left < before;
@@ -175,26 +190,27 @@ public final class Sync implements AutoCloseable {
             sender.forEach(
                 "sync",
                 (table, to) -> {
-                  table.retryRejected(to);
+                  if (tables.contains(table)) {
+                    table.retryRejected(to);
+                  }
                   return true;
                 });
       }
     } finally {
-      sender.tables.forEach(TableSender::flush);
+      sender.tables.forEach(Flow::flush);
     }
   }
 
   private long rejected() {
-    return sender.tables.stream().mapToLong(TableSender::rejected).sum();
+    return sender.tables.stream().mapToLong(Flow::rejected).sum();
   }
 
-  private void sendThrough(long start) {
+  private void sendThrough(List<Flow> tables, long start) {
     sender.hurry();
     long advanced = System.nanoTime();
     while (true) {
       requireOpen();
-      List<TableSender> open =
-          sender.tables.stream().filter(table -> !table.isCompleteSince(start)).toList();
+      List<Flow> open = tables.stream().filter(table -> !table.isCompleteSince(start)).toList();
       if (open.isEmpty()) {
         return;
       }
@@ -205,7 +221,7 @@ public final class Sync implements AutoCloseable {
         throw new SyncException(problems(open));
       }
       long before = sender.advances;
-      long wait = sender.step();
+      long wait = sender.step(tables);
       advanced = sender.advances > before ? System.nanoTime() : advanced;
       try {
         var _ = closing.await(Math.min(wait, left), TimeUnit.NANOSECONDS);
@@ -220,13 +236,13 @@ public final class Sync implements AutoCloseable {
     return failure != null && failure.lasting();
   }
 
-  private String problems(List<TableSender> open) {
+  private String problems(List<Flow> open) {
     Failure ofLink = sender.linkFailure;
     if (ofLink != null) {
       return "cannot sync with the base: " + ofLink.message();
     }
     List<String> lines = new ArrayList<>();
-    for (TableSender table : open) {
+    for (Flow table : open) {
       Failure failure = table.failure;
       lines.add(
           "cannot sync "
@@ -264,7 +280,7 @@ public final class Sync implements AutoCloseable {
             false,
             () -> {
               link.disconnect();
-              sender.tables.forEach(TableSender::close);
+              sender.tables.forEach(Flow::close);
               return true;
             });
   }
@@ -275,12 +291,14 @@ public final class Sync implements AutoCloseable {
 
     private final BaseAddress base;
     private final List<String> tables = new ArrayList<>();
+    private final Set<String> received = new LinkedHashSet<>();
     private final Map<String, String> filters = new LinkedHashMap<>();
     private final Map<String, Integer> priorities = new LinkedHashMap<>();
     private @Nullable String device;
     private @Nullable String password;
     private @Nullable Path trusted;
     private long bytesPerSecond;
+    private int rangeRows = Reconciliation.RANGE_ROWS;
     private Duration interval = Duration.ofSeconds(1);
     private Duration timeout = Duration.ofSeconds(30);
 
@@ -317,9 +335,26 @@ public final class Sync implements AutoCloseable {
       return this;
     }
 
+    /// Adds tables that the base publishes to this device with `sync_publish`. Sync creates them,
+    /// and keeps their rows equal to the published ones.
+    public Builder receive(String... names) {
+      received.addAll(List.of(names));
+      return this;
+    }
+
+    /// Sets how many received rows share a checksum, so that tests can reach every case with few.
+    Builder rangeRows(int value) {
+      rangeRows = value;
+      return this;
+    }
+
     /// Sends only the rows of an added table that satisfy a SQL condition. Several conditions must
     /// all hold.
     public Builder where(String table, String condition) {
+      if (received.contains(table)) {
+        throw new UsageException(
+            table + " is received, so its filter is set on the base with sync_publish");
+      }
       filters.merge(added(table), condition, (a, b) -> "(" + a + "\n) AND (" + b + "\n)");
       return this;
     }
@@ -331,13 +366,14 @@ public final class Sync implements AutoCloseable {
     }
 
     private String added(String table) {
-      if (!tables.contains(table)) {
+      if (!tables.contains(table) && !received.contains(table)) {
         throw new UsageException(table + " is not among the tables to sync");
       }
       return table;
     }
 
-    /// Limits what the device writes to the connection in a second, including TLS.
+    /// Limits what the device writes to the connection in a second, including TLS. With received
+    /// tables, what it reads counts too.
     public Builder bandwidth(ByteSize perSecond) {
       if (perSecond.bytes() < BANDWIDTH_MIN) {
         throw new UsageException("the bandwidth must be at least 256 bytes per second");
@@ -370,19 +406,35 @@ public final class Sync implements AutoCloseable {
     /// its open transactions.
     public Sync open(Database database) {
       Properties login = base.properties(password, trusted);
-      return open(database, () -> new PgLink(base.jdbcUrl(), login, bytesPerSecond, timeout));
+      return open(
+          database,
+          () ->
+              new PgLink(
+                  base.jdbcUrl(),
+                  login,
+                  new PacedSockets.Pace(bytesPerSecond, !received.isEmpty()),
+                  timeout));
     }
 
     Sync open(Database database, Supplier<Link> links) {
-      if (device == null || tables.isEmpty()) {
+      if (device == null || (tables.isEmpty() && received.isEmpty())) {
         throw new UsageException("a sync needs the device's name and at least one table");
       }
-      // An outbox stays, so none is opened unless every table can be sent.
-      for (String table : tables) {
-        Shape.requireSendable(naming(table, () -> database.checkOutbox(table, filter(table))));
-      }
-      List<TableSender> senders = new ArrayList<>();
+      // An outbox stays, so none is opened unless every table can be synced.
+      List<Table> sent =
+          tables.stream()
+              .map(table -> naming(table, () -> database.checkOutbox(table, filter(table))))
+              .toList();
+      sent.forEach(Shape::requireSendable);
+      List<Flow> senders = new ArrayList<>();
       try {
+        for (String table : received) {
+          TableFetcher fetcher = fetcher(database, device, table);
+          senders.add(fetcher);
+          if (sent.stream().anyMatch(fetcher::writesTo)) {
+            throw new UsageException(table + " cannot be both sent and received");
+          }
+        }
         for (String table : tables) {
           Outbox outbox = naming(table, () -> database.outbox(table, filter(table)));
           senders.add(
@@ -390,11 +442,18 @@ public final class Sync implements AutoCloseable {
                   device, table, priorities.getOrDefault(table, 0), outbox, bytesPerSecond));
         }
       } catch (RuntimeException e) {
-        senders.forEach(TableSender::close);
+        senders.forEach(Flow::close);
         throw e;
       }
       Link link = links.get();
       return new Sync(link, new Sender(link, senders, interval.toNanos()), timeout);
+    }
+
+    private TableFetcher fetcher(Database database, String name, String table) {
+      int priority = priorities.getOrDefault(table, 0);
+      return naming(
+          table,
+          () -> new TableFetcher(database, name, table, priority, bytesPerSecond, rangeRows));
     }
 
     private String filter(String table) {

@@ -1,6 +1,7 @@
 package dev.varve.sync;
 
-/// The result of comparing one table of a device with its base.
+/// The result of comparing one table of a device with its base. For a received table, device and
+/// base swap their roles below.
 ///
 /// @param rows the device's rows that pass the filter
 /// @param missing those that the base lacks

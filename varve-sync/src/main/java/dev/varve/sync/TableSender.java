@@ -8,38 +8,16 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Sends the batches of one table, and sizes them for the link.
+/// Sends the batches of one table.
 ///
 /// @threads one at a time, except for [#status]
-final class TableSender {
-  private static final long BATCH_BYTES_MIN = 1 << 10;
-  private static final long BATCH_BYTES_START = 64 << 10;
-
-  /// A row counts as 32 bytes or more, so this also keeps a batch below [Messages#ROWS_MAX].
-  private static final long BATCH_BYTES_MAX = 1 << 20;
-
-  /// A batch should take less than this, so that a pinned or urgent row never waits for long.
-  private static final long BATCH_NANOS = 2_000_000_000L;
-
+final class TableSender extends Flow {
   /// An idle or waiting table reports its progress to the base this often.
   private static final long REPORT_NANOS = 10_000_000_000L;
 
-  final String name;
-  final int priority;
-
-  /// When the table is to be looked at next, as a [System#nanoTime].
-  long due = System.nanoTime();
-
-  /// Whether the last batch left more to send.
-  boolean behind = true;
-
-  int failures;
-  volatile @Nullable Failure failure;
-
   private final String device;
   private Outbox outbox;
-  private long batchBytes;
-  private long batchBytesMax = BATCH_BYTES_MAX;
+  private final BatchSize size;
   private @Nullable Greeting greeting;
   private long reported;
   private long reportedPending = -1;
@@ -52,42 +30,42 @@ final class TableSender {
   private long retried = System.nanoTime();
 
   TableSender(String device, String name, int priority, Outbox outbox, long bytesPerSecond) {
+    super(name, priority);
     this.device = device;
-    this.name = name;
-    this.priority = priority;
     this.outbox = outbox;
-    batchBytes =
-        bytesPerSecond == 0
-            ? BATCH_BYTES_START
-            : Math.clamp(bytesPerSecond, BATCH_BYTES_MIN, BATCH_BYTES_START);
+    size = new BatchSize(bytesPerSecond);
   }
 
   private synchronized <T> T locked(Supplier<T> action) {
     return action.get();
   }
 
+  @Override
   synchronized boolean hasPins() {
     return outbox.hasPins();
   }
 
+  @Override
   synchronized boolean isCompleteSince(long nanos) {
     return !outbox.isReplaced() && outbox.isCompleteSince(nanos);
   }
 
+  @Override
   boolean isReportDue() {
     return greeting == null || System.nanoTime() - reported > REPORT_NANOS;
   }
 
   /// The next connection may reach a base that knows the session but has lost batches of it.
+  @Override
   void disconnected() {
     greeting = null;
   }
 
-  /// Sends the next batch of a scope, if there is one, and returns whether more may follow.
   @SuppressWarnings("ReferenceEquality") // An unchanged table keeps its instance.
+  @Override
   boolean step(Link link, Outbox.Scope scope) throws SQLException {
     Greeting current = takeGreeting(link);
-    Outbox.Batch batch = locked(() -> outbox.next(scope, batchBytes));
+    Outbox.Batch batch = locked(() -> outbox.next(scope, size.bytes()));
     if (batch.table() != current.source().table()) {
       return true;
     }
@@ -139,7 +117,7 @@ final class TableSender {
     return fresh;
   }
 
-  /// Compares the table with the base's. After a repair, rows may be waiting to be sent.
+  @Override
   TableCheck compare(Link link, Comparison.Mode mode) throws SQLException {
     // The base's column types and its history may have changed since the last greeting.
     greeting = null;
@@ -157,7 +135,7 @@ final class TableSender {
     outbox.resend(source, keys);
   }
 
-  /// Has the base try each rejected row again.
+  @Override
   void retryRejected(Link link) throws SQLException {
     if (rejected() > 0) {
       Greeting current = takeGreeting(link);
@@ -169,6 +147,7 @@ final class TableSender {
     }
   }
 
+  @Override
   synchronized long rejected() {
     return outbox.rejected().count();
   }
@@ -195,16 +174,12 @@ final class TableSender {
     try {
       reply = link.call(message);
     } catch (SQLException e) {
-      batchBytes = Math.max(BATCH_BYTES_MIN, batchBytes / 2);
+      size.halve();
       throw e;
     }
     reported = System.nanoTime();
     reportedPending = batch.progress().pending();
-    if (reported - start > 2 * BATCH_NANOS) {
-      batchBytes = Math.max(BATCH_BYTES_MIN, batchBytes / 2);
-    } else if (batch.more() && !batch.changes().isEmpty() && reported - start < BATCH_NANOS) {
-      batchBytes = Math.min(batchBytesMax, 2 * batchBytes);
-    }
+    size.took(reported - start, batch.more() && !batch.changes().isEmpty());
     synchronized (this) {
       sent += batch.changes().size();
       bytes += message.length;
@@ -213,18 +188,17 @@ final class TableSender {
     }
   }
 
-  /// Keeps later batches below the size that has failed. Returns false if they cannot shrink.
+  @Override
   boolean shrink() {
-    boolean possible = batchBytesMax > BATCH_BYTES_MIN;
-    batchBytesMax = Math.max(BATCH_BYTES_MIN, Math.min(batchBytes, batchBytesMax / 2));
-    batchBytes = Math.min(batchBytes, batchBytesMax);
-    return possible;
+    return size.shrink();
   }
 
+  @Override
   synchronized long delivered() {
     return sent;
   }
 
+  @Override
   synchronized TableStatus status(@Nullable Failure ofLink) {
     Failure known = ofLink != null ? ofLink : failure;
     String problem = known == null ? null : known.message();
@@ -240,12 +214,14 @@ final class TableSender {
           progress.lag(),
           problem,
           rejected.count(),
-          rejected.count() == 0 ? null : rejected.reason());
+          rejected.count() == 0 ? null : rejected.reason(),
+          false);
     } catch (RuntimeException e) {
       return new TableStatus(name, sent, bytes, 0, 0, Duration.ZERO, Failure.ofDevice(e).message());
     }
   }
 
+  @Override
   synchronized void flush() {
     try {
       outbox.flush();
@@ -254,6 +230,7 @@ final class TableSender {
     }
   }
 
+  @Override
   synchronized void close() {
     flush();
     outbox.close();

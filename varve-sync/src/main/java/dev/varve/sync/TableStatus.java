@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// @param problem why the last attempt failed, or null
 /// @param rejected the changes that the base has refused and set aside
 /// @param rejection the error of one of them, or null
+/// @param incoming whether the device receives the table. Device and base then swap their roles
+///   above, and `pending` and `lost` are 0.
 public record TableStatus(
     String table,
     long sent,
@@ -22,7 +24,8 @@ public record TableStatus(
     Duration lag,
     @Nullable String problem,
     long rejected,
-    @Nullable String rejection) {
+    @Nullable String rejection,
+    boolean incoming) {
   /// Creates a status without rejected rows.
   public TableStatus(
       String table,
@@ -32,6 +35,6 @@ public record TableStatus(
       long lost,
       Duration lag,
       @Nullable String problem) {
-    this(table, sent, bytes, pending, lost, lag, problem, 0, null);
+    this(table, sent, bytes, pending, lost, lag, problem, 0, null, false);
   }
 }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -31,6 +32,13 @@ final class SyncChoice {
   private List<String> tables = new ArrayList<>();
 
   @Option(
+      names = "--receive",
+      paramLabel = "T",
+      arity = "1..*",
+      description = "The tables to receive, which the base publishes with sync_publish.")
+  private List<String> received = new ArrayList<>();
+
+  @Option(
       names = "--where",
       paramLabel = "[T:]CONDITION",
       description = "Send only the rows that satisfy this, of table T or of every table.")
@@ -39,13 +47,13 @@ final class SyncChoice {
   @Option(
       names = "--priority",
       paramLabel = "T=N",
-      description = "Send table T before tables with a lower N. Default: 0.")
+      description = "Sync table T before tables with a lower N. Default: 0.")
   private Map<String, Integer> priorities = new LinkedHashMap<>();
 
   @Option(
       names = "--bandwidth",
       paramLabel = "SIZE",
-      description = "Send at most this much per second, such as 100KiB.")
+      description = "Transfer at most this much per second, such as 100KiB.")
   private @Nullable String bandwidth;
 
   @Option(
@@ -79,7 +87,7 @@ final class SyncChoice {
         names = "--sync-to",
         paramLabel = "URL",
         description =
-            "Also send tables to this base. Each option --X of 'varve sync' is --sync-X here, and"
+            "Also sync tables with this base. Each option --X of 'varve sync' is --sync-X here, and"
                 + " the password is read from VARVE_SYNC_PASSWORD.")
     void to(String value) {
       add("--to", List.of(value));
@@ -93,6 +101,11 @@ final class SyncChoice {
     @Option(names = "--sync-table", arity = "1..*", hidden = true)
     void tables(List<String> values) {
       add("--table", values);
+    }
+
+    @Option(names = "--sync-receive", arity = "1..*", hidden = true)
+    void received(List<String> values) {
+      add("--receive", values);
     }
 
     @Option(names = "--sync-where", hidden = true)
@@ -138,8 +151,12 @@ final class SyncChoice {
     return tables;
   }
 
+  boolean onlyReceives() {
+    return tables.isEmpty();
+  }
+
   boolean hasBase() {
-    return url != null;
+    return url != null || !received.isEmpty();
   }
 
   Sync.Builder builder(Console console) {
@@ -148,12 +165,13 @@ final class SyncChoice {
   }
 
   private Sync.Builder builder(@Nullable String password, String prefix) {
-    if (url == null || device == null || tables.isEmpty()) {
+    if (url == null || device == null || (tables.isEmpty() && received.isEmpty())) {
       throw new UsageException(
-          "a sync needs %1$sto postgresql://USER@HOST:PORT/varve %1$sas NAME %1$stable T"
+          "a sync needs %1$sto postgresql://USER@HOST:PORT/varve %1$sas NAME, and %1$stable T or %1$sreceive T"
               .formatted(prefix));
     }
     Sync.Builder builder = Sync.to(url).as(device).table(tables.toArray(String[]::new));
+    received.forEach(builder::receive);
     filters.forEach(filter -> addFilter(builder, filter));
     priorities.forEach(builder::priority);
     if (password != null) {
@@ -171,12 +189,12 @@ final class SyncChoice {
   }
 
   private void addFilter(Sync.Builder builder, String filter) {
-    for (String table : tables) {
+    for (String table : Stream.concat(tables.stream(), received.stream()).toList()) {
       if (filter.startsWith(table + ":") && !filter.startsWith(table + "::")) {
         builder.where(table, filter.substring(table.length() + 1).strip());
         return;
       }
     }
-    tables.forEach(table -> builder.where(table, filter));
+    (tables.isEmpty() ? received : tables).forEach(table -> builder.where(table, filter));
   }
 }

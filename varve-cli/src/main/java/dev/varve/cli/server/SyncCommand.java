@@ -25,10 +25,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Sends a store's tables to a base.
+/// Syncs a store's tables with a base.
 @Command(
     name = "sync",
-    header = "Send tables from this device to a base.",
+    header = "Sync tables between this device and a base.",
     description =
         "Runs until Ctrl-C or SIGTERM, and retries while the base is out of reach. The password is"
             + " read from VARVE_SYNC_PASSWORD or VARVE_PASSWORD. The store must not be in use; see"
@@ -41,7 +41,7 @@ final class SyncCommand implements Callable<Integer> {
 
   @Mixin private SyncChoice choice = new SyncChoice();
 
-  @Option(names = "--once", description = "Exit when the base has everything.")
+  @Option(names = "--once", description = "Exit when each side has everything.")
   private boolean once;
 
   @Option(
@@ -56,7 +56,7 @@ final class SyncCommand implements Callable<Integer> {
 
   @Option(
       names = "--repair",
-      description = "With --check: send differing rows again, and delete the base's extra rows.")
+      description = "With --check: transfer differing rows again, and delete extra rows.")
   private boolean repair;
 
   SyncCommand(VarveCommand root) {
@@ -76,7 +76,10 @@ final class SyncCommand implements Callable<Integer> {
     }
     ServerOptions.useOneLineLogs();
     Sync.Builder builder = choice.builder(root.console());
-    try (StoreAccess.Lease lease = root.access().existing();
+    try (StoreAccess.Lease lease =
+            choice.onlyReceives() && !check
+                ? root.access().existingOrNew()
+                : root.access().existing();
         Database database = Database.on(lease.store());
         Sync sync = builder.open(database)) {
       return check ? check(sync) : once ? once(sync) : follow(sync);
@@ -159,7 +162,12 @@ final class SyncCommand implements Callable<Integer> {
 
   private void reportRejected(List<TableStatus> tables) {
     for (TableStatus each : tables) {
-      if (each.rejected() > 0) {
+      if (each.rejected() > 0 && each.incoming()) {
+        root.console()
+            .error(
+                "the device has rejected %s rows of %s (%s)"
+                    .formatted(Amounts.count(each.rejected()), each.table(), each.rejection()));
+      } else if (each.rejected() > 0) {
         root.console()
             .error(
                 "the base has rejected %s rows of %s (%s); see varve_sync.rejected there"
@@ -213,6 +221,10 @@ final class SyncCommand implements Callable<Integer> {
   }
 
   private static String progress(TableStatus table) {
+    if (table.incoming()) {
+      return "%s: %s received, lag %s"
+          .formatted(table.table(), Amounts.count(table.sent()), Amounts.time(table.lag()));
+    }
     return "%s: %s sent, %s pending, %s lost, lag %s"
         .formatted(
             table.table(),
@@ -223,6 +235,38 @@ final class SyncCommand implements Callable<Integer> {
   }
 
   private void print(List<TableStatus> tables) {
+    List<TableStatus> received = tables.stream().filter(TableStatus::incoming).toList();
+    if (received.size() < tables.size()) {
+      printSent(tables.stream().filter(table -> !table.incoming()).toList());
+    }
+    if (!received.isEmpty()) {
+      printReceived(received);
+    }
+  }
+
+  private void printReceived(List<TableStatus> tables) {
+    Console console = root.console();
+    Table text = new Table("", "lrr").row("table", "received", "size");
+    for (TableStatus each : tables) {
+      if (console.isJson()) {
+        console.json(
+            new JsonLine()
+                .put("table", each.table())
+                .put("received", each.sent())
+                .put("bytes", each.bytes())
+                .put("lagMillis", each.lag().toMillis())
+                .put("problem", each.problem())
+                .put("rejected", each.rejected()));
+      }
+      text.row(each.table(), Amounts.count(each.sent()), Amounts.bytes(each.bytes()));
+    }
+    if (!console.isJson()) {
+      console.table(text);
+    }
+    console.flush();
+  }
+
+  private void printSent(List<TableStatus> tables) {
     Console console = root.console();
     Table text = new Table("", "lrrrr").row("table", "sent", "size", "pending", "lost");
     for (TableStatus each : tables) {

@@ -178,6 +178,26 @@ final class SyncCommandTest {
   }
 
   @Test
+  void published_tables_are_received_checked_and_repaired() {
+    onBase("CREATE TABLE zones (id int PRIMARY KEY)");
+    onBase("INSERT INTO zones VALUES (1), (2), (3)");
+    String host = "127.0.0.1:" + serve(ServerConfig.defaults());
+    assertFails(ExitCode.FAILED, "sync_publish(", once(PASSWORD, host, "--receive", "zones"));
+    onBase("SELECT sync_publish('r1', 'r1', 'zones', 'id > 1')");
+    Ran ran = once(PASSWORD, host, "--receive", "zones", "--json", "--bandwidth", "1MiB");
+    assertTrue(
+        ran.lines().getLast().startsWith("{\"table\":\"zones\",\"received\":2,"), ran::toString);
+    onDevice("DELETE FROM zones WHERE id = 2");
+    assertEquals(ExitCode.DIFFERS, once(PASSWORD, host, "--receive", "zones", "--check").code());
+    assertEquals(
+        ExitCode.DONE, once(PASSWORD, host, "--receive", "zones", "--check", "--repair").code());
+    assertFails(
+        ExitCode.USAGE,
+        "set on the base",
+        once(PASSWORD, host, "--receive", "zones", "--where", "zones:id = 1"));
+  }
+
+  @Test
   void the_bandwidth_limit_also_holds_within_a_large_row() {
     byte[] image = new byte[40 << 10];
     new Random(1).nextBytes(image);

@@ -267,6 +267,12 @@ public final class Session implements AutoCloseable {
                 }));
   }
 
+  /// Runs code as one statement, for a module that works on the storage layer. After a conflict it
+  /// runs again.
+  public synchronized <T> T runStatement(Function<StatementContext, T> body) {
+    return guarded("", new Cancellation(0), () -> transactions.run(0, body));
+  }
+
   /// Runs an action in the open transaction. In auto-commit mode it gets a transaction of its own.
   public synchronized void atomically(Runnable action) {
     if (transactions.current() != null) {

@@ -1,0 +1,46 @@
+package dev.varve.sync;
+
+/// Sizes a table's batches for the link.
+final class BatchSize {
+  private static final long MIN = 1 << 10;
+  private static final long START = 64 << 10;
+
+  /// A row counts as 32 bytes or more, so this also keeps a batch below [Messages#ROWS_MAX].
+  static final long MAX = 1 << 20;
+
+  /// A batch should take less than this, so that a pinned or urgent row never waits for long.
+  private static final long NANOS = 2_000_000_000L;
+
+  private long bytes;
+  private long limit = MAX;
+
+  /// @param bytesPerSecond 0 for no limit
+  BatchSize(long bytesPerSecond) {
+    bytes = bytesPerSecond == 0 ? START : Math.clamp(bytesPerSecond, MIN, START);
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  void halve() {
+    bytes = Math.max(MIN, bytes / 2);
+  }
+
+  /// Adapts to the time that a batch took.
+  void took(long nanos, boolean full) {
+    if (nanos > 2 * NANOS) {
+      halve();
+    } else if (full && nanos < NANOS) {
+      bytes = Math.min(limit, 2 * bytes);
+    }
+  }
+
+  /// See [Flow#shrink].
+  boolean shrink() {
+    boolean possible = limit > MIN;
+    limit = Math.max(MIN, Math.min(bytes, limit / 2));
+    bytes = Math.min(bytes, limit);
+    return possible;
+  }
+}
