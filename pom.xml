@@ -573,6 +573,32 @@
       </properties>
     </profile>
     <profile>
+      <!-- Runs PIT in the verify phase, on the test class paths that are written here. -->
+      <id>mutation</id>
+      <modules>
+        <module>testing/varve-mutation</module>
+      </modules>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-class-path</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <outputFile>${project.build.directory}/test.classpath</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Only the tests that need outside data, other programs or a browser. -->
       <id>acceptance</id>
       <properties>
