@@ -49,6 +49,21 @@ public final class BackupCheck {
     return all;
   }
 
+  /// Returns the archives in a directory, oldest first.
+  ///
+  /// @throws IOException if an I/O error occurs
+  public static List<BackupInfo> archives(FileSystem fs, Path path) throws IOException {
+    BackupDirectory directory = new BackupDirectory(fs, path);
+    List<BackupInfo> all = new ArrayList<>();
+    for (long number : directory.list().backups()) {
+      BackupManifest archive = directory.readArchive(number);
+      if (archive != null) {
+        all.add(archive.info());
+      }
+    }
+    return all;
+  }
+
   /// Reads every byte that a backup needs.
   ///
   /// @throws FormatException when the directory is none of backups
@@ -65,6 +80,11 @@ public final class BackupCheck {
       files++;
       try {
         check(directory.read(number));
+        BackupManifest archive = directory.readArchive(number);
+        if (archive != null) {
+          files++;
+          check(archive);
+        }
       } catch (VarveException e) {
         problems.add("backup " + number + ": " + e.getMessage());
       }
@@ -105,7 +125,7 @@ public final class BackupCheck {
       problems.add(
           "backup "
               + manifest.number()
-              + " and later ones, "
+              + (manifest.isArchive() ? ", archived " : " and later ones, ")
               + file.name()
               + ": "
               + e.getMessage());

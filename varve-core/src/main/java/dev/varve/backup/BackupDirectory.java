@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// A directory that holds backups of one store: for each a manifest, which comes last, and files of
 /// data, which several may share.
@@ -65,11 +66,13 @@ final class BackupDirectory {
     if (!fs.isDirectory(path)) {
       throw new FormatException(path, "there are no backups in " + path + ": no such directory");
     }
-    Content content = new Content(new TreeSet<>(), new ArrayList<>(), new ArrayList<>());
+    Content content =
+        new Content(new TreeSet<>(), new TreeSet<>(), new ArrayList<>(), new ArrayList<>());
     String foreign = "";
     for (String name : fs.list(path)) {
       switch (BackupFileName.parse(name)) {
         case BackupFileName.Manifest(long backup) -> content.backups.add(backup);
+        case BackupFileName.Archive(long backup) -> content.archives.add(backup);
         case BackupFileName.Data data -> content.data.add(data);
         case BackupFileName.Temporary _ -> content.temporary.add(name);
         case BackupFileName.Lock _ -> {}
@@ -91,13 +94,18 @@ final class BackupDirectory {
   /// What is in a directory of backups.
   ///
   /// @param backups the numbers of the manifests
+  /// @param archives the numbers of the backups with an archive
   /// @param data files of data
   /// @param temporary what was not finished
   record Content(
-      NavigableSet<Long> backups, List<BackupFileName.Data> data, List<String> temporary) {
+      NavigableSet<Long> backups,
+      NavigableSet<Long> archives,
+      List<BackupFileName.Data> data,
+      List<String> temporary) {
     /// A number that no file has had, as far as can be seen.
     long nextNumber() {
       long highest = backups.isEmpty() ? 0 : backups.last();
+      highest = archives.isEmpty() ? highest : Math.max(highest, archives.last());
       for (BackupFileName.Data file : data) {
         highest = Math.max(highest, file.backup());
       }
@@ -111,7 +119,16 @@ final class BackupDirectory {
   /// @throws FormatException when there is no such backup, or a newer Varve wrote it
   /// @throws IOException when the device refuses
   BackupManifest read(long number) throws IOException {
-    Path manifest = path(new BackupFileName.Manifest(number));
+    return decode(path(new BackupFileName.Manifest(number)), 0, number);
+  }
+
+  /// Returns the archive of a backup, or null if it has none.
+  @Nullable BackupManifest readArchive(long number) throws IOException {
+    Path archive = path(new BackupFileName.Archive(number));
+    return fs.exists(archive) ? decode(archive, BackupManifest.ARCHIVE, number) : null;
+  }
+
+  private BackupManifest decode(Path manifest, long scope, long number) throws IOException {
     try (StoreFile file = fs.open(manifest, OpenMode.READ)) {
       long size = file.size();
       if (size > MANIFEST_BYTES_MAX) {
@@ -120,7 +137,7 @@ final class BackupDirectory {
       }
       byte[] bytes = new byte[(int) size];
       file.readFully(0, MemorySegment.ofArray(bytes));
-      return BackupManifest.decode(manifest, bytes, number);
+      return BackupManifest.decode(manifest, bytes, scope, number);
     } catch (NoSuchFileException e) {
       throw new FormatException(path, "there is no backup " + number + " in " + path);
     }
@@ -131,7 +148,7 @@ final class BackupDirectory {
   /// @throws IOException when the device refuses
   void publish(BackupManifest manifest) throws IOException {
     byte[] bytes = manifest.encode();
-    String name = new BackupFileName.Manifest(manifest.number()).toString();
+    String name = manifest.name().toString();
     Path temporary = path.resolve(name + StoreFileName.TEMPORARY_SUFFIX);
     try (AtomicFile file = AtomicFile.begin(fs, path.resolve(name), temporary)) {
       file.append(bytes, 0, bytes.length);

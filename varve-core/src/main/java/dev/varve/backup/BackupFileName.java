@@ -15,6 +15,14 @@ sealed interface BackupFileName {
     }
   }
 
+  /// The manifest of the log that was archived after a backup.
+  record Archive(long backup) implements BackupFileName {
+    @Override
+    public String toString() {
+      return String.format(Locale.ROOT, "backup-%010d.archive", backup);
+    }
+  }
+
   /// Parts that a backup added, of one file of its store.
   record Data(long backup, int file) implements BackupFileName {
     @Override
@@ -44,17 +52,21 @@ sealed interface BackupFileName {
     }
     if (name.endsWith(StoreFileName.TEMPORARY_SUFFIX)) {
       String plain = name.substring(0, name.length() - StoreFileName.TEMPORARY_SUFFIX.length());
-      return parse(plain) instanceof Manifest ? new Temporary() : new Foreign();
+      BackupFileName finished = parse(plain);
+      return finished instanceof Manifest || finished instanceof Archive
+          ? new Temporary()
+          : new Foreign();
     }
     Matcher matcher = Patterns.NAME.matcher(name);
     BackupFileName parsed = new Foreign();
     if (matcher.matches()) {
       try {
         long backup = Long.parseLong(matcher.group(1));
-        parsed =
-            matcher.group(2) == null
-                ? new Manifest(backup)
-                : new Data(backup, Integer.parseInt(matcher.group(2)));
+        if (matcher.group(2) != null) {
+          parsed = new Data(backup, Integer.parseInt(matcher.group(2)));
+        } else {
+          parsed = name.endsWith(".archive") ? new Archive(backup) : new Manifest(backup);
+        }
       } catch (NumberFormatException tooLarge) {
         return parsed;
       }
@@ -65,7 +77,7 @@ sealed interface BackupFileName {
   /** Compiled once. */
   final class Patterns {
     private static final Pattern NAME =
-        Pattern.compile("backup-(\\d{10,})(?:-(\\d{6,})\\.data|\\.manifest)");
+        Pattern.compile("backup-(\\d{10,})(?:-(\\d{6,})\\.data|\\.manifest|\\.archive)");
 
     private Patterns() {}
   }

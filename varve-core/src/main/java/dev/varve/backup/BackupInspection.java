@@ -37,7 +37,8 @@ public final class BackupInspection {
     try (StoreFile file = fs.open(path, OpenMode.READ)) {
       byte[] bytes = new byte[Math.toIntExact(file.size())];
       file.readFully(0, MemorySegment.ofArray(bytes));
-      BackupManifest manifest = BackupManifest.decode(path, bytes, envelope.number());
+      BackupManifest manifest =
+          BackupManifest.decode(path, bytes, envelope.scope(), envelope.number());
       properties.put("backup", "" + manifest.number());
       properties.put("as of commit", "" + manifest.sequence());
       properties.put("files", "" + manifest.files().size());

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 ///   each; `sequence` where it has no more than it needs
 /// @param files all that a store as of that commit needs, and the log before it
 record BackupManifest(Envelope envelope, long sequence, long historyFrom, List<BackupFile> files) {
+  /// The envelope's scope in the manifest of an archive, which lists only log segments.
+  static final long ARCHIVE = 1;
+
   private static final int PART_BYTES = 8 + 4 + 8 + 4 + Sha256.BYTES;
 
   BackupManifest {
@@ -34,6 +37,16 @@ record BackupManifest(Envelope envelope, long sequence, long historyFrom, List<B
 
   long number() {
     return envelope.number();
+  }
+
+  boolean isArchive() {
+    return envelope.scope() == ARCHIVE;
+  }
+
+  BackupFileName name() {
+    return isArchive()
+        ? new BackupFileName.Archive(number())
+        : new BackupFileName.Manifest(number());
   }
 
   /// How long its files are together.
@@ -88,7 +101,12 @@ record BackupManifest(Envelope envelope, long sequence, long historyFrom, List<B
   ///   directory or the backups'
   /// @throws dev.varve.kv.FormatException when a newer Varve wrote it
   static BackupManifest decode(Path path, byte[] bytes, long number) {
-    Envelope envelope = envelope(path, bytes, FileKind.BACKUP, 0, number);
+    return decode(path, bytes, 0, number);
+  }
+
+  /// Reads the manifest of a backup, or with the scope [#ARCHIVE] that of an archive.
+  static BackupManifest decode(Path path, byte[] bytes, long scope, long number) {
+    Envelope envelope = envelope(path, bytes, FileKind.BACKUP, scope, number);
     int end = bytes.length - Sha256.BYTES;
     if (end < Envelope.SIZE
         || !Arrays.equals(
@@ -137,9 +155,12 @@ record BackupManifest(Envelope envelope, long sequence, long historyFrom, List<B
       if (!names.add(file.name())) {
         throw new IllegalArgumentException(file.name() + " twice");
       }
+      if (envelope.scope() == ARCHIVE && file.parts().isEmpty()) {
+        throw new IllegalArgumentException("an empty " + file.name());
+      }
       files.add(file);
     }
-    if (!names.contains(StoreFileName.CATALOG)) {
+    if (envelope.scope() != ARCHIVE && !names.contains(StoreFileName.CATALOG)) {
       throw new IllegalArgumentException("no catalog");
     }
     return new BackupManifest(envelope, sequence, historyFrom, files);

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 
 /// Removes backups, and data that none needs.
 ///
@@ -54,18 +55,27 @@ public final class BackupPruning {
     BackupDirectory.Content content = directory.list();
     List<BackupInfo> removed = new ArrayList<>();
     Set<Data> needed = new HashSet<>();
+    Set<Long> unneededArchives = new TreeSet<>(content.archives());
     int kept = 0;
     for (long number : content.backups().descendingSet()) {
       BackupManifest manifest = directory.read(number);
       long age = nowMillis - manifest.envelope().createdMillis();
       if (kept < retention.last() || age < retention.newerThan().toMillis()) {
         kept++;
-        manifest.files().forEach(file -> file.parts().forEach(part -> needed.add(part.data())));
+        noteData(manifest, needed);
+        BackupManifest archive = directory.readArchive(number);
+        if (archive != null) {
+          noteData(archive, needed);
+          unneededArchives.remove(number);
+        }
       } else {
         removed.add(manifest.info());
       }
     }
     progress.begin("prune backups", 0);
+    for (long number : unneededArchives) {
+      fs.delete(directory.path(new BackupFileName.Archive(number)));
+    }
     for (BackupInfo info : removed.reversed()) {
       fs.delete(directory.path(new Manifest(info.number())));
     }
@@ -81,6 +91,10 @@ public final class BackupPruning {
       fs.delete(directory.path().resolve(name));
     }
     return new PruneReport(removed.reversed(), kept, freed, progress.elapsed());
+  }
+
+  private static void noteData(BackupManifest manifest, Set<Data> needed) {
+    manifest.files().forEach(file -> file.parts().forEach(part -> needed.add(part.data())));
   }
 
   private long length(Data name) throws IOException {

@@ -63,18 +63,56 @@ public final class BackupRestore {
       throw new FormatException(directory.path(), "there are no backups in " + directory.path());
     }
     return switch (point) {
-      case RestorePoint.Newest _ -> restore(directory.read(content.backups().last()));
+      case RestorePoint.Newest _ -> newest(directory.read(content.backups().last()));
       case RestorePoint.Backup(long number) -> restore(directory.read(number));
       case RestorePoint.Commit(long sequence) -> restore(newestFirst(content), sequence);
-      case RestorePoint.Time(Instant time) -> {
-        for (BackupManifest manifest : newestFirst(content)) {
-          if (manifest.envelope().createdMillis() <= time.toEpochMilli()) {
-            yield restore(manifest);
-          }
-        }
-        throw none("as old as " + time);
-      }
+      case RestorePoint.Time(Instant time) -> asOf(newestFirst(content), time);
     };
+  }
+
+  private BackupReport newest(BackupManifest backup) throws IOException {
+    BackupManifest archive = directory.readArchive(backup.number());
+    return archive == null
+        ? restore(backup)
+        : replay(new CommitRestore(backup, archive, archive.sequence()), null);
+  }
+
+  private BackupReport asOf(List<BackupManifest> manifests, Instant time) throws IOException {
+    BackupManifest next = null;
+    for (BackupManifest backup : manifests) {
+      if (!backup.info().made().isAfter(time)) {
+        BackupManifest log = directory.readArchive(backup.number());
+        // After an earlier restore, the next backup can lack commits that the archive has.
+        if ((log == null || log.info().made().isBefore(time))
+            && next != null
+            && leadsOn(backup, next)) {
+          log = next;
+        }
+        return log == null
+            ? restore(backup)
+            : replay(new CommitRestore(backup, log, log.sequence()), time);
+      }
+      next = backup;
+    }
+    throw none("as old as " + time);
+  }
+
+  /// Returns whether `next` has the commits since `backup`, and they can be read.
+  private boolean leadsOn(BackupManifest backup, BackupManifest next) {
+    return next.historyFrom() == backup.sequence()
+        && next.sequence() > backup.sequence()
+        && (keys != null || !backup.envelope().store().cipher().isOn());
+  }
+
+  private BackupReport replay(CommitRestore log, @Nullable Instant until) throws IOException {
+    BackupKey key = BackupKey.unlock(directory, log.before(), keys);
+    return write(
+        log.before(),
+        key.replaceIn(log.files()),
+        () -> {
+          CommitRestore chosen = until == null ? log : log.until(until, fs, to.path(), key.store());
+          return new End(chosen.sequence(), chosen.cut(fs, to.path(), key.store()));
+        });
   }
 
   private List<BackupManifest> newestFirst(BackupDirectory.Content content) throws IOException {
@@ -90,17 +128,17 @@ public final class BackupRestore {
       if (manifest.sequence() == sequence) {
         return restore(manifest);
       }
+      BackupManifest archive =
+          manifest.sequence() < sequence ? directory.readArchive(manifest.number()) : null;
+      if (archive != null && sequence <= archive.sequence()) {
+        return replay(new CommitRestore(manifest, archive, sequence), null);
+      }
     }
     @Nullable CommitRestore between = CommitRestore.find(manifests, sequence);
     if (between == null) {
       throw none("of commit " + sequence + ", nor two with the log in between,");
     }
-    BackupKey key = BackupKey.unlock(directory, between.before(), keys);
-    return write(
-        between.before(),
-        key.replaceIn(between.files()),
-        () -> between.cut(fs, to.path(), key.store()),
-        sequence);
+    return replay(between, null);
   }
 
   private BackupReport restore(BackupManifest manifest) throws IOException {
@@ -110,12 +148,15 @@ public final class BackupRestore {
       // Restoring copies bytes and needs no key, but a given one must open the result.
       files = BackupKey.unlock(directory, manifest, keys).replaceIn(files);
     }
-    return write(manifest, files, List::of, manifest.sequence());
+    return write(manifest, files, () -> new End(manifest.sequence(), List.of()));
   }
 
-  /** What is done with the files before they are a store; answers which more are needed. */
+  /// The last restored commit, and the further files that the log needs.
+  private record End(long sequence, List<BackupFile> files) {}
+
+  /** What is done with the files before they are a store. */
   private interface Finish {
-    List<BackupFile> run() throws IOException;
+    End run() throws IOException;
   }
 
   private FormatException none(String what) {
@@ -128,8 +169,7 @@ public final class BackupRestore {
             + "; varve backups lists the available ones");
   }
 
-  private BackupReport write(
-      BackupManifest manifest, List<BackupFile> files, Finish finish, long sequence)
+  private BackupReport write(BackupManifest manifest, List<BackupFile> files, Finish finish)
       throws IOException {
     to.begin();
     try (PartReader reader = new PartReader(directory, manifest.envelope().store())) {
@@ -142,16 +182,17 @@ public final class BackupRestore {
           write(file, reader);
         }
       }
-      for (BackupFile file : finish.run()) {
+      End end = finish.run();
+      for (BackupFile file : end.files()) {
         write(file, reader);
       }
       to.sync();
       writeCatalog(catalog, reader);
+      return new BackupReport(manifest.info(), end.sequence(), progress.elapsed());
     } catch (Throwable failure) {
       to.undo(failure);
       throw failure;
     }
-    return new BackupReport(manifest.info(), sequence, progress.elapsed());
   }
 
   private void write(BackupFile file, PartReader reader) throws IOException {

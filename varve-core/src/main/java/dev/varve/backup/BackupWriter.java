@@ -57,6 +57,7 @@ public final class BackupWriter implements AutoCloseable {
   private @Nullable StoreFile data;
   private boolean finished;
   private long sequenceBefore;
+  private long numberBefore;
 
   private BackupWriter(
       BackupDirectory directory,
@@ -124,6 +125,7 @@ public final class BackupWriter implements AutoCloseable {
               + "; each store needs a directory of its own");
     }
     sequenceBefore = last.sequence();
+    numberBefore = newest;
     if (full) {
       return;
     }
@@ -138,6 +140,13 @@ public final class BackupWriter implements AutoCloseable {
   /// The last commit of the backup before, 0 when there is none.
   public long sequenceBefore() {
     return sequenceBefore;
+  }
+
+  /// Returns a writer for the previous backup's archive, or null if it has no valid one.
+  ///
+  /// @throws IOException if an I/O error occurs
+  public @Nullable ArchiveWriter archiveBefore() throws IOException {
+    return ArchiveWriter.resume(directory, numberBefore, progress);
   }
 
   /// Adds a file of the store.

@@ -9,9 +9,12 @@ import dev.varve.kv.FormatException;
 import dev.varve.kv.IngestedFile;
 import dev.varve.kv.MutationReader;
 import dev.varve.log.LogCut;
+import dev.varve.log.LogTimes;
 import dev.varve.log.RecordKind;
+import dev.varve.log.RecordVisitor;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// a commit.
 ///
 /// @param before the one before
-/// @param after the one after, whose log has every commit since
+/// @param after the one after or an archive, whose log has every commit since
 /// @param sequence the commit
 record CommitRestore(BackupManifest before, BackupManifest after, long sequence) {
   /// Finds the backups that a commit is between, or answers null when there are none with the log
@@ -41,6 +44,19 @@ record CommitRestore(BackupManifest before, BackupManifest after, long sequence)
       }
     }
     return null;
+  }
+
+  /// Returns a restore that ends at a time, or before a bulk load whose files are gone.
+  ///
+  /// @param directory where [#files] are now
+  /// @throws IOException if an I/O error occurs
+  CommitRestore until(Instant time, FileSystem fs, Path directory, StoreId store)
+      throws IOException {
+    long[] last = {sequence};
+    RecordVisitor loads =
+        loads((file, commit) -> last[0] = file == null ? Math.min(last[0], commit - 1) : last[0]);
+    long inTime = LogTimes.lastCommit(fs, directory, store, before.sequence(), time, loads);
+    return new CommitRestore(before, after, Math.min(inTime, last[0]));
   }
 
   /// The files to begin with: a segment that went on is that of the backup after.
@@ -66,31 +82,37 @@ record CommitRestore(BackupManifest before, BackupManifest after, long sequence)
   /// @throws CorruptionException when the log does not have every commit
   /// @throws IOException when the device refuses
   List<BackupFile> cut(FileSystem fs, Path directory, StoreId store) throws IOException {
-    Map<String, BackupFile> known = new HashMap<>();
-    after.files().forEach(file -> known.put(file.name(), file));
     List<BackupFile> named = new ArrayList<>();
-    MutationReader reader = new MutationReader();
     LogCut.cut(
         fs,
         directory,
         store,
         before.sequence(),
         sequence,
-        (kind, number, array, offset, length) -> {
-          if (kind != RecordKind.COMMIT) {
-            return;
-          }
-          reader.reset(array, offset, offset + length);
-          while (reader.next()) {
-            if (reader.kind() == MutationReader.Kind.INGEST) {
-              for (IngestedFile file : reader.ingestedFiles()) {
-                String name = StoreFileName.sstable(filesOf(reader.keyspace()), file.number());
-                named.add(requireFile(known.get(name), number));
-              }
-            }
-          }
-        });
+        loads((file, commit) -> named.add(requireFile(file, commit))));
     return named;
+  }
+
+  /// Receives each file of a bulk load, or null for one that the backup lacks.
+  private interface LoadedFiles {
+    void accept(@Nullable BackupFile file, long commit);
+  }
+
+  private RecordVisitor loads(LoadedFiles found) {
+    Map<String, BackupFile> known = new HashMap<>();
+    after.files().forEach(file -> known.put(file.name(), file));
+    MutationReader reader = new MutationReader();
+    return (kind, number, array, offset, length) -> {
+      reader.reset(array, offset, offset + length);
+      while (kind == RecordKind.COMMIT && reader.next()) {
+        if (reader.kind() == MutationReader.Kind.INGEST) {
+          for (IngestedFile file : reader.ingestedFiles()) {
+            String name = StoreFileName.sstable(filesOf(reader.keyspace()), file.number());
+            found.accept(known.get(name), number);
+          }
+        }
+      }
+    };
   }
 
   /** The number that the names of a keyspace's files begin with: its own unless it was switched. */

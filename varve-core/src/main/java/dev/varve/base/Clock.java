@@ -16,6 +16,12 @@ public interface Clock {
         public long wallMillis() {
           return java.time.Instant.now().toEpochMilli();
         }
+
+        @Override
+        public long wallMicros() {
+          java.time.Instant now = java.time.Instant.now();
+          return now.getEpochSecond() * 1_000_000 + now.getNano() / 1000;
+        }
       };
 
   /// A time in nanoseconds from an arbitrary start, never running backwards: for intervals.
@@ -23,4 +29,9 @@ public interface Clock {
 
   /// The wall clock, in milliseconds since 1970: data for people, never an order.
   long wallMillis();
+
+  /// The wall clock in microseconds since 1970.
+  default long wallMicros() {
+    return wallMillis() * 1000;
+  }
 }

@@ -16,6 +16,14 @@ public interface Backups {
   /// @throws CorruptionException if the manifest of one is corrupt
   List<BackupInfo> list();
 
+  /// Returns the [archived logs][Store#archiveLog], oldest first. Each has its backup's number, and
+  /// the time and last commit that it reaches.
+  ///
+  /// @throws CorruptionException if the manifest of one is corrupt
+  default List<BackupInfo> archives() {
+    return List.of();
+  }
+
   /// Restores the store as of `point` into an empty or missing directory, validating every byte. On
   /// return the store is durable and [dev.varve.Varve#open] opens it; a partial restore cannot be
   /// opened.

@@ -441,6 +441,19 @@ public interface Store extends AutoCloseable {
     return backup(directory, BackupOptions.defaults(), ProgressListener.NONE);
   }
 
+  /// Copies the commits that a backup directory lacks from the log, so that a restore can reach any
+  /// [time][RestorePoint.Time] up to now. It is cheap enough to be called every second. Between
+  /// calls the store retains its log, as for [BackupOptions#everyCommit].
+  ///
+  /// It takes a backup instead if the log does not lead on from the newest one: at the first call,
+  /// after a bulk load or a restore, and when the log exceeded `history-held`. It also does so when
+  /// the archived log is larger than both its backup and 1 GiB. Errors are those of [#backup(Path,
+  /// BackupOptions, ProgressListener)].
+  default BackupReport archiveLog(Path directory, ProgressListener listener) {
+    throw new UsageException(
+        "this store cannot archive its log; on a server, set archive-interval");
+  }
+
   /// Takes in keyspaces from elsewhere, as [#importFrom(InputStream, Path, ImportMode,
   /// ProgressListener)] does with an export: what fails is taken out again. When it returns, every
   /// entry is there and durable, and each keyspace was read back and has the number of entries and

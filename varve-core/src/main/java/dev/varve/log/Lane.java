@@ -59,6 +59,9 @@ final class Lane {
   /** What `bytes` was when it was looked at last how fast the lane is. */
   private long bytesSeen;
 
+  private long stampedMicros;
+  private int stampedPeriod;
+
   Lane(
       LogEnvironment env,
       LogOptions options,
@@ -308,6 +311,21 @@ final class Lane {
   /// @throws IOException when the device refuses
   void appendControl(RecordKind kind, long durableThrough) throws IOException {
     long _ = append(kind, scratch, 0, durableThrough, true, true);
+  }
+
+  /// Appends a [timestamp][LogTimes] unless the last one is recent and of the same period. Needs
+  /// the lane's lock.
+  ///
+  /// @throws IOException if an I/O error occurs
+  void stamp(int period, long durableThrough, boolean through, boolean useReserve)
+      throws IOException {
+    long now = env.clock().wallMicros();
+    if (period != stampedPeriod || Math.abs(now - stampedMicros) >= LogTimes.RESOLUTION_MICROS) {
+      Bytes.putLong(scratch, RecordHeader.SIZE, now);
+      long _ = append(RecordKind.MARK, scratch, Long.BYTES, durableThrough, through, useReserve);
+      stampedMicros = now;
+      stampedPeriod = period;
+    }
   }
 
   /// Appends a checkpoint, unless the lane is not open. Needs the lane's lock.

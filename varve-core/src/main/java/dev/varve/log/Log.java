@@ -198,6 +198,10 @@ public final class Log implements AutoCloseable {
       boolean through,
       boolean useReserve)
       throws IOException {
+    int period = history.timedPeriod();
+    if (period != 0) {
+      lanes.get(lane).stamp(period, durableThrough(), through, useReserve);
+    }
     long assigned =
         lanes.get(lane).append(kind, array, payloadLength, durableThrough(), through, useReserve);
     if (unsyncedSince == 0) {

@@ -34,6 +34,15 @@ public final class LogHistory {
       position = sequence;
     }
 
+    /// Has commits get timestamps from the next one on, until this hold is closed.
+    public Hold withTimestamps() {
+      synchronized (LogHistory.this) {
+        timed.add(this);
+        timedPeriod = ++periods;
+      }
+      return this;
+    }
+
     /// Whether records behind the position are gone all the same.
     public boolean isCut() {
       return position < keptAfter;
@@ -43,6 +52,9 @@ public final class LogHistory {
     public void close() {
       synchronized (LogHistory.this) {
         holds.remove(this);
+        if (timed.remove(this) && timed.isEmpty()) {
+          timedPeriod = 0;
+        }
       }
     }
   }
@@ -63,6 +75,9 @@ public final class LogHistory {
 
   private final HistoryOptions options;
   private final Set<Hold> holds = new HashSet<>();
+  private final Set<Hold> timed = new HashSet<>();
+  private int periods;
+  private volatile int timedPeriod;
   private volatile long keptAfter;
   private volatile long heldBytesMax;
 
@@ -80,6 +95,12 @@ public final class LogHistory {
   /// Returns whether flushed records are kept for a present or a future reader.
   public synchronized boolean isRetained() {
     return !holds.isEmpty() || options.bytes().bytes() > 0 || !options.age().isZero();
+  }
+
+  /// Returns 0 while commits get no timestamps, else a number that changes with each request for
+  /// them.
+  int timedPeriod() {
+    return timedPeriod;
   }
 
   /// Every record behind this number is in the log.

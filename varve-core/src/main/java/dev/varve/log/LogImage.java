@@ -41,9 +41,16 @@ public final class LogImage {
   /// @param ranges as for [#of]
   public static List<FileImage> before(
       List<SegmentRange> ranges, List<Long> firstNeeded, long from) {
+    return since(
+        ranges.stream().filter(range -> range.number() < firstNeeded.get(range.lane())).toList(),
+        from);
+  }
+
+  /// Returns the segments with a record from `from` on, without seals.
+  public static List<FileImage> since(List<SegmentRange> ranges, long from) {
     List<FileImage> files = new ArrayList<>();
     for (SegmentRange range : ranges) {
-      if (range.number() < firstNeeded.get(range.lane()) && range.lastSequence() >= from) {
+      if (range.lastSequence() >= from) {
         String name = StoreFileName.segment(range.lane(), range.number());
         files.add(FileImage.changing(name, Change.GROWS, range.end()));
       }

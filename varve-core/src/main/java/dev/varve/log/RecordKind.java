@@ -15,7 +15,7 @@ public enum RecordKind {
   CHECKPOINT(4, false),
   /// The log was closed in order.
   SEAL(5, false),
-  /// The log fell idle.
+  /// The log fell idle; or, with a payload, a [timestamp][LogTimes].
   MARK(6, false),
   /// Whatever the log's user puts there.
   OPAQUE(7, true),

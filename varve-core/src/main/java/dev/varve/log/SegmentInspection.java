@@ -8,6 +8,7 @@ import dev.varve.kv.FileInspection.Item;
 import dev.varve.kv.MutationReader;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -76,6 +77,10 @@ public final class SegmentInspection {
     StringBuilder detail = new StringBuilder();
     detail.append("sequence ").append(scanner.sequence());
     detail.append(", durable through ").append(scanner.durableThrough());
+    Instant time = LogTimes.of(scanner);
+    if (time != null) {
+      detail.append(", time ").append(time);
+    }
     if (scanner.kind() == RecordKind.COMMIT) {
       MutationReader reader =
           new MutationReader()

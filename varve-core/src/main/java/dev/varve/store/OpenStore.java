@@ -51,6 +51,7 @@ import dev.varve.store.state.LeakDetector;
 import dev.varve.store.state.OwnKeyspaces;
 import dev.varve.store.state.ThrottledListener;
 import dev.varve.store.transfer.ImportJournal;
+import dev.varve.store.transfer.LogArchiving;
 import dev.varve.store.transfer.StoreBackup;
 import dev.varve.store.transfer.StoreCheckpoint;
 import dev.varve.store.transfer.StoreImport;
@@ -544,6 +545,13 @@ public final class OpenStore implements ImportJournal.Host {
     core.pipeline().requireOpen();
     return new StoreBackup(core, directory, options, new ThrottledListener(listener, core.clock()))
         .run();
+  }
+
+  @Override
+  public BackupReport archiveLog(Path directory, ProgressListener listener) {
+    core.pipeline().requireOpen();
+    return new LogArchiving(core, directory)
+        .run(LogArchiving.ROLLOVER_BYTES, new ThrottledListener(listener, core.clock()));
   }
 
   @Override

@@ -18,12 +18,12 @@ import dev.varve.kv.ProgressListener;
 import dev.varve.log.LogHistory;
 import dev.varve.store.state.Catalog;
 import dev.varve.store.state.DataKeys;
+import dev.varve.store.state.FeedConsumers;
 import dev.varve.store.state.KeyspaceState;
 import dev.varve.store.state.StagedFiles;
 import dev.varve.store.state.StoreEnvironment;
 import dev.varve.store.state.ThrottledListener;
 import dev.varve.store.transfer.BatchedPuts;
-import dev.varve.store.transfer.StoreBackup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -181,7 +181,7 @@ public final class StoreEncryption {
   /** A consumer that had every commit still has. Earlier backups cannot be continued. */
   private static List<FeedConsumer> consumers(OpenStore source, long sequence) {
     return source.feedConsumers().stream()
-        .filter(each -> !each.name().startsWith(StoreBackup.CONSUMER_PREFIX))
+        .filter(each -> !each.name().startsWith(FeedConsumers.BACKUP_PREFIX))
         .map(c -> c.position() < source.lastSequence() ? c : new FeedConsumer(c.name(), sequence))
         .toList();
   }

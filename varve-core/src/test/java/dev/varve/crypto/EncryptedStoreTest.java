@@ -34,8 +34,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +46,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -195,6 +198,26 @@ final class EncryptedStoreTest {
       backups(key).restore(new RestorePoint.Backup(1), root.resolve(key.id()), NONE);
       open(key.id(), key).close();
     }
+  }
+
+  @Test
+  void an_archived_log_is_encrypted_and_restores_with_the_key() throws IOException {
+    Map<String, String> expected;
+    try (Store store = open("store", KEY)) {
+      store.archiveLog(root.resolve("backups"), NONE);
+      store.keyspace("k").put(bytes("a"), bytes(MARKER));
+      expected = content(store);
+      store.archiveLog(root.resolve("backups"), NONE);
+    }
+    try (Stream<Path> files = Files.list(root.resolve("backups"))) {
+      for (Path file : files.toList()) {
+        assertFalse(Files.readString(file, StandardCharsets.ISO_8859_1).contains(MARKER));
+      }
+    }
+    RestorePoint point = new RestorePoint.Time(Instant.MAX);
+    assertRejected("no key was given", () -> backups(null).restore(point, root.resolve("r"), NONE));
+    backups(KEY).restore(point, root.resolve("r"), NONE);
+    assertOpensWith(expected, "r", KEY);
   }
 
   @Test

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +70,9 @@ final class OperationsTest {
       rejected(
           "needs backup-dir",
           () -> VarveServer.start(store, TestServer.config("backup-interval=1h")));
+      rejected(
+          "needs backup-interval",
+          () -> VarveServer.start(store, TestServer.config("archive-interval=1s")));
       rejected("needs both", () -> VarveServer.start(store, TestServer.config("tls-key=key.pem")));
       try (VarveServer second = VarveServer.start(store, TestServer.config())) {
         connectClientsTo(second.port());
@@ -175,6 +179,32 @@ final class OperationsTest {
       client.expectPart("VARVE VERIFY", "\"problems\":[]");
       assertEquals(2, read.size());
     }
+  }
+
+  @Test
+  void the_archive_restores_a_time_and_has_the_last_write_before_a_shutdown() {
+    Backups backups = Varve.backups(directory.resolve("backups/scheduled"));
+    Instant before;
+    try (TestServer server =
+        new TestServer(
+            Varve.open(directory.resolve("store")),
+            "backup-dir=" + directory.resolve("backups"),
+            "backup-interval=1d",
+            "archive-interval=1h")) {
+      TestServer.await(() -> server.service().maintenance().archiveStatus().succeededAt() > 0);
+      server.connect().call("HSET h f right");
+      before = Instant.now();
+      TestServer.await(() -> Instant.now().isAfter(before.plusMillis(1)));
+      server.connect().call("HSET h f wrong");
+    }
+    Map.of("right", new RestorePoint.Time(before), "wrong", new RestorePoint.Newest())
+        .forEach(
+            (value, point) -> {
+              backups.restore(point, directory.resolve(value), ProgressListener.NONE);
+              try (TestServer server = new TestServer(Varve.open(directory.resolve(value)))) {
+                server.connect().expect("HGET h f", value);
+              }
+            });
   }
 
   @Test

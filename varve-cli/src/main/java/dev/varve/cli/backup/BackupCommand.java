@@ -10,6 +10,7 @@ import dev.varve.cli.text.Amounts;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.BackupOptions;
 import dev.varve.kv.BackupReport;
+import dev.varve.kv.UsageException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -36,6 +37,13 @@ public final class BackupCommand implements Callable<Integer> {
               + " until then.")
   private boolean everyCommit;
 
+  @Option(
+      names = "--log",
+      description =
+          "Copy only the log since the last run, so that any time can be restored. Takes a backup"
+              + " if it needs one.")
+  private boolean log;
+
   @Parameters(paramLabel = "BACKUPS", description = "The backup directory; created if missing.")
   private Path to = Path.of("");
 
@@ -47,11 +55,14 @@ public final class BackupCommand implements Callable<Integer> {
   public Integer call() {
     Console console = root.console();
     BackupOptions options = BackupOptions.defaults().withFull(full).withEveryCommit(everyCommit);
+    if (log && full) {
+      throw new UsageException("give either --log or --full");
+    }
     BackupReport report;
     try (StoreAccess.Lease lease =
-            everyCommit ? root.access().existing() : root.access().reading();
+            everyCommit || log ? root.access().existing() : root.access().reading();
         Meter meter = console.meter()) {
-      report = lease.store().backup(to, options, meter);
+      report = log ? lease.store().archiveLog(to, meter) : lease.store().backup(to, options, meter);
     }
     print(console, report, true);
     return ExitCode.DONE;

@@ -13,7 +13,9 @@ import dev.varve.kv.BackupInfo;
 import dev.varve.kv.Backups;
 import dev.varve.kv.VerifyReport;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -42,7 +44,7 @@ public final class BackupsCommand implements Callable<Integer> {
     Backups backups = Series.orStoreBackups(from);
     Console console = root.console();
     if (!check) {
-      return print(console, backups.list());
+      return print(console, backups.list(), backups.archives());
     }
     VerifyReport report;
     try (Meter meter = console.meter()) {
@@ -52,25 +54,44 @@ public final class BackupsCommand implements Callable<Integer> {
   }
 
   public static int print(Console console, List<BackupInfo> backups) {
+    return print(console, backups, List.of());
+  }
+
+  private static int print(Console console, List<BackupInfo> backups, List<BackupInfo> archives) {
+    Map<Long, BackupInfo> logs = new HashMap<>();
+    archives.forEach(log -> logs.put(log.number(), log));
     Table table =
         new Table("", "rlrrrr").row("backup", "created", "commit", "files", "size", "new");
     for (BackupInfo backup : backups) {
+      BackupInfo log = logs.get(backup.number());
       if (console.isJson()) {
-        console.json(BackupCommand.json(backup));
+        JsonLine line = BackupCommand.json(backup);
+        console.json(
+            log == null
+                ? line
+                : line.put("logUntil", log.made().toString())
+                    .put("logSequence", log.sequenceNumber()));
       } else {
-        table.row(
-            "" + backup.number(),
-            backup.made().toString(),
-            Amounts.count(backup.sequenceNumber()),
-            Amounts.count(backup.files()),
-            Amounts.bytes(backup.bytes()),
-            Amounts.bytes(backup.addedBytes()));
+        addRow(table, "" + backup.number(), backup);
+        if (log != null) {
+          addRow(table, "+ log", log);
+        }
       }
     }
     if (!console.isJson()) {
       console.table(table);
     }
     return ExitCode.DONE;
+  }
+
+  private static void addRow(Table table, String name, BackupInfo backup) {
+    table.row(
+        name,
+        backup.made().toString(),
+        Amounts.count(backup.sequenceNumber()),
+        Amounts.count(backup.files()),
+        Amounts.bytes(backup.bytes()),
+        Amounts.bytes(backup.addedBytes()));
   }
 
   public static int print(Console console, VerifyReport report) {

@@ -8,15 +8,21 @@ import dev.varve.cli.console.Meter;
 import dev.varve.cli.text.Amounts;
 import dev.varve.cluster.backup.Directory;
 import dev.varve.fs.OsFileSystem;
+import dev.varve.kv.BackupInfo;
 import dev.varve.kv.BackupReport;
+import dev.varve.kv.Backups;
+import dev.varve.kv.CorruptionException;
 import dev.varve.kv.RestorePoint;
 import dev.varve.kv.UsageException;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
 import java.time.ZoneId;
+import java.util.Comparator;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -28,8 +34,8 @@ import picocli.CommandLine.Parameters;
     name = "restore",
     header = "Restore a store from a backup.",
     description =
-        "Restore a backup (by default the newest) into the empty or missing directory given by -d."
-            + " All checksums are verified.")
+        "Restore a backup (by default the newest, with its archived log) into the empty or missing"
+            + " directory given by -d. All checksums are verified.")
 final class RestoreCommand implements Callable<Integer> {
   private final VarveCommand root;
 
@@ -53,8 +59,8 @@ final class RestoreCommand implements Callable<Integer> {
         names = "--to-time",
         paramLabel = "TIME",
         description =
-            "Restore the newest backup taken by TIME: 2026-05-01T12:00 (local) or"
-                + " 2026-05-01T12:00:00Z (UTC).")
+            "Restore the latest state up to TIME: 2026-05-01T12:00 (local), 2026-05-01T12:00:00Z or"
+                + " '2026-05-01 14:00:00.25+02'.")
     private @Nullable String time;
 
     RestorePoint chosen() {
@@ -67,11 +73,21 @@ final class RestoreCommand implements Callable<Integer> {
       return time == null ? new RestorePoint.Newest() : new RestorePoint.Time(instant(time));
     }
 
+    private static Instant zoned(String text) {
+      try {
+        return OffsetDateTime.parse(text).toInstant();
+      } catch (DateTimeException _) {
+        // Only this parser takes 24:00:00 and leap seconds.
+        return Instant.parse(text);
+      }
+    }
+
     private static Instant instant(String text) {
       try {
-        return text.endsWith("Z")
-            ? Instant.parse(text)
-            : LocalDateTime.parse(text).atZone(ZoneId.systemDefault()).toInstant();
+        String iso = text.strip().replaceFirst(" ", "T");
+        return iso.matches(".*T.*[-+Z].*")
+            ? zoned(iso)
+            : LocalDateTime.parse(iso).atZone(ZoneId.systemDefault()).toInstant();
       } catch (DateTimeException e) {
         throw new UsageException(
             "expected a time such as 2026-05-01T12:00 or 2026-05-01T12:00:00Z, not '" + text + "'",
@@ -95,11 +111,10 @@ final class RestoreCommand implements Callable<Integer> {
       throw new UsageException(
           from + " has backups of a cluster's shards; use 'varve cluster restore'");
     }
+    Backups backups = Varve.backups(OsFileSystem.INSTANCE, from, root.keys().provider());
     BackupReport report;
     try (Meter meter = console.meter()) {
-      report =
-          Varve.backups(OsFileSystem.INSTANCE, from, root.keys().provider())
-              .restore(point.chosen(), to, meter);
+      report = backups.restore(point.chosen(), to, meter);
     }
     if (console.isJson()) {
       console.json(
@@ -114,7 +129,29 @@ final class RestoreCommand implements Callable<Integer> {
               + BackupCommand.summary(report)
               + ", in "
               + Amounts.time(report.elapsed()));
+      if (point.time != null) {
+        try {
+          noteEnd(backups, report);
+        } catch (CorruptionException other) {
+          console.note("another backup's log is corrupt: " + other.getMessage());
+        }
+      }
     }
     return ExitCode.DONE;
+  }
+
+  /// Says so if the restore ended with the available data rather than at the time.
+  private void noteEnd(Backups backups, BackupReport report) {
+    BackupInfo backup = report.backup();
+    BackupInfo end =
+        Stream.concat(backups.list().stream(), backups.archives().stream())
+            .filter(other -> other.historyFrom() == backup.sequenceNumber())
+            .filter(other -> other.number() >= backup.number())
+            .max(Comparator.comparing(BackupInfo::made))
+            .orElse(backup);
+    if (end.sequenceNumber() == report.sequenceNumber()) {
+      root.console()
+          .note("this is the state at " + end.made() + "; the log after that is not in " + from);
+    }
   }
 }

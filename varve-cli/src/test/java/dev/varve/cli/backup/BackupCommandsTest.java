@@ -8,6 +8,8 @@ import dev.varve.cli.Ran;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -39,6 +41,27 @@ final class BackupCommandsTest {
 
   private String valueIn(String store) {
     return ok("-d", text(store), "get", "-k", "k", "a").text().strip();
+  }
+
+  @Test
+  void the_archived_log_restores_the_state_before_a_mistake() {
+    put("one");
+    ok("-d", text("store"), "backup", "--log", text("backups"));
+    put("two");
+    String time =
+        OffsetDateTime.now(ZoneOffset.ofHours(2)).toLocalDateTime().toString().replace('T', ' ')
+            + "+02";
+    put("mistake");
+    ok("-d", text("store"), "backup", "--log", text("backups"));
+    assertTrue(ok("backups", text("backups")).lines().get(2).contains("+ log"));
+    assertEquals("", ok("-d", text("a"), "restore", text("backups"), "--to-time", time).err());
+    assertEquals("two", valueIn("a"));
+    says(
+        0,
+        "the log after that is not in",
+        Ran.varve("-d", text("b"), "restore", text("backups"), "--to-time", "2999-01-01T00:00Z"));
+    assertEquals("mistake", valueIn("b"));
+    says(2, "either", Ran.varve("-d", text("store"), "backup", "--log", "--full", text("backups")));
   }
 
   @Test

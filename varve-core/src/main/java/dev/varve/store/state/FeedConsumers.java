@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 public final class FeedConsumers {
+  /// The start of the consumer name under which a backup directory retains the log.
+  public static final String BACKUP_PREFIX = "backups in ";
+
   private final LogHistory history;
   private final NavigableMap<String, Place> places = new TreeMap<>();
 
@@ -20,15 +23,15 @@ public final class FeedConsumers {
     final LogHistory.Hold hold;
     boolean taken;
 
-    Place(LogHistory.Hold hold) {
-      this.hold = hold;
+    Place(String name, LogHistory.Hold hold) {
+      this.hold = name.startsWith(BACKUP_PREFIX) ? hold.withTimestamps() : hold;
     }
   }
 
   public FeedConsumers(LogHistory history, List<FeedConsumer> known) {
     this.history = history;
     for (FeedConsumer consumer : known) {
-      places.put(consumer.name(), new Place(history.resume(consumer.position())));
+      places.put(consumer.name(), new Place(consumer.name(), history.resume(consumer.position())));
     }
   }
 
@@ -51,7 +54,7 @@ public final class FeedConsumers {
   public synchronized long take(String name, long after) {
     @Nullable Place place = places.get(name);
     if (place == null) {
-      place = new Place(history.hold(after));
+      place = new Place(name, history.hold(after));
       places.put(name, place);
     }
     if (place.taken) {

@@ -85,6 +85,11 @@ public final class BackupLibrary implements Backups {
   }
 
   @Override
+  public List<BackupInfo> archives() {
+    return run(directory, () -> BackupCheck.archives(environment.fileSystem(), directory));
+  }
+
+  @Override
   public BackupReport restore(RestorePoint point, Path to, ProgressListener listener) {
     return run(
         to,

@@ -1,5 +1,6 @@
 package dev.varve.store.transfer;
 
+import dev.varve.backup.ArchiveWriter;
 import dev.varve.backup.BackupWriter;
 import dev.varve.backup.ByteProgress;
 import dev.varve.format.FileImage;
@@ -28,9 +29,6 @@ public final class StoreBackup implements StoreImage.Target {
    * where its newest backup is. If he is not, that backup is of another course that the store took:
    * it was restored to an earlier one, and what the log has since does not lead on from there. */
 
-  /// The start of the consumer name under which a backup directory retains the log.
-  public static final String CONSUMER_PREFIX = "backups in ";
-
   private final StoreCore store;
   private final Path to;
   private final ProgressListener listener;
@@ -49,7 +47,7 @@ public final class StoreBackup implements StoreImage.Target {
     this.options = options;
     this.listener = listener;
     this.progress = new ByteProgress(this::report, store.clock());
-    this.consumer = CONSUMER_PREFIX + this.to;
+    this.consumer = FeedConsumers.BACKUP_PREFIX + this.to;
   }
 
   private boolean report(Progress done) {
@@ -76,6 +74,11 @@ public final class StoreBackup implements StoreImage.Target {
       Catalog catalog = StoreImage.copy(store, this);
       add(FileImage.made(StoreFileName.CATALOG, catalog.encode()));
       long sequence = catalog.catalogThrough();
+      ArchiveWriter archive = hasHistory || store.isReadOnly() ? null : begun.archiveBefore();
+      if (archive != null) {
+        // Leaves no gap between the previous backup's archive and this backup.
+        var _ = new LogArchiving(store, to).extend(archive);
+      }
       BackupInfo made =
           begun.finish(
               sequence, hasHistory ? begun.sequenceBefore() : sequence, catalog.createdMillis());
@@ -113,7 +116,7 @@ public final class StoreBackup implements StoreImage.Target {
       return Long.MAX_VALUE;
     }
     LogHistory history = store.log().history();
-    hold = history.resume(position(store.moments().visibleThrough()));
+    hold = history.resume(position(store.moments().visibleThrough())).withTimestamps();
     long before = writer().sequenceBefore();
     hasHistory =
         before > 0
@@ -123,7 +126,7 @@ public final class StoreBackup implements StoreImage.Target {
   }
 
   /** What is appended behind a commit without a number of its own has that of the commit. */
-  private static long position(long sequence) {
+  static long position(long sequence) {
     return Math.max(0, sequence - 1);
   }
 

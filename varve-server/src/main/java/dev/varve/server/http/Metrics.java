@@ -37,6 +37,9 @@ final class Metrics {
       service.stats().commands().forEach(command -> command(samples, command));
       job(samples.with("task", "backup"), service.maintenance().backupStatus());
       job(samples.with("task", "verify"), service.maintenance().verifyStatus());
+      if (service.maintenance().archives()) {
+        job(samples.with("task", "archive"), service.maintenance().archiveStatus());
+      }
       StoreMetrics.record(samples, service.store());
       ClusterMetrics.record(samples, service);
       process(samples);

@@ -18,6 +18,7 @@ import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -27,7 +28,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +66,8 @@ public final class Maintenance implements Executor, AutoCloseable {
   private final AtomicInteger requests = new AtomicInteger();
   private final AtomicReference<Status> backupStatus = new AtomicReference<>(new Status(0, null));
   private final AtomicReference<Status> verifyStatus = new AtomicReference<>(new Status(0, null));
+  private final ReentrantLock scheduledDirectory = new ReentrantLock(true);
+  private volatile @Nullable LogArchiver archiver;
   private volatile boolean closed;
   private @Nullable Function<Function<Store, BackupReport>, BackupReport> source;
   private @Nullable ShardBackups shards;
@@ -73,6 +78,14 @@ public final class Maintenance implements Executor, AutoCloseable {
     if (config.number(Setting.BACKUP_INTERVAL) > 0 && config.path(Setting.BACKUP_DIR) == null) {
       throw new UsageException("backup-interval needs backup-dir");
     }
+    if (archives() && config.number(Setting.BACKUP_INTERVAL) == 0) {
+      throw new UsageException("archive-interval needs backup-interval and backup-dir");
+    }
+  }
+
+  /// Returns whether the log is archived between the scheduled backups.
+  public boolean archives() {
+    return config.number(Setting.ARCHIVE_INTERVAL) > 0;
   }
 
   /// Makes this a cluster's node, where `provider` chooses the store of each backup. Call it before
@@ -89,6 +102,19 @@ public final class Maintenance implements Executor, AutoCloseable {
 
   /// Starts the schedules.
   public void start() {
+    if (archives()) {
+      if (shards != null) {
+        throw new UsageException(
+            "archive-interval is not supported in a cluster; use backup-interval, or a second"
+                + " site");
+      }
+      archiver =
+          new LogArchiver(
+              store,
+              backupDirectory(config, SCHEDULED),
+              scheduledDirectory,
+              config.number(Setting.ARCHIVE_INTERVAL));
+    }
     schedule("backup", config.number(Setting.BACKUP_INTERVAL), this::backupAndPrune, backupStatus);
     schedule("verify", config.number(Setting.VERIFY_INTERVAL), this::pacedVerify, verifyStatus);
   }
@@ -144,11 +170,24 @@ public final class Maintenance implements Executor, AutoCloseable {
   /// Adds a backup to the subdirectory `name` of `backup-dir`.
   public BackupReport backup(String name, BackupOptions options) {
     Path directory = backupDirectory(config, name);
+    if (archives() && name.equals(SCHEDULED)) {
+      return whileNotArchiving(
+          () -> store.backup(directory, options.withEveryCommit(true), _ -> !closed));
+    }
     Function<Store, BackupReport> backup =
         from ->
             from.backup(
                 directory, from == store ? options : new BackupOptions(true, false), _ -> !closed);
     return source == null ? backup.apply(store) : source.apply(backup);
+  }
+
+  private <T> T whileNotArchiving(Supplier<T> work) {
+    scheduledDirectory.lock();
+    try {
+      return work.get();
+    } finally {
+      scheduledDirectory.unlock();
+    }
   }
 
   /// Returns the subdirectory `name` of `backup-dir`, and rejects a name that is a path.
@@ -173,8 +212,15 @@ public final class Maintenance implements Executor, AutoCloseable {
       return;
     }
     backup(SCHEDULED, BackupOptions.defaults());
-    Varve.backups(backupDirectory(config, SCHEDULED))
-        .prune(BackupRetention.ofLast((int) config.number(Setting.BACKUP_KEEP)));
+    int keep = (int) config.number(Setting.BACKUP_KEEP);
+    // The further backups that archiving takes must not shorten the time that can be restored.
+    Duration age =
+        Duration.ofMillis(archives() ? config.number(Setting.BACKUP_INTERVAL) : 0)
+            .multipliedBy(keep);
+    whileNotArchiving(
+        () ->
+            Varve.backups(backupDirectory(config, SCHEDULED))
+                .prune(new BackupRetention(keep, age)));
     backupStatus.updateAndGet(last -> last.after(null));
   }
 
@@ -217,6 +263,12 @@ public final class Maintenance implements Executor, AutoCloseable {
     return Objects.requireNonNull(backupStatus.get());
   }
 
+  /// Returns the status of the log's archive.
+  public Status archiveStatus() {
+    LogArchiver running = archiver;
+    return running == null ? new Status(0, null) : running.status();
+  }
+
   /// Returns the status of verifications, scheduled or requested.
   public Status verifyStatus() {
     return Objects.requireNonNull(verifyStatus.get());
@@ -226,6 +278,10 @@ public final class Maintenance implements Executor, AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    LogArchiver running = archiver;
+    if (running != null) {
+      running.close();
+    }
     thread.close();
   }
 }

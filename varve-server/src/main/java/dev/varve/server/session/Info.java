@@ -240,6 +240,7 @@ public final class Info {
   private Fields persistence(StoreStats store) {
     Maintenance.Status backup = service.maintenance().backupStatus();
     Maintenance.Status verify = service.maintenance().verifyStatus();
+    Maintenance.Status archive = service.maintenance().archiveStatus();
     return new Fields()
         .put("loading", service.following.isLoading() ? 1 : 0)
         .put("rdb_changes_since_last_save", unsyncedCommits(store))
@@ -259,6 +260,8 @@ public final class Info {
         .put("syncs", store.log().syncs())
         .put("last_backup_time", backup.succeededAt())
         .put("last_backup_status", status(backup.problem() == null))
+        .put("last_archive_time", archive.succeededAt())
+        .put("last_archive_status", status(archive.problem() == null))
         .put("last_verify_time", verify.succeededAt())
         .put("last_verify_status", status(verify.problem() == null));
   }

@@ -1,0 +1,225 @@
+package dev.varve.backup;
+
+import dev.varve.backup.BackupFileName.Data;
+import dev.varve.format.Envelope;
+import dev.varve.format.FileImage;
+import dev.varve.format.FileKind;
+import dev.varve.format.StoreId;
+import dev.varve.fs.DirectoryLock;
+import dev.varve.fs.FileSystem;
+import dev.varve.fs.OpenMode;
+import dev.varve.fs.StoreFile;
+import dev.varve.fs.SyncMode;
+import dev.varve.kv.BackupInfo;
+import dev.varve.kv.CorruptionException;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Extends the archive of a backup: a copy of the log segments that were written after it.
+///
+/// Each segment has one data file, which only grows. The archive's manifest states how much of it
+/// is valid and is replaced last, so a crash leaves the archive as it was before.
+///
+/// @threads one at a time, while the directory is locked
+public final class ArchiveWriter {
+  private final BackupDirectory directory;
+  private final FileSystem fs;
+  private final ByteProgress progress;
+  private final BackupManifest last;
+  private final Map<String, BackupFile> files = new LinkedHashMap<>();
+  private final List<BackupPart> added = new ArrayList<>();
+  private final Sha256 sha256 = new Sha256();
+  private final byte[] buffer = new byte[BackupPart.BYTES];
+  private int nextData;
+
+  /// @param last the archive, or the backup if it has none yet
+  ArchiveWriter(BackupDirectory directory, BackupManifest last, ByteProgress progress) {
+    this.directory = directory;
+    this.fs = directory.fileSystem();
+    this.progress = progress;
+    this.last = last;
+    nextData = last.files().size();
+    if (last.isArchive()) {
+      for (BackupFile file : last.files()) {
+        files.put(file.name(), file);
+        nextData = Math.max(nextData, file.parts().getFirst().file() + 1);
+      }
+    }
+  }
+
+  /// Work on an archive.
+  public interface Task {
+    /// Returns the extended archive, or null if it needs a new backup.
+    ///
+    /// @throws IOException if an I/O error occurs
+    @Nullable BackupInfo run(ArchiveWriter writer) throws IOException;
+  }
+
+  /// Locks a directory and runs a task on its newest backup. Returns null if that is not a backup
+  /// of `store`, or if its archive is corrupt.
+  ///
+  /// @throws IOException if an I/O error occurs, or the directory is locked
+  public static @Nullable BackupInfo onNewest(
+      FileSystem fs, Path path, StoreId store, ByteProgress progress, Task task)
+      throws IOException {
+    BackupDirectory directory = new BackupDirectory(fs, path);
+    if (!fs.exists(directory.path()) || directory.list().backups().isEmpty()) {
+      return null;
+    }
+    try (DirectoryLock _ = directory.lock()) {
+      BackupDirectory.Content content = directory.list();
+      long number = content.backups().last();
+      ArchiveWriter writer =
+          content.archives().contains(number)
+              ? resume(directory, number, progress)
+              : new ArchiveWriter(directory, directory.read(number), progress);
+      if (writer == null || !writer.last.envelope().store().equals(store)) {
+        return null;
+      }
+      new BackupPruning(directory).removeUnfinished(content);
+      return task.run(writer);
+    }
+  }
+
+  /// Returns a writer for the archive of a backup, or null if that is missing or corrupt.
+  static @Nullable ArchiveWriter resume(
+      BackupDirectory directory, long backup, ByteProgress progress) throws IOException {
+    try {
+      BackupManifest archive = directory.readArchive(backup);
+      return archive == null ? null : new ArchiveWriter(directory, archive, progress);
+    } catch (CorruptionException _) {
+      // A new backup does not depend on it, and a check of the directory reports it.
+      return null;
+    }
+  }
+
+  /// Describes the archive as it was found, or the backup if there is none.
+  public BackupInfo found() {
+    return last.info();
+  }
+
+  /// Returns whether the backup has no archive yet.
+  public boolean isNew() {
+    return !last.isArchive();
+  }
+
+  /// Returns the size of the backup itself.
+  ///
+  /// @throws IOException if an I/O error occurs
+  public long backupBytes() throws IOException {
+    return directory.read(last.number()).bytes();
+  }
+
+  /// Returns whether a store's segments go on where the archive ends. Those of a store that was
+  /// restored to an earlier commit have the same names, but other contents.
+  ///
+  /// @throws IOException if an I/O error occurs
+  public boolean isContinuedBy(Path source, List<FileImage> segments) throws IOException {
+    boolean overlaps = false;
+    for (FileImage segment : segments) {
+      BackupFile known = files.get(segment.name());
+      if (known == null) {
+        continue;
+      }
+      BackupPart end = known.parts().getLast();
+      if (segment.length() < known.length() || !fs.exists(directory.path(end.data()))) {
+        return false;
+      }
+      try (StoreFile file = fs.open(source.resolve(segment.name()), OpenMode.READ)) {
+        int length = file.read(known.length() - end.length(), slice(0, end.length()));
+        if (!end.isOf(length, sha256.of(buffer, length))) {
+          return false;
+        }
+      }
+      overlaps = true;
+    }
+    return overlaps;
+  }
+
+  /// Copies the bytes of a segment that the archive lacks.
+  ///
+  /// @throws IOException if an I/O error occurs
+  public void add(Path source, FileImage segment) throws IOException {
+    BackupFile known = files.get(segment.name());
+    long done = known == null ? 0 : known.length();
+    if (done == segment.length()) {
+      return;
+    }
+    List<BackupPart> parts = new ArrayList<>(known == null ? List.of() : known.parts());
+    Data name = known == null ? new Data(last.number(), nextData++) : parts.getFirst().data();
+    try (StoreFile from = fs.open(source.resolve(segment.name()), OpenMode.READ);
+        StoreFile to =
+            known == null ? create(name) : fs.open(directory.path(name), OpenMode.READ_WRITE)) {
+      while (done < segment.length()) {
+        int old = (int) (done % BackupPart.BYTES);
+        long start = done - old;
+        int length = (int) Math.min(BackupPart.BYTES, segment.length() - start);
+        from.readFully(start, slice(0, length));
+        to.write(Envelope.SIZE + done, slice(old, length - old));
+        if (old > 0) {
+          parts.removeLast();
+        }
+        parts.add(
+            new BackupPart(
+                name.backup(),
+                name.file(),
+                Envelope.SIZE + start,
+                length,
+                sha256.of(buffer, length)));
+        added.add(parts.getLast());
+        progress.add(length - old);
+        done = start + length;
+      }
+      to.sync(SyncMode.FULL);
+    }
+    files.put(segment.name(), new BackupFile(segment.name(), BackupFile.Role.HISTORY, parts));
+  }
+
+  private MemorySegment slice(int offset, int length) {
+    return MemorySegment.ofArray(buffer).asSlice(offset, length);
+  }
+
+  private StoreFile create(Data name) throws IOException {
+    Path path = directory.path(name);
+    if (fs.exists(path)) {
+      fs.delete(path);
+    }
+    byte[] head = new byte[Envelope.SIZE];
+    Envelope.of(FileKind.BACKUP_DATA, last.envelope().store(), name.backup(), name.file(), 0)
+        .write(head);
+    try (StoreFile file = fs.create(path)) {
+      file.write(0, MemorySegment.ofArray(head));
+    }
+    fs.syncDirectory(directory.path());
+    return fs.open(path, OpenMode.READ_WRITE);
+  }
+
+  /// Reads the new bytes back, and makes them part of the archive.
+  ///
+  /// @param sequence the last commit that can be restored
+  /// @param millis the time at which the log was read
+  /// @throws CorruptionException if the read-back fails
+  /// @throws IOException if an I/O error occurs
+  public BackupInfo finish(long sequence, long millis) throws IOException {
+    StoreId store = last.envelope().store();
+    try (PartReader reader = new PartReader(directory, store)) {
+      for (BackupPart part : added) {
+        MemorySegment _ = reader.read(part);
+      }
+    }
+    BackupManifest archive =
+        new BackupManifest(
+            Envelope.of(FileKind.BACKUP, store, BackupManifest.ARCHIVE, last.number(), millis),
+            sequence,
+            last.isArchive() ? last.historyFrom() : last.sequence(),
+            List.copyOf(files.values()));
+    directory.publish(archive);
+    return archive.info();
+  }
+}

@@ -1,0 +1,321 @@
+package dev.varve.store;
+
+import static dev.varve.kv.ProgressListener.NONE;
+import static dev.varve.store.BackupFixture.COMMITS_BEFORE;
+import static dev.varve.store.TransactionFixture.b;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.StoreGuard;
+import dev.varve.Varve;
+import dev.varve.base.BackgroundThreads;
+import dev.varve.base.Clock;
+import dev.varve.base.RandomSource;
+import dev.varve.fs.CrashImage;
+import dev.varve.fs.FaultFileSystem;
+import dev.varve.fs.FileSystem;
+import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.BackupInfo;
+import dev.varve.kv.BackupOptions;
+import dev.varve.kv.BackupReport;
+import dev.varve.kv.BackupRetention;
+import dev.varve.kv.Backups;
+import dev.varve.kv.BulkLoad;
+import dev.varve.kv.ByteSize;
+import dev.varve.kv.CorruptionException;
+import dev.varve.kv.EngineKind;
+import dev.varve.kv.FormatException;
+import dev.varve.kv.HistoryOptions;
+import dev.varve.kv.RestorePoint;
+import dev.varve.kv.Store;
+import dev.varve.kv.StoreOptions;
+import dev.varve.store.state.StoreEnvironment;
+import dev.varve.store.transfer.LogArchiving;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The log is archived between backups, and a restore stops at any time in it.
+@ExtendWith(StoreGuard.class)
+final class LogArchiveTest implements Clock {
+  private static final Path STORE = Path.of("/memory/store");
+  private static final Path BACKUPS = Path.of("/memory/backups");
+  private static final BackupOptions EVERY = BackupOptions.defaults().withEveryCommit(true);
+
+  private final AtomicLong now = new AtomicLong(1_000_000);
+  private final Map<Long, Instant> times = new HashMap<>();
+  private MemoryFileSystem fs = new MemoryFileSystem();
+  private StoreOptions options = BackupFixture.options();
+  private int restores;
+
+  @Override
+  public long nanos() {
+    return System.nanoTime();
+  }
+
+  @Override
+  public long wallMillis() {
+    return now.get();
+  }
+
+  private Store open(FileSystem files, Path directory) {
+    var environment =
+        new StoreEnvironment(
+            files,
+            this,
+            RandomSource.seeded(now.get()),
+            failure -> new BackgroundThreads("varve-background", 2, failure),
+            StoreFixture.engines(),
+            false);
+    return StoreOpener.open(environment, directory, options, NONE);
+  }
+
+  private Backups backups() {
+    return Varve.backups(fs, BACKUPS);
+  }
+
+  /// Writes turns a second apart, from changing threads so that they use all lanes.
+  private void write(Store store, long from, long through) {
+    for (long turn = from; turn <= through; turn++) {
+      long next = turn;
+      times.put(turn, Instant.ofEpochMilli(now.addAndGet(1000)));
+      CompletableFuture.runAsync(
+              () -> BackupFixture.writeThrough(store, next), task -> new Thread(task).start())
+          .join();
+    }
+  }
+
+  private static long archive(Store store) {
+    BackupReport report = store.archiveLog(BACKUPS, NONE);
+    assertEquals(store.lastSequence(), report.sequenceNumber());
+    return report.backup().number();
+  }
+
+  private Path restored() {
+    return Path.of("/memory/restored-" + restores);
+  }
+
+  /// Restores, checks every entry, and returns the last turn.
+  private long turnAt(RestorePoint point) {
+    restores++;
+    long sequence = backups().restore(point, restored(), NONE).sequenceNumber();
+    try (Store store = open(fs, restored())) {
+      BackupFixture.requireAsOf(store, sequence);
+      assertEquals(List.of(), store.verify(false, NONE).problems());
+    }
+    return sequence - COMMITS_BEFORE;
+  }
+
+  private void requireStopsAround(long turn) {
+    assertEquals(turn, turnAt(new RestorePoint.Time(times.get(turn))));
+    assertEquals(turn - 1, turnAt(new RestorePoint.Time(times.get(turn).minusNanos(1000))));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void any_time_is_restored_across_flushes_restarts_and_backups(int lanes) {
+    options = options.withLanes(lanes);
+    for (int life = 0; life < 3; life++) {
+      try (Store store = open(fs, STORE)) {
+        long first = life * 90L;
+        for (long turn = first; turn < first + 80; turn += 20) {
+          assertEquals(life == 2 ? 2 : 1, archive(store), "the log alone must suffice");
+          write(store, turn + 1, turn + 20);
+          store.flush();
+        }
+        if (life == 1) {
+          store.backup(BACKUPS, EVERY, NONE);
+        }
+        write(store, first + 81, first + 90);
+        if (life == 0) {
+          store.sync();
+          fs = fs.kill();
+        }
+      }
+    }
+    LongStream.of(2, 21, 85, 91, 165, 171, 240).forEach(this::requireStopsAround);
+    assertEquals(240, turnAt(new RestorePoint.Newest()));
+    assertEquals(240, turnAt(new RestorePoint.Time(Instant.MAX)));
+    assertEquals(170, turnAt(new RestorePoint.Backup(2)));
+    assertEquals(33, turnAt(new RestorePoint.Commit(33 + COMMITS_BEFORE)));
+    assertEquals(List.of(), backups().check(NONE).notices());
+
+    backups().prune(BackupRetention.ofLast(1));
+    assertEquals(List.of(2L), backups().archives().stream().map(BackupInfo::number).toList());
+    assertEquals(List.of(), backups().check(NONE).notices());
+    requireStopsAround(200);
+    assertThrows(FormatException.class, () -> requireStopsAround(165));
+  }
+
+  @Test
+  void a_time_between_two_backups_needs_no_archive() {
+    try (Store store = open(fs, STORE)) {
+      write(store, 1, 5);
+      store.backup(BACKUPS, EVERY, NONE);
+      write(store, 6, 40);
+      store.backup(BACKUPS, EVERY, NONE);
+    }
+    LongStream.of(6, 23, 40).forEach(this::requireStopsAround);
+  }
+
+  @Test
+  void archiving_runs_beside_writers_and_lets_the_store_release_its_log() {
+    options = options.withLanes(2);
+    long last = 0;
+    try (Store store = open(fs, STORE)) {
+      try (BackupFixture.Writer _ = new BackupFixture.Writer(store)) {
+        while (last < 600) {
+          last = store.archiveLog(BACKUPS, NONE).sequenceNumber();
+        }
+      }
+      assertEquals(last - 1, store.feedConsumers().getFirst().position());
+    }
+    assertEquals(1, backups().list().size());
+    assertEquals(last - COMMITS_BEFORE, turnAt(new RestorePoint.Newest()));
+  }
+
+  @Test
+  void a_store_restored_to_an_earlier_time_never_extends_the_old_archive() {
+    try (Store store = open(fs, STORE)) {
+      write(store, 1, 2);
+      archive(store);
+      store.backup(BACKUPS, EVERY, NONE);
+      write(store, 3, 9);
+      assertEquals(2, archive(store));
+    }
+    RestorePoint abandoned = new RestorePoint.Time(times.get(8L));
+    assertEquals(5, turnAt(new RestorePoint.Time(times.get(5L))));
+    try (Store store = open(fs, restored())) {
+      write(store, 6, 30);
+      assertEquals(3, archive(store));
+      write(store, 31, 35);
+      assertEquals(3, archive(store));
+    }
+    requireStopsAround(33);
+    assertEquals(8, turnAt(abandoned));
+    assertEquals(9 + COMMITS_BEFORE, backups().archives().getFirst().sequenceNumber());
+  }
+
+  @Test
+  void a_bulk_load_starts_a_backup_and_the_commits_before_it_stay_restorable() {
+    try (Store store = open(fs, STORE)) {
+      write(store, 1, 2);
+      archive(store);
+      write(store, 3, 9);
+      now.addAndGet(1000);
+      try (BulkLoad load = store.keyspace("of " + EngineKind.LSM).bulkLoad()) {
+        load.put(b("loaded"), b("value"));
+        load.commit();
+      }
+      assertEquals(2, archive(store));
+    }
+    requireStopsAround(9);
+    backups().restore(new RestorePoint.Newest(), Path.of("/memory/all"), NONE);
+    try (Store store = open(fs, Path.of("/memory/all"))) {
+      assertArrayEquals(b("value"), store.keyspace("of " + EngineKind.LSM).get(b("loaded")));
+    }
+  }
+
+  @Test
+  void a_log_that_was_cut_or_an_archive_that_is_large_starts_a_backup() {
+    options = options.withHistory(HistoryOptions.defaults().withHeldMax(ByteSize.ofKibibytes(200)));
+    try (Store store = open(fs, STORE)) {
+      write(store, 1, 1);
+      archive(store);
+      LogArchiving archiving = new LogArchiving(((OpenStore) store).core(), BACKUPS);
+      write(store, 2, 20);
+      assertEquals(1, archiving.run(1, NONE).backup().number());
+      write(store, 21, 25);
+      assertEquals(2, archiving.run(1, NONE).backup().number());
+      write(store, 26, 250);
+      store.flush();
+      assertEquals(3, archive(store));
+    }
+    requireStopsAround(23);
+    assertEquals(250, turnAt(new RestorePoint.Newest()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {".archive", ".data"})
+  void corruption_of_an_archive_is_reported_and_ends_with_a_new_backup(String suffix)
+      throws IOException {
+    try (Store store = open(fs, STORE)) {
+      write(store, 1, 2);
+      archive(store);
+      write(store, 3, 5);
+      archive(store);
+      Path file =
+          BACKUPS.resolve(
+              Collections.max(
+                  fs.list(BACKUPS).stream().filter(name -> name.endsWith(suffix)).toList()));
+      byte[] bytes = fs.bytes(file);
+      bytes[bytes.length - 40] ^= 1;
+      fs.replaceBytes(file, bytes);
+      assertFalse(backups().check(NONE).isSound());
+      assertThrows(CorruptionException.class, () -> turnAt(new RestorePoint.Newest()));
+      assertEquals(2, turnAt(new RestorePoint.Backup(1)));
+      write(store, 6, 7);
+      assertEquals(2, archive(store));
+    }
+    assertEquals(7, turnAt(new RestorePoint.Newest()));
+  }
+
+  @Test
+  void a_power_cut_at_any_step_keeps_the_archive_whole_and_it_continues() {
+    List<MemoryFileSystem> cuts = new ArrayList<>();
+    AtomicBoolean cutting = new AtomicBoolean();
+    CrashImage.Mode[] modes = CrashImage.Mode.values();
+    FileSystem watched =
+        new FaultFileSystem(
+            fs,
+            operation -> {
+              if (cutting.get()
+                  && operation.path().startsWith(BACKUPS)
+                  && operation.kind().changes()) {
+                cuts.add(fs.crash(new CrashImage(cuts.size(), modes[cuts.size() % modes.length])));
+              }
+            });
+    try (Store store = open(watched, STORE)) {
+      write(store, 1, 2);
+      archive(store);
+      write(store, 3, 10);
+      archive(store);
+      write(store, 11, 36);
+      store.sync();
+      cutting.set(true);
+      archive(store);
+      for (CrashImage.Mode mode : modes) {
+        cuts.add(fs.crash(new CrashImage(1, mode)));
+      }
+    }
+    List<Long> seen = new ArrayList<>();
+    for (MemoryFileSystem cut : cuts) {
+      fs = cut;
+      seen.add(turnAt(new RestorePoint.Newest()));
+      try (Store store = open(fs, STORE)) {
+        write(store, 37, 38);
+        assertEquals(1, archive(store));
+      }
+      assertEquals(38, turnAt(new RestorePoint.Newest()));
+    }
+    assertEquals(Set.of(10L, 36L), Set.copyOf(seen));
+    assertTrue(seen.lastIndexOf(10L) < seen.size() - modes.length, "durable on return");
+  }
+}
