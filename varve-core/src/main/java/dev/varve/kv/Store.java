@@ -420,6 +420,19 @@ public interface Store extends AutoCloseable {
     return checkpoint(directory, ProgressListener.NONE);
   }
 
+  /// Opens an in-memory store that starts with this store's committed data and options. Later
+  /// changes of either do not affect the other. Reads and writes continue.
+  ///
+  /// This store is flushed, and the clone then reads its files in place. Only keyspaces with an
+  /// in-memory engine are copied. The space of those files is not reused until the clone closes.
+  /// Closing this store closes its clones.
+  ///
+  /// @throws DiskFullException if the flush finds the disk full
+  /// @throws StoreIoException if an I/O error occurs
+  default Store openClone() {
+    throw new UnsupportedOperationException("this store cannot be cloned");
+  }
+
   /// Adds a consistent backup to a directory, creating it if missing; [dev.varve.Varve#backups]
   /// restores and prunes. Only data missing from earlier backups is copied, and it is read back for
   /// validation. Reads and writes continue. The backup is durable on return; a partial one is never

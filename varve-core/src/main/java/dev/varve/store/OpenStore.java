@@ -29,6 +29,7 @@ import dev.varve.kv.Resolution;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.SnapshotTooOldException;
 import dev.varve.kv.SpillFile;
+import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.StoreStats;
 import dev.varve.kv.Transaction;
@@ -76,6 +77,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 public final class OpenStore implements ImportJournal.Host {
+  final Clones clones = new Clones();
   private final StoreCore core;
   private final RecoveryReport recovery;
   private final NamedSnapshots namedSnapshots;
@@ -102,22 +104,28 @@ public final class OpenStore implements ImportJournal.Host {
     this.sweeper = new ExpirySweeper(expiry);
     this.openedNanos = core.clock().nanos();
     ImportJournal.recover(this);
-    Closer closer = new Closer(core, syncs, resources, sweeper);
+    Closer closer = new Closer(core, syncs, resources, sweeper, clones);
     this.handle = core.leaks().track(this, "the store in " + core.directory(), closer);
   }
 
   /** Closes the parts. It must not refer to the store, whose leak it may have to clean up. */
   private record Closer(
-      StoreCore core, AsyncSyncs syncs, LayerResources resources, ExpirySweeper sweeper)
+      StoreCore core,
+      AsyncSyncs syncs,
+      LayerResources resources,
+      ExpirySweeper sweeper,
+      Clones clones)
       implements Runnable {
     @Override
     public void run() {
       try {
+        clones.closeAll();
         sweeper.close();
         resources.close();
         core.close();
       } finally {
         syncs.close();
+        clones.releaseSource();
       }
     }
   }
@@ -538,6 +546,11 @@ public final class OpenStore implements ImportJournal.Host {
     core.pipeline().requireOpen();
     return new StoreCheckpoint(core, directory, new ThrottledListener(listener, core.clock()))
         .run();
+  }
+
+  @Override
+  public Store openClone() {
+    return clones.open(this, masterKey.provider());
   }
 
   @Override

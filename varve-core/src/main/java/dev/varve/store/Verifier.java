@@ -189,7 +189,9 @@ final class Verifier {
 
   private void verifyEngines(Catalog catalog, Moment moment) throws IOException {
     Map<Integer, byte[]> states = new HashMap<>();
-    catalog.keyspaces().forEach(entry -> states.put(entry.id(), entry.engineState()));
+    if (!store.isEphemeral()) {
+      catalog.keyspaces().forEach(entry -> states.put(entry.id(), entry.engineState()));
+    }
     for (KeyspaceState keyspace : moment.keyspaces) {
       // One that the catalog does not know yet may have files that the log names.
       byte[] state = states.getOrDefault(keyspace.id(), new byte[0]);

@@ -549,7 +549,9 @@ public final class Flusher {
     // In this order: what is made between the two looks is younger.
     int nextId = store.keyspaceTable().nextId();
     List<KeyspaceState> keyspaces = store.keyspaceTable().all();
-    ObsoleteFiles.remove(store, keyspaces, nextId, List.of());
+    // The states are empty unless the store is a clone or has been cloned.
+    ObsoleteFiles.remove(
+        store, keyspaces, nextId, keyspaces.stream().map(KeyspaceState::engineState).toList());
     long sequence = store.moments().visibleThrough();
     log.checkpoint(sequence, log.keep(sequence).firstKept());
     keyspaces.forEach(keyspace -> keyspace.engine().published());

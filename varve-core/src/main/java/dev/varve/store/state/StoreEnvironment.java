@@ -116,6 +116,12 @@ public record StoreEnvironment(
         other, clock, random, background, engines, ephemeral, pools, readOnly, keys);
   }
 
+  /// Returns a copy for a writable store on a file system in memory.
+  public StoreEnvironment inMemory(FileSystem memory) {
+    return new StoreEnvironment(
+        memory, clock, random, background, engines, true, pools, false, keys);
+  }
+
   /// Returns a copy that opens the store in `directory` read-only.
   public StoreEnvironment readOnlyIn(Path directory) {
     return new StoreEnvironment(

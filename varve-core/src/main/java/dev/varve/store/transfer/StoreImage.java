@@ -38,14 +38,14 @@ public final class StoreImage {
   private final List<FileImage> files = new ArrayList<>();
   private final List<String> held = new ArrayList<>();
 
-  private StoreImage(StoreCore store) {
+  StoreImage(StoreCore store) {
     this.store = store;
   }
 
   /// Where the files are copied to.
   public interface Target {
     /// Is told, first, how many bytes there are.
-    void begin(long bytes);
+    default void begin(long bytes) {}
 
     /// Copies a file.
     ///
@@ -88,9 +88,21 @@ public final class StoreImage {
       }
       return catalog;
     } finally {
-      image.engines.forEach(EngineImage::close);
-      ObsoleteFiles.release(store, image.held);
+      image.release();
     }
+  }
+
+  /// Lists the files instead of copying them. The caller holds off flushes while it reads the log
+  /// segments; the other files stay until [#release].
+  Catalog list(Catalog known, List<FileImage> all) throws IOException {
+    Catalog catalog = begin(known, all::add);
+    all.addAll(files);
+    return catalog;
+  }
+
+  void release() {
+    engines.forEach(EngineImage::close);
+    ObsoleteFiles.release(store, held);
   }
 
   /** Takes the moment, and copies the log. */
