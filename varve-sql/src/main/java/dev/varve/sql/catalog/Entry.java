@@ -30,6 +30,8 @@ public record Entry(
   /// Properties of relations. Names are stored.
   public enum Flag {
     UNLOGGED,
+    /// A database that any role with `CREATEDB` may copy, and that cannot be dropped.
+    TEMPLATE,
     /// A materialized view that cannot be read before its next refresh.
     UNPOPULATED,
     DELETE_ROWS_ON_COMMIT,

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntUnaryOperator;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -33,11 +34,16 @@ public final class EntryCodec {
 
   /// Encodes an entry.
   public static byte[] encode(Entry entry) {
+    return encode(entry, null);
+  }
+
+  static byte[] encode(Entry entry, @Nullable IntUnaryOperator ids) {
     return TaggedRecord.encode(
+        ids,
         out ->
             out.choice(1, entry.definition().kind(), EntryKind.TABLE)
                 .record(2, entry.definition(), EntryCodec::writeDefinition)
-                .number(3, entry.namespace())
+                .id(3, entry.namespace())
                 .record(
                     4,
                     entry.grants().equals(Grants.NONE) ? null : entry.grants(),
@@ -122,15 +128,11 @@ public final class EntryCodec {
       case UserCollation user ->
           out.record(1, user.collation(), UserCollation::write).text(2, user.provider());
       case InstalledExtension extension ->
-          out.number(1, extension.id())
-              .text(2, extension.name())
-              .number(3, DatabaseSettings.storedId(extension.database()));
+          out.id(1, extension.id()).text(2, extension.name()).database(3, extension.database());
       case Namespace namespace ->
-          out.number(1, namespace.id())
-              .text(2, namespace.name())
-              .number(3, DatabaseSettings.storedId(namespace.database()));
+          out.id(1, namespace.id()).text(2, namespace.name()).database(3, namespace.database());
       case View view ->
-          out.number(1, view.id())
+          out.id(1, view.id())
               .text(2, view.name())
               .records(3, view.columns(), EntryCodec::writeColumn)
               .record(4, view.query(), EntryCodec::writeQuery)
@@ -138,26 +140,26 @@ public final class EntryCodec {
               .flag(6, view.securityInvoker())
               .choice(7, view.checkOption(), View.CheckOption.NONE);
       case Enumeration type ->
-          out.number(1, type.id())
+          out.id(1, type.id())
               .text(2, type.name())
               .records(
                   3,
                   type.labels().values(),
                   (o, value) -> o.text(1, value.label()).text(2, value.rank().toPlainString()));
       case UserRange type ->
-          out.number(1, type.id())
+          out.id(1, type.id())
               .text(2, type.name())
               .type(3, type.element())
               .flag(4, type.multi())
-              .number(5, type.partnerId())
+              .id(5, type.partnerId())
               .text(6, type.partnerName());
       case Composite type ->
-          out.number(1, type.id())
+          out.id(1, type.id())
               .text(2, type.name())
               .records(3, type.columns(), EntryCodec::writeColumn)
               .number(4, type.slots());
       case Domain type ->
-          out.number(1, type.id())
+          out.id(1, type.id())
               .text(2, type.name())
               .type(3, type.base())
               .text(4, type.notNull())
@@ -238,7 +240,7 @@ public final class EntryCodec {
     out.flag(1, binding.type())
         .text(2, binding.schema())
         .text(3, binding.name())
-        .number(4, binding.id())
+        .id(4, binding.id())
         .records(
             5,
             binding.columns(),

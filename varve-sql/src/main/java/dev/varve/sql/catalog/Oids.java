@@ -3,6 +3,7 @@ package dev.varve.sql.catalog;
 import java.math.BigDecimal;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The object identifiers by which PostgreSQL's clients know entries and their parts. They follow
@@ -132,6 +133,12 @@ public final class Oids {
           .id();
     }
     return oid < FIRST || oid >= FIRST_PART ? 0 : (int) ((oid - FIRST) / STRIDE);
+  }
+
+  /// Returns the identifier that an object has once its id is replaced.
+  static long renumbered(long oid, IntUnaryOperator ids) {
+    int id = id(oid);
+    return id == 0 ? oid : oid - of(id) + of(ids.applyAsInt(id));
   }
 
   /// Returns the visible entries to which an object with this identifier can belong. That is at

@@ -66,12 +66,12 @@ public record PartitionBound(
   }
 
   void write(TaggedRecord.Writer out) {
-    out.number(1, parent)
+    out.id(1, parent)
         .texts(2, values)
         .texts(3, to)
         .number(4, modulus)
         .number(5, remainder)
-        .records(6, indexes.entrySet(), (o, e) -> o.number(1, e.getKey()).number(2, e.getValue()));
+        .records(6, indexes.entrySet(), (o, e) -> o.id(1, e.getKey()).id(2, e.getValue()));
   }
 
   static PartitionBound read(TaggedRecord.Reader in) {

@@ -112,9 +112,9 @@ public record Policy(
   }
 
   void write(TaggedRecord.Writer out) {
-    out.number(1, id)
+    out.id(1, id)
         .text(2, name)
-        .number(3, table)
+        .id(3, table)
         .choice(4, action, PolicyCommand.Action.ALL)
         .flag(5, !permissive)
         .texts(6, roles.stream().filter(role -> !role.equals(Grants.PUBLIC)).toList())

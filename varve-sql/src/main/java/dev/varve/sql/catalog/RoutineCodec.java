@@ -19,7 +19,7 @@ final class RoutineCodec {
   private RoutineCodec() {}
 
   static void write(Writer out, Routine routine) {
-    out.number(1, routine.id())
+    out.id(1, routine.id())
         .text(2, routine.name())
         .choice(3, routine.routineKind(), Kind.FUNCTION)
         .records(4, routine.parameters(), RoutineCodec::writeParameter)
@@ -132,7 +132,7 @@ final class RoutineCodec {
   }
 
   private static void writeCallee(Writer out, Routine.Callee callee) {
-    out.number(1, callee.id()).text(2, callee.builtIn());
+    out.id(1, callee.id()).text(2, callee.builtIn());
   }
 
   private static Routine.Callee readCallee(Reader in) {
@@ -140,9 +140,9 @@ final class RoutineCodec {
   }
 
   static void write(Writer out, Trigger trigger) {
-    out.number(1, trigger.id())
+    out.id(1, trigger.id())
         .text(2, trigger.name())
-        .number(3, trigger.relation())
+        .id(3, trigger.relation())
         .choice(4, trigger.timing(), Timing.AFTER)
         .texts(5, trigger.events().stream().map(Event::name).toList())
         .numbers(6, trigger.slots())
@@ -156,7 +156,7 @@ final class RoutineCodec {
         .text(11, trigger.oldTable())
         .text(12, trigger.newTable())
         .record(13, trigger.constraint(), (o, d) -> o.choice(1, d, Deferral.NOT_DEFERRABLE))
-        .number(14, trigger.referenced())
+        .id(14, trigger.referenced())
         .choice(15, trigger.firing(), Firing.ORIGIN);
   }
 

@@ -113,7 +113,7 @@ public record Sequence(
   }
 
   void write(TaggedRecord.Writer out) {
-    out.number(1, id)
+    out.id(1, id)
         .text(2, name)
         .record(3, space, TableCodec::writeSpace)
         .type(4, type)
@@ -123,7 +123,7 @@ public record Sequence(
         .number(8, max)
         .number(9, cache)
         .flag(10, cycle)
-        .record(11, owner, (o, column) -> o.number(1, column.on()).number(2, column.slot()));
+        .record(11, owner, (o, column) -> o.id(1, column.on()).number(2, column.slot()));
   }
 
   static Sequence read(TaggedRecord.Reader in) {

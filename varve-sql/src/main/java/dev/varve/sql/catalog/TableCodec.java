@@ -49,7 +49,7 @@ public final class TableCodec {
 
   /// Writes a table's fields.
   public static void write(Writer out, Table table) {
-    out.number(1, table.id())
+    out.id(1, table.id())
         .text(2, table.name())
         .record(3, table.space(), TableCodec::writeSpace)
         .records(4, table.columns(), TableCodec::writeColumn)
@@ -67,8 +67,7 @@ public final class TableCodec {
                 o.number(1, s.slot())
                     .number(2, s.ttlSeconds())
                     .number(3, s.maxBytes())
-                    .record(
-                        4, s.rollUp(), (link, r) -> link.number(1, r.view()).number(2, r.source())))
+                    .record(4, s.rollUp(), (link, r) -> link.id(1, r.view()).id(2, r.source())))
         .record(20, table.distribution(), (o, d) -> o.number(1, d.column()))
         .record(30, table.partitionKey(), (o, key) -> key.write(o))
         .record(31, table.bound(), (o, bound) -> bound.write(o));
@@ -99,7 +98,7 @@ public final class TableCodec {
   }
 
   static void writeSpace(Writer out, Space space) {
-    out.number(1, space.id()).number(2, space.engine().code()).flag(3, space.columnar());
+    out.id(1, space.id()).number(2, space.engine().code()).flag(3, space.columnar());
   }
 
   static Space readSpace(Reader in) {
@@ -117,7 +116,7 @@ public final class TableCodec {
         .text(8, column.notNullName())
         .choice(9, column.generation(), Column.Generation.NONE)
         .text(10, column.generatedSql())
-        .number(11, column.sequenceId());
+        .id(11, column.sequenceId());
   }
 
   private static Column readColumn(Reader in) {
@@ -137,7 +136,7 @@ public final class TableCodec {
 
   private static void writeIndex(Writer out, Index index) {
     IndexShape shape = index.shape();
-    out.number(1, index.id())
+    out.id(1, index.id())
         .text(2, index.name())
         .record(3, index.space(), TableCodec::writeSpace)
         .text(4, index.kind())
@@ -227,8 +226,8 @@ public final class TableCodec {
   private static void writeForeignKey(Writer out, ForeignKey key) {
     out.text(1, key.name())
         .numbers(2, key.columns())
-        .number(3, key.parentId())
-        .number(4, key.parentIndexId())
+        .id(3, key.parentId())
+        .id(4, key.parentIndexId())
         .choice(5, key.onDelete(), ForeignKey.Action.NO_ACTION)
         .choice(6, key.onUpdate(), ForeignKey.Action.NO_ACTION)
         .flag(7, key.matchFull())

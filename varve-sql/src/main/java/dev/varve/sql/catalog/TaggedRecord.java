@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +48,12 @@ public final class TaggedRecord {
 
   /// Encodes the fields that `fields` writes.
   public static byte[] encode(Consumer<Writer> fields) {
-    Writer out = new Writer();
+    return encode(null, fields);
+  }
+
+  /// @param ids replaces the ids in the record, unless it is null
+  static byte[] encode(@Nullable IntUnaryOperator ids, Consumer<Writer> fields) {
+    Writer out = new Writer(ids);
     out.bytes.write(MARKER);
     out.bytes.write(VERSION);
     fields.accept(out);
@@ -100,8 +106,25 @@ public final class TaggedRecord {
   /// Writes fields. A list repeats its tag.
   public static final class Writer {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    private final @Nullable IntUnaryOperator ids;
 
-    private Writer() {}
+    private Writer(@Nullable IntUnaryOperator ids) {
+      this.ids = ids;
+    }
+
+    /// Writes the id of an entry, index or space as a number, which a [Renumbering] replaces.
+    public Writer id(int tag, int id) {
+      return number(tag, ids == null ? id : ids.applyAsInt(id));
+    }
+
+    /// Like [#id], for a database. The main one is not written.
+    Writer database(int tag, int id) {
+      return number(tag, DatabaseSettings.storedId(ids == null ? id : ids.applyAsInt(id)));
+    }
+
+    private Writer oid(int tag, long oid) {
+      return number(tag, ids == null ? oid : Oids.renumbered(oid, ids));
+    }
 
     private void varint(long value) {
       long rest = value;
@@ -129,7 +152,7 @@ public final class TaggedRecord {
     /// Writes a list of `Integer` or `Long`.
     public Writer numbers(int tag, Collection<? extends Number> values) {
       for (Number value : values) {
-        Writer payload = new Writer();
+        Writer payload = new Writer(null);
         payload.varint((value.longValue() << 1) ^ (value.longValue() >> 63));
         bytes(tag, payload.bytes.toByteArray());
       }
@@ -162,7 +185,7 @@ public final class TaggedRecord {
       if (value == null) {
         return this;
       }
-      Writer nested = new Writer();
+      Writer nested = new Writer(ids);
       fields.accept(nested, value);
       return bytes(tag, nested.bytes.toByteArray());
     }
@@ -188,7 +211,7 @@ public final class TaggedRecord {
             out.text(1, named.kind().name())
                 .number(2, t.precision())
                 .number(3, t.scale())
-                .number(4, hasKind ? 0 : PgType.of(named).oid())
+                .oid(4, hasKind ? 0 : PgType.of(named).oid())
                 .flag(5, named != t)
                 .record(6, collation, UserCollation::write);
           });

@@ -72,7 +72,7 @@ public record UserCollation(Collation collation, String provider) implements Def
   }
 
   static void write(TaggedRecord.Writer out, Collation collation) {
-    out.number(1, collation.id())
+    out.id(1, collation.id())
         .text(2, collation.name())
         .text(3, collation.locale())
         .flag(4, !collation.deterministic());

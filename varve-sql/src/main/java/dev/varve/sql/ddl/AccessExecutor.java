@@ -21,6 +21,7 @@ record AccessExecutor(DdlContext ddl) {
       case AccessCommand.DropOwned drop -> new Owners(ddl).drop(drop);
       case AccessCommand.SetOwner set -> new Owners(ddl).set(set);
       case AccessCommand.CreateDatabase create -> new Databases(ddl).create(create);
+      case AccessCommand.MarkTemplate mark -> new Databases(ddl).mark(mark);
       case AccessCommand.RenameDatabase rename -> new Databases(ddl).rename(rename);
       case AccessCommand.DropDatabase drop -> new Databases(ddl).drop(drop);
       case AccessCommand.Comment comment -> comment(comment);

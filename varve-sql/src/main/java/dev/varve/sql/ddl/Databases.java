@@ -18,8 +18,10 @@ import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Creates, renames and drops databases.
 record Databases(DdlContext ddl) {
@@ -32,7 +34,8 @@ record Databases(DdlContext ddl) {
 
   void create(AccessCommand.CreateDatabase create) {
     requireCreatedb();
-    if (isEmptyMain(create.name())) {
+    Entry template = template(create.template());
+    if (template == null && !create.isTemplate() && isEmptyMain(create.name())) {
       return;
     }
     DatabaseSettings database = new DatabaseSettings(ddl.editor().newId(), newName(create.name()));
@@ -43,17 +46,15 @@ record Databases(DdlContext ddl) {
       new Owners(ddl).requireMayGiveTo(owner);
     }
     Grants owned = Grants.NONE.withOwner(roles.rights().owner(owner));
-    Entry schema =
-        new Entry(
-            new Namespace(ddl.editor().newId(), Namespace.PUBLIC.name(), database.id()),
-            Namespace.ROOT);
-    ddl.editor()
-        .set(
-            ddl.schema()
-                .with(database.entry().with(owned))
-                .with(
-                    schema.with(
-                        owned.grant(Securable.SCHEMA, Grants.PUBLIC, Set.of(Privilege.USAGE)))));
+    Entry entry = database.entry().with(owned).with(Entry.Flag.TEMPLATE, create.isTemplate());
+    if (template != null) {
+      DatabaseSettings zoned = database.with(Map.of(), DatabaseSettings.of(template).keepsUtc());
+      new DatabaseCopy(ddl, template, entry.with(zoned)).run();
+    } else {
+      Namespace first = new Namespace(ddl.editor().newId(), Namespace.PUBLIC.name(), database.id());
+      Grants open = owned.grant(Securable.SCHEMA, Grants.PUBLIC, Set.of(Privilege.USAGE));
+      ddl.editor().set(ddl.schema().with(entry).with(new Entry(first, Namespace.ROOT).with(open)));
+    }
     if (create.locale() != null && !create.locale().matches("(?i)c(\\..*)?|posix")) {
       ddl.statement()
           .notice(
@@ -61,6 +62,37 @@ record Databases(DdlContext ddl) {
                   SqlState.WARNING,
                   "the database's locale is C; use COLLATE for another order of text"));
     }
+  }
+
+  /// Returns the database to copy, or null for an empty one.
+  private @Nullable Entry template(@Nullable Name name) {
+    if (name == null || name.text().matches("template[01]")) {
+      return null;
+    }
+    Entry entry = existing(name);
+    if (ddl.schema().catalog().find(entry.id()) == null) {
+      Privileges.requireAdministrator(ddl.statement(), "copy the main database");
+    } else if (!entry.flags().contains(Entry.Flag.TEMPLATE)) {
+      Privileges.requireOwner(ddl.statement(), entry);
+    }
+    return entry;
+  }
+
+  /// Unlike at login, an unknown name does not select the main database.
+  private Entry existing(Name name) {
+    if (!RESERVED.contains(name.text())
+        && DatabaseSettings.created(ddl.schema().catalog(), name.text()) == null) {
+      throw DatabaseSettings.missing(name.text())
+          .withHint("The main database is called " + Parser.DATABASE + ".");
+    }
+    return DatabaseSettings.selected(ddl.schema().catalog(), name.text());
+  }
+
+  void mark(AccessCommand.MarkTemplate mark) {
+    var _ = existing(mark.name());
+    Entry entry = AlterDatabase.lock(ddl, mark.name());
+    Privileges.requireOwner(ddl.statement(), entry);
+    ddl.editor().set(ddl.schema().with(entry.with(Entry.Flag.TEMPLATE, mark.isTemplate())));
   }
 
   /// A dump of the main database made with `--create` drops and creates it. While it has no
@@ -104,6 +136,11 @@ record Databases(DdlContext ddl) {
         && DatabaseSettings.created(ddl.schema().catalog(), name) == null) {
       ddl.skipMissing("database", drop.name());
       return;
+    }
+    Entry marked = DatabaseSettings.created(ddl.schema().catalog(), name);
+    if (marked != null && marked.flags().contains(Entry.Flag.TEMPLATE)) {
+      throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "cannot drop a template database")
+          .withHint("Run ALTER DATABASE ... IS_TEMPLATE false first.");
     }
     Entry entry = vacate(drop.name(), drop.force());
     ddl.statement().session().largeObjects(entry.id()).deleteAll();

@@ -77,6 +77,9 @@ public interface LargeObjects {
   /// Deletes a locked object.
   void delete(Header header);
 
+  /// Copies all objects into a new database.
+  void copyTo(int database);
+
   /// Deletes all objects.
   default void deleteAll() {
     all().forEachRemaining(header -> delete(require(lock(header.oid()), header.oid())));

@@ -69,7 +69,7 @@ final class OpenDatabases {
       Object location = locate(parts[0]);
       KeyProvider keys = keys(options.remove(KEY_FILE), options.remove(KEY_PROVIDER));
       Shared known = OPEN.get(location);
-      if (known != null) {
+      if (known != null && !parts[0].startsWith(DatabaseUrl.PREFIX)) {
         requireKey(known.database.store(), keys);
       }
       if (known != null
@@ -136,6 +136,17 @@ final class OpenDatabases {
     }
   }
 
+  /// Adds a database that its owner closes. The owner counts as a connection.
+  static synchronized void lend(String location, Database database) {
+    Shared shared = new Shared(database);
+    shared.connections = 1;
+    OPEN.put(location, shared);
+  }
+
+  static synchronized void withdraw(String location) {
+    OPEN.remove(location);
+  }
+
   static List<String> optionNames() {
     return Stream.concat(OPTIONS.stream(), SessionOptions.NAMES.stream()).toList();
   }
@@ -200,6 +211,9 @@ final class OpenDatabases {
     if (!(location instanceof Path directory)) {
       if (keys != null) {
         throw new UsageException("a memory database has no files to encrypt; omit the key");
+      }
+      if (location instanceof String name && name.startsWith(DatabaseUrl.PREFIX)) {
+        throw new UsageException("the database has been closed");
       }
       return Varve.inMemory(requested);
     }

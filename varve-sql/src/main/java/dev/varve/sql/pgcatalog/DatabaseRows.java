@@ -64,7 +64,7 @@ final class DatabaseRows {
   private static void database(Rows rows, Entry entry) {
     rows.add(
         "oid datname datdba encoding datlocprovider datallowconn datconnlimit dattablespace"
-            + " datcollate datctype datacl",
+            + " datcollate datctype datistemplate datacl",
         Oids.of(entry),
         entry.name(),
         PgRoles.owner(entry),
@@ -75,6 +75,7 @@ final class DatabaseRows {
         DEFAULT_TABLESPACE,
         "C",
         "C",
+        entry.flags().contains(Entry.Flag.TEMPLATE),
         PgRoles.acl(entry));
   }
 }

@@ -130,6 +130,13 @@ public final class Database implements AutoCloseable {
     return new Database(storage, false);
   }
 
+  /// Opens a database in memory on a [clone][Store#openClone] of the store. Close it before this
+  /// one. Functions, index kinds and file restrictions that were set through Java are not copied.
+  public Database openClone() {
+    shared.tables.settleSequences();
+    return owning(store.openClone());
+  }
+
   /// Returns the store, for keyspaces, backups and statistics.
   public Store store() {
     return store;

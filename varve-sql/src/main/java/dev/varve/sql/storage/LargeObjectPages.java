@@ -219,6 +219,21 @@ record LargeObjectPages(StatementContext context, int database) implements Large
     put(header.withSize(size));
   }
 
+  @Override
+  public void copyTo(int target) {
+    LargeObjectPages copies = new LargeObjectPages(context, target);
+    for (Iterator<Header> all = all(); all.hasNext(); ) {
+      Header header = all.next();
+      copies.put(header);
+      byte[] end = pageKey(header.oid(), Long.MAX_VALUE);
+      for (byte[] key = first(pageKey(header.oid(), 0), end);
+          key != null;
+          key = first(pageKey(header.oid(), last(key) + 1), end)) {
+        copies.put(copies.pageKey(header.oid(), last(key)), get(key));
+      }
+    }
+  }
+
   private void removePages(long oid, long from) {
     byte[] end = pageKey(oid, Long.MAX_VALUE);
     for (byte[] key = first(pageKey(oid, from), end);

@@ -53,7 +53,8 @@ public final class SessionSchema {
     return last;
   }
 
-  void database(int id) {
+  /// Resolves names in another database from now on.
+  public void database(int id) {
     path = path.in(id);
   }
 

@@ -315,6 +315,11 @@ public final class SqlStore {
     staged.close();
     columns.close();
     derivedIndexes.close(true);
+    settleSequences();
+  }
+
+  /// Stores the exact positions of sequences, so that a copy of the store skips no values.
+  public void settleSequences() {
     if (storage.isLocal()) {
       new SequenceRecords(this).releaseReserved();
     }

@@ -52,6 +52,14 @@ public final class ZoneLags {
     }
   }
 
+  /// Gives the copy of a table the lag of its original.
+  public void inherit(SqlStore store, Table from, Table to) {
+    if (apply(from)) {
+      int stored = records(store).readLag(from.id());
+      written.put(to.id(), Math.max(stored, written.getOrDefault(from.id(), 0)));
+    }
+  }
+
   /// Returns whether the next commit has no lag to store.
   boolean isEmpty() {
     return written.isEmpty();

@@ -84,8 +84,16 @@ public sealed interface AccessCommand {
       implements AccessCommand {}
 
   /// `CREATE DATABASE`.
-  record CreateDatabase(Name name, @Nullable Name owner, @Nullable String locale)
+  record CreateDatabase(
+      Name name,
+      @Nullable Name owner,
+      @Nullable String locale,
+      @Nullable Name template,
+      boolean isTemplate)
       implements AccessCommand {}
+
+  /// `ALTER DATABASE ... IS_TEMPLATE`.
+  record MarkTemplate(Name name, boolean isTemplate) implements AccessCommand {}
 
   /// `ALTER DATABASE ... RENAME TO`.
   record RenameDatabase(Name name, Name to) implements AccessCommand {}

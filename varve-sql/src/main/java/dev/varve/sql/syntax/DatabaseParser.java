@@ -1,5 +1,7 @@
 package dev.varve.sql.syntax;
 
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.SqlType;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -34,13 +36,28 @@ record DatabaseParser(Tokens in) {
       return AccessParser.of(
           "ALTER DATABASE", name, new AccessCommand.RenameDatabase(name, in.name()));
     }
+    if (in.at("alter")
+        && in.peek(in.peek(3).is("with") ? 4 : 3).is("is_template")
+        && in.accept("alter", "database")) {
+      Name name = in.name();
+      in.accept("with");
+      in.expect("is_template");
+      in.accept("=");
+      return AccessParser.of("ALTER DATABASE", name, new AccessCommand.MarkTemplate(name, flag()));
+    }
     return null;
+  }
+
+  private boolean flag() {
+    return Boolean.TRUE.equals(Casts.assign(in.optionValue(), SqlType.BOOLEAN));
   }
 
   private Ddl create() {
     Name name = in.name();
     Name owner = null;
     String locale = null;
+    Name template = null;
+    boolean isTemplate = false;
     in.accept("with");
     while (in.peek().kind() == Token.Kind.WORD) {
       String option = in.accept("connection", "limit") ? "connection limit" : in.next().text();
@@ -55,18 +72,29 @@ record DatabaseParser(Tokens in) {
                 : new AccessParser(in).roleName();
         continue;
       }
+      if (option.equals("template")) {
+        template =
+            in.peek().kind() == Token.Kind.STRING
+                ? new Name(in.next().text(), name.position())
+                : in.name();
+        continue;
+      }
+      if (option.equals("is_template")) {
+        isTemplate = flag();
+        continue;
+      }
       String value = in.optionValue();
       String pair = option + " " + value.toLowerCase(Locale.ROOT);
       if (LOCALES.contains(option)) {
         locale = value;
       } else if (!HINTS.contains(option)
-          && !pair.matches(
-              "template template[01]|tablespace pg_default|connection limit -1|is_template"
-                  + " false|allow_connections true")) {
+          && !pair.matches("tablespace pg_default|connection limit -1|allow_connections true")) {
         throw in.unsupported("the database option " + pair);
       }
     }
     return AccessParser.of(
-        "CREATE DATABASE", name, new AccessCommand.CreateDatabase(name, owner, locale));
+        "CREATE DATABASE",
+        name,
+        new AccessCommand.CreateDatabase(name, owner, locale, template, isTemplate));
   }
 }

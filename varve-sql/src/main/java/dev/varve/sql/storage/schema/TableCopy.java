@@ -1,0 +1,51 @@
+package dev.varve.sql.storage.schema;
+
+import dev.varve.sql.catalog.Renumbering;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.RowCursor;
+import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.TableRows;
+import dev.varve.sql.storage.row.RowCodec;
+import dev.varve.sql.storage.row.SeriesKey;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// Fills a table's [copy][Renumbering] with its rows as they are stored. No default, check or
+/// trigger runs; index expressions run as the table's owner.
+public record TableCopy(StatementContext context, SchemaEditor editor, Renumbering ids) {
+  /// Copies the rows and counters of the statement's snapshot.
+  public void run(Table from, Table to) {
+    SqlTransaction transaction = context.transaction();
+    long lastNumber = editor.lastAutoIncrement(from.space());
+    if (lastNumber != 0) {
+      editor.raiseAutoIncrement(to.space(), lastNumber);
+    }
+    transaction.session().zoneLags.inherit(transaction.store(), from, to);
+    int[] stored =
+        Arrays.stream(from.allColumns()).filter(i -> !from.columns().get(i).isVirtual()).toArray();
+    try (RowCursor cursor = context.scan(from, stored)) {
+      if (cursor.next()) {
+        editor.runAs(editor.schema().entry(to.id()).grants().owner(), () -> addRows(cursor, to));
+      }
+    }
+  }
+
+  private void addRows(RowCursor cursor, Table to) {
+    TableRows rows = context.transaction().rows(to, editor.schema());
+    RowCodec codec = new RowCodec();
+    do {
+      byte[] stored = cursor.stored();
+      @Nullable Object[] row = RowCodec.decode(to, stored);
+      if (ids.redirect(row)) {
+        stored = codec.encode(to, row);
+      }
+      // A time series keeps its row ids, which are its order of arrival.
+      byte[] oldKey = to.series() == null ? null : cursor.key();
+      if (oldKey != null) {
+        rows.writes.space.lastRowId.accumulateAndGet(SeriesKey.of(oldKey).id(), Math::max);
+      }
+      rows.add(context, rows.key(row, oldKey), stored, row, true);
+    } while (cursor.next());
+  }
+}
