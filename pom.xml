@@ -37,6 +37,7 @@
     <module>integrations/varve-adapters</module>
     <module>integrations/varve-spring</module>
     <module>integrations/varve-langchain4j</module>
+    <module>integrations/varve-junit</module>
     <module>testing/varve-rigs</module>
     <module>testing/varve-compatibility</module>
     <module>testing/varve-bench</module>
