@@ -7,6 +7,7 @@ import { showDevices } from "./devices.js";
 import { showKeys } from "./keys.js";
 import "./load.js";
 import { drawOverview, showOverview } from "./overview.js";
+import { showQueries } from "./queries.js";
 import { showAdvice, showClients, showSlowLog, showStatements } from "./reports.js";
 import { showSql } from "./sql.js";
 import { denial, refreshStatus, requireStatus, status } from "./status.js";
@@ -26,6 +27,7 @@ const PAGES = {
   keys: [showKeys],
   console: [showConsole],
   statements: [showStatements, showStatements.update],
+  queries: [showQueries],
   clients: [showClients],
   slowlog: [showSlowLog],
   devices: [showDevices, showDevices.update],

@@ -44,6 +44,10 @@ export const timeAxis = () => styledAxis({ values: TIME_LABELS, space: 80, size:
 /** Formats an axis value or a coordinate without the noise of binary fractions. */
 export const figure = (value) => (Math.abs(value) >= 1e9 ? value.toExponential(3) : String(Number(value.toPrecision(9))));
 
+/** Formats a computed number, or null, with few digits. */
+export const brief = (value) => (value === null ? "–" : Math.abs(value) >= 1e15 || (value !== 0 && Math.abs(value) < 1e-6) ? value.toExponential(3)
+  : value.toLocaleString("en", Math.abs(value) < 100 ? { maximumSignificantDigits: 4 } : { maximumFractionDigits: 2 }));
+
 /**
  * Keeps a chart in `host`. `build(width, height)` creates it, and does so again when the size or
  * the theme changes. The returned object has the current `plot`, `redraw()` and `dispose()`.

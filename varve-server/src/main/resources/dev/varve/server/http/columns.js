@@ -19,7 +19,7 @@ export function parseTime(text) {
 
 export const formatTime = (seconds) => new Date(Math.round(seconds * 1000)).toISOString().replace("T", " ").replace(/(\.000)?Z$/, "");
 
-function parseNumber(text) {
+export function parseNumber(text) {
   const value = typeof text === "string" ? Number(text) : NaN;
   return Number.isFinite(value) ? value : null;
 }

@@ -1,18 +1,20 @@
-// Shows a result as a table, a time chart, a plot or a plan. The views share one filter.
+// Shows a result as a table, a chart, a plot, a summary or a plan. The views share one filter.
+import { barsView } from "./bars.js";
 import { showRow } from "./cells.js";
 import { analyse } from "./columns.js";
 import { download } from "./download.js";
 import { gridView } from "./grid.js";
 import { planView } from "./plan.js";
 import { plotView } from "./plot.js";
+import { profileView } from "./profile.js";
 import { timeChartView } from "./timechart.js";
 import { button, count, duration, element, failure, fill, loading, plural } from "./view.js";
 
 /** The view that the user chose last. A later result opens in it if it can. */
 let preferred = "Table";
 
-export function preferTable() {
-  preferred = "Table";
+export function preferView(name) {
+  preferred = name;
 }
 
 /**
@@ -56,7 +58,9 @@ export function showResult(host, { result, statements }, { messages, findSimilar
     Plan: isPlan && planView,
     Table: gridView,
     Chart: context.canChart && timeChartView,
+    Bars: !isPlan && result.rows.length > 1 && result.columns.length > 0 && barsView,
     Plot: context.canPlot && plotView,
+    Summary: !isPlan && result.rows.length > 1 && profileView,
     Messages: messages && (() => ({ element: element("div.messages", ...messages) })),
   }).filter(([, create]) => create);
   let view;
@@ -82,7 +86,7 @@ export function showResult(host, { result, statements }, { messages, findSimilar
     const own = generation;
     tabs.forEach((tab) => Object.assign(tab, { ariaSelected: tab.textContent === name, tabIndex: tab.textContent === name ? 0 : -1 }));
     let problem;
-    if (/Chart|Plot/.test(name) && result.more && !result.isFull) {
+    if (/Chart|Bars|Plot|Summary/.test(name) && result.more && !result.isFull) {
       fill(body, element("div.messages", loading("Reading rows…"), button("Stop", () => (result.stopped = true))));
       await context.load(Infinity).catch((error) => (problem = element("div.messages", failure(error))));
     }
@@ -94,7 +98,7 @@ export function showResult(host, { result, statements }, { messages, findSimilar
   const tabs = views.map(([name, create]) => element("button", {
     role: "tab",
     onclick() {
-      if (/Table|Chart|Plot/.test(name) && !isPlan) preferred = name;
+      if (name !== "Messages" && !isPlan) preferred = name;
       open(name, create);
     },
     onkeydown(event) {

@@ -3,7 +3,7 @@ import { login } from "./api.js";
 import { loadIndexes } from "./catalog.js";
 import { createEditor } from "./editor.js";
 import { mayStore, remember, showHistory } from "./history.js";
-import { preferTable, showResult } from "./result.js";
+import { preferView, showResult } from "./result.js";
 import { catalog, refreshCatalog, startSchema } from "./schema.js";
 import { database, quoteText, Session } from "./session.js";
 import { splitStatements } from "./statements.js";
@@ -92,9 +92,9 @@ const runAll = () => runRange({ start: 0, end: editor.text().length });
 /** A setting or a temporary table can change what a name without its schema means. */
 const nameOf = (relation) => (session.hasState ? relation.qualified : relation.name);
 
-async function runNew(sql) {
+async function runNew(sql, view = "Table") {
   if (running) return;
-  preferTable();
+  preferView(view);
   await runRange(editor.append(sql));
 }
 
@@ -127,9 +127,9 @@ function showSchema(shown) {
   byId("schema-toggle").ariaExpanded = shown;
 }
 
-function openRelation(relation) {
+function openRelation(relation, view) {
   showSchema(false);
-  return runNew(`SELECT * FROM ${nameOf(relation)};`);
+  return runNew(`SELECT * FROM ${nameOf(relation)};`, view);
 }
 
 function start() {
@@ -139,7 +139,7 @@ function start() {
     "Ctrl-Enter": key(runCurrent), "Cmd-Enter": key(runCurrent), "Shift-Ctrl-Enter": key(runAll), "Shift-Cmd-Enter": key(runAll),
   });
   editor.onChange(() => tabStore.set(draft, mayStore(editor.text()) ? editor.text() : ""));
-  startSchema({ open: openRelation, insert: editor.insert, describe: (name, definition) => dialog(name, element("pre", definition)) });
+  startSchema({ open: (relation) => openRelation(relation), insert: editor.insert, describe: (name, definition) => dialog(name, element("pre", definition)) });
   const cancel = () => running && session.cancel();
   Object.entries({
     run: runCurrent,
@@ -164,7 +164,7 @@ function start() {
     keys("Ctrl", "Enter"), " runs the statement at the cursor. ", keys("Ctrl", "Space"), " completes a name."));
 }
 
-/** `?table=` shows a table's rows. A link can never supply SQL, as another site could have made it. */
+/** `?table=` shows a table's rows, in the tab `&view=`. A link can never supply SQL, as another site could have made it. */
 export async function showSql(parameters) {
   if (!editor) start();
   if (matchMedia("(hover: hover)").matches) editor.focus();
@@ -172,6 +172,6 @@ export async function showSql(parameters) {
   const name = parameters.get("table");
   const tables = catalog.relations.filter((each) => each.isTable);
   const wanted = tables.find((each) => each.name === name) ?? tables.find((each) => each.label === name);
-  if (wanted) await openRelation(wanted);
+  if (wanted) await openRelation(wanted, parameters.get("view") ?? "Table");
   else if (name) throw new Error("The table in the link does not exist.");
 }

@@ -188,6 +188,27 @@ abstract class EditorPage {
   }
 
   @Test
+  void bars_group_and_filter_the_rows_that_the_summary_describes() {
+    run(
+        "SELECT CASE WHEN n <= 9000 THEN '<b>low' END AS kind, n FROM generate_series(1, 12000) n",
+        " rows");
+    browser.click("Bars");
+    browser.awaitText(".bars", "<b>low 9,000 NULL 3,000");
+    browser.click("n");
+    browser.awaitText(".caption", "The first 200 of 12,000 bars");
+    browser.click("kind");
+    browser.click("<b>low");
+    browser.click("Summary");
+    browser.awaitText(".profile", "n integer 0 9,000 1 4,500.5 4,500.5 9,000");
+    browser.find(".chip").click();
+    browser.awaitText(".profile", "kind text 3,000 1 <b>low × 9,000");
+    run("VALUES ('loss', -1.5), ('none', NULL), ('gain', 3)", "3 rows");
+    browser.click("Bars");
+    browser.awaitText(".bars", "loss -1.5 none – gain 3");
+    browser.click("Table");
+  }
+
+  @Test
   void an_axis_copes_with_huge_numbers_that_do_not_vary() {
     run(
         "SELECT 976052857337284000 AS a, 976052857337284000 AS b FROM generate_series(1, 3)",

@@ -111,6 +111,20 @@ abstract class ServerPages {
   }
 
   @Test
+  void top_queries_are_tracked_on_request_and_reset() {
+    Browser browser = workbench.open("queries");
+    browser.click("Start tracking");
+    browser.awaitText("main", "Queries of system tables");
+    workbench.sql("SELECT 1 AS \"<b>often\";".repeat(50));
+    browser.click("By calls");
+    browser.awaitText("main tbody tr:first-child", "\"<b>often\" default 50");
+    browser.click("Reset");
+    browser.submit("Reset");
+    browser.awaitGone("main", "often");
+    workbench.sql("DROP EXTENSION pg_stat_statements");
+  }
+
+  @Test
   void consumers_clients_slow_commands_and_advice_are_listed() {
     Store store = workbench.varve.store;
     long position = store.stats().visibleThrough();
@@ -164,7 +178,7 @@ abstract class ServerPages {
   @Test
   void every_page_fits_a_phone_and_the_theme_changes() {
     for (String page :
-        "overview sql load keys console statements clients slowlog devices replication users backups storage advice"
+        "overview sql load keys console statements queries clients slowlog devices replication users backups storage advice"
             .split(" ", -1)) {
       Browser browser = workbench.open(page);
       browser.resize(360);
