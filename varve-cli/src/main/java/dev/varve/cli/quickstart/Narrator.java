@@ -54,6 +54,11 @@ final class Narrator {
     console.flush();
   }
 
+  /** Shows a statement. */
+  void query(String sql) {
+    sql.lines().forEach(line -> tell("  " + line));
+  }
+
   /** Shows a table; its first row is the head. */
   void table(Table table) {
     if (!console.isJson()) {

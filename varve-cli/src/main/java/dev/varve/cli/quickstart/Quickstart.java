@@ -9,7 +9,6 @@ import dev.varve.cli.load.LoadReport;
 import dev.varve.cli.load.LoadSource;
 import dev.varve.cli.load.Row;
 import dev.varve.cli.text.Amounts;
-import dev.varve.cli.text.EntryCount;
 import dev.varve.kv.Durability;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.Keyspace;
@@ -66,13 +65,15 @@ final class Quickstart {
     try (Store store = Varve.open(directory)) {
       prepare(store, file);
       narrator.title(
-          "Varve quick start: load, read, crash, recover, verify",
+          "Varve quick start: one store for SQL, search, time series and keys",
           "store in " + directory + (isKept ? "" : " (removed at the end; -d DIR keeps it)"));
+    }
+    RobotMemory.run(narrator, console, directory);
+    try (Store store = Varve.open(directory)) {
       new Reading(narrator, store, load(store, file)).run();
       counts = counts(store);
     }
     recover(counts);
-    RobotMemory.run(narrator, console, directory);
     finish(Duration.ofNanos(System.nanoTime() - begun), file != null);
     return narrator.broken() == 0;
   }
@@ -121,8 +122,8 @@ final class Quickstart {
   private Keyspace load(Store store, @Nullable LoadSource file) throws IOException {
     narrator.chapter(
         file == null
-            ? "Load five tables from the JDK, one per engine"
-            : "Load your file and four tables from the JDK, one per engine");
+            ? "Use the same store for keys and values: JDK data on five engines"
+            : "Use the same store for keys and values: your file, and JDK data");
     Table shown =
         new Table("   ", "llrrrr").row("keyspace", "engine", "rows", "keys+values", "time", "rate");
     String main = file == null ? DataTable.CHARACTERS.keyspace() : USER_TABLE;
@@ -181,7 +182,7 @@ final class Quickstart {
   }
 
   private void recover(Map<String, Long> counts) throws IOException {
-    narrator.chapter("Kill a writer with SIGKILL and recover");
+    narrator.chapter("Kill a key-value writer, recover, and verify all files");
     KilledWriter killed = KilledWriter.run(directory, console.interruption());
     console.interruption().check();
     killed.complaints().forEach(narrator::tell);
@@ -241,7 +242,6 @@ final class Quickstart {
   }
 
   private void verify(Store store) {
-    narrator.chapter("Verify all files");
     try (Meter meter = console.terminalMeter()) {
       store.flush(meter);
       VerifyReport report = store.verify(true, meter);
@@ -258,20 +258,6 @@ final class Quickstart {
               + " entries compared, in "
               + Amounts.time(report.elapsed()));
     }
-    Table table =
-        new Table("   ", "llrrrr")
-            .row("keyspace", "engine", "entries", "keys+values", "in memory", "on disk");
-    for (Keyspace keyspace : store.keyspaces()) {
-      var stats = keyspace.stats();
-      table.row(
-          stats.name(),
-          stats.engine().name().toLowerCase(Locale.ROOT),
-          EntryCount.of(keyspace, stats).toString(),
-          Amounts.bytes(stats.keyBytes() + stats.valueBytes()),
-          Amounts.bytes(stats.memoryBytes()),
-          Amounts.bytes(stats.fileBytes()));
-    }
-    narrator.table(table);
   }
 
   private void finish(Duration elapsed, boolean hasFile) {
@@ -292,6 +278,7 @@ final class Quickstart {
     console.line("Try next:");
     String store = varve + " -d " + (isKept ? quoted(directory.toString()) : "my-store");
     if (isKept) {
+      console.line("  " + store + " sql 'SELECT * FROM telemetry LATEST BY room'");
       console.line(
           "  "
               + store
@@ -299,12 +286,13 @@ final class Quickstart {
                   ? " scan -k data --limit 10"
                   : " scan -k characters --prefix " + Reading.PREFIX));
       console.line("  " + store + " get -k countries JP");
-      console.line("  " + store + " stats");
       console.line("  " + store + " shell");
     } else {
-      console.line("  " + varve + " -d my-store quickstart        run again and keep the store");
-      console.line("  " + store + " shell             explore it interactively");
-      console.line("  " + varve + " bench --entries 100000        benchmark this machine");
+      console.line(
+          "  " + varve + " -d my-store quickstart              run again and keep the store");
+      console.line("  " + store + " sql                     explore it in SQL");
+      console.line("  " + store + " serve --pg-port 5432    for psql and redis-cli");
+      console.line("  " + varve + " bench --entries 100000              benchmark this machine");
     }
     console.line("  " + varve + " help");
   }

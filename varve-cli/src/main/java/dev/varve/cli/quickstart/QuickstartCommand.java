@@ -21,11 +21,11 @@ import picocli.CommandLine.Parameters;
 /// The quick start.
 @Command(
     name = "quickstart",
-    header = "Run a short demo: load, read, crash, recover, verify.",
+    header = "Run a short demo: crash, recover, search, chart.",
     description =
-        "Load sample data from the JDK or your CSV file, read it, kill a writer, recover and"
-            + " verify. Then kill a simulated robot and search its memory. Uses a temporary store"
-            + " unless -d is given. Exits with 3 if a check fails.")
+        "Kill a simulated robot, then search, chart and clone what it recorded. Load data from the"
+            + " JDK or your CSV file into keyspaces, kill a writer, recover and verify. Uses a"
+            + " temporary store unless -d is given. Exits with 3 if a check fails.")
 public final class QuickstartCommand implements Callable<Integer> {
   private final VarveCommand root;
 

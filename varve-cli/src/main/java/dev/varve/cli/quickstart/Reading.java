@@ -32,7 +32,7 @@ final class Reading {
   private static final int GETS = 20_000;
   private static final int WRITERS = 2;
   private static final int WRITES = 5000;
-  private static final int ROWS_SHOWN = 5;
+  private static final int ROWS_SHOWN = 2;
 
   /// No loaded key starts with this byte, because UTF-8 never contains it.
   private static final byte SCRATCH = (byte) 0xFE;
@@ -75,16 +75,9 @@ final class Reading {
   }
 
   private void points() {
-    narrator.chapter("Get by key");
     Keyspace countries = store.keyspace("countries");
     String japan = shown(countries.get(bytes("JP")), 44);
     String euro = shown(store.keyspace("currencies").get(bytes("EUR")), 44);
-    narrator.table(
-        new Table("   ", "lll")
-            .row("keyspace", "key", "value")
-            .row("countries", "JP", japan)
-            .row("currencies", "EUR", euro)
-            .row(main.name(), shown(first.key(), 18), shown(main.get(first.key()), 44)));
     boolean found = true;
     long begun = System.nanoTime();
     for (int i = 0; i < GETS; i++) {
@@ -102,7 +95,6 @@ final class Reading {
   }
 
   private void prefix() {
-    narrator.chapter("Scan " + main.name() + " by the prefix " + ByteText.TEXT.line(prefix));
     Table table = new Table("   ", "ll").row("key", "value");
     byte[] previous = {};
     long count = 0;
@@ -120,11 +112,15 @@ final class Reading {
       }
     }
     narrator.table(table);
-    narrator.claim(ordered && count > 0, Amounts.count(count, "row") + " in key order");
+    narrator.claim(
+        ordered && count > 0,
+        Amounts.count(count, "row")
+            + " with the prefix "
+            + ByteText.TEXT.line(prefix)
+            + ", in key order");
   }
 
   private void batch() {
-    narrator.chapter("Write to three keyspaces in one atomic commit");
     narrator.tell("give Germany the euro, delete the Deutsche Mark, post a notice");
     Keyspace countries = store.keyspace("countries");
     Keyspace currencies = store.keyspace("currencies");
@@ -150,7 +146,6 @@ final class Reading {
   }
 
   private void snapshot() {
-    narrator.chapter("Read a snapshot while other threads write");
     long count = main.count();
     long added = (long) WRITERS * WRITES;
     try (Snapshot snapshot = store.snapshot()) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The quick start's step that kills a simulated robot and queries what it recorded.
 final class RobotMemory {
-  private static final byte[] OWNS_TABLE = "table seen".getBytes(UTF_8);
+  private static final List<String> TABLES = List.of("seen", "telemetry");
   private static final int LIMIT = 10;
   private static final int ROWS_SHOWN = 3;
   private static final float[] RED_MUG = new Sighting(0).embedding();
@@ -40,27 +40,34 @@ final class RobotMemory {
     this.session = session;
   }
 
-  /// Drops the table of an earlier quick start, and rejects a user's table of the same name.
+  /// Drops the tables of an earlier quick start, and rejects a user's table of the same name.
   static void prepare(Store store, Keyspace mark) {
     try (Database database = Database.on(store);
         Session session = database.session()) {
-      if (session.schema().findTable("seen") != null) {
-        if (!mark.contains(OWNS_TABLE)) {
-          throw new UsageException("the table 'seen' holds other data; use another directory");
+      for (String table : TABLES) {
+        if (session.schema().findTable(table) != null && !mark.contains(markOf(table))) {
+          throw new UsageException(
+              "the table '" + table + "' holds other data; use another directory");
         }
-        session.execute("DROP TABLE seen").close();
       }
-      mark.put(OWNS_TABLE, new byte[0]);
+      for (String table : TABLES) {
+        session.execute("DROP TABLE IF EXISTS " + table).close();
+        mark.put(markOf(table), new byte[0]);
+      }
     }
+  }
+
+  private static byte[] markOf(String table) {
+    return ("table " + table).getBytes(UTF_8);
   }
 
   /// Runs the step on a closed store.
   static void run(Narrator narrator, Console console, Path directory) throws IOException {
-    narrator.chapter("Kill a simulated robot and search its memory");
+    narrator.chapter("Kill a simulated robot while it records");
     KilledWriter robot = KilledWriter.run(directory, console.interruption(), "--robot");
     console.interruption().check();
     robot.complaints().forEach(narrator::tell);
-    narrator.tell("it recorded simulated times, positions, notes and embeddings until SIGKILL");
+    narrator.tell("it wrote sensor readings to 'telemetry' and sightings to 'seen' until SIGKILL");
     if (robot.total() == 0) {
       narrator.claim(false, "the simulated robot did not start");
       return;
@@ -71,11 +78,15 @@ final class RobotMemory {
       session.begin();
       RobotMemory memory = new RobotMemory(narrator, session);
       memory.checkRows(robot.total());
-      memory.search();
       List<String> problems = database.verify().problems();
       problems.forEach(narrator::tell);
       narrator.claim(
           problems.isEmpty(), "the time, spatial, text and vector indexes match the rows");
+      memory.search();
+      session.commit();
+      Diagnosis diagnosis = new Diagnosis(narrator, database, session);
+      diagnosis.chart();
+      diagnosis.experiment();
     }
   }
 
@@ -87,8 +98,9 @@ final class RobotMemory {
   }
 
   private void search() {
+    narrator.chapter("Search its memory by place, time, words and embedding in one query");
     narrator.tell("where was something like this red mug, near here, in the last hour?");
-    QUERY.lines().forEach(line -> narrator.tell("  " + line));
+    narrator.query(QUERY);
     List<List<@Nullable Object>> rows = session.execute(QUERY, (Object) RED_MUG).toList();
     Table shown = new Table("     ", "rl").row("id", "note");
     rows.stream()

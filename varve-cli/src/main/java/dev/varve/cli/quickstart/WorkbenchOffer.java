@@ -55,12 +55,16 @@ final class WorkbenchOffer {
             .with("http-port", "auto:" + HttpListener.DEFAULT_PORT);
     try (Store store = Varve.open(directory);
         VarveServer server = VarveServer.start(store, config)) {
-      String url = "http://127.0.0.1:" + server.httpPort().orElseThrow() + "/#sql?table=seen";
+      String url =
+          "http://127.0.0.1:"
+              + server.httpPort().orElseThrow()
+              + "/#sql?table=telemetry&view=Chart";
       if (console.isJson()) {
         console.json(new JsonLine().put("workbench", url));
       } else {
         console.line("Open " + url);
-        console.line("Try Plot, and Find similar on a row. Ctrl-C stops the server.");
+        console.line(
+            "Try Bars, Plot, and Find similar in the table 'seen'. Ctrl-C stops the server.");
       }
       console.flush();
       while (server.isRunning() && !console.interruption().isAsked()) {

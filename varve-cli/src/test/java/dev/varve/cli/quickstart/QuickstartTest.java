@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +22,7 @@ final class QuickstartTest {
   private void assertHolds(Ran ran) {
     assertEquals(0, ran.code(), ran.toString());
     assertTrue(ran.text().contains("lost 0"), ran.toString());
-    assertTrue(ran.text().contains("14 of 14 checks passed"), ran.toString());
+    assertTrue(ran.text().contains("16 of 16 checks passed"), ran.toString());
     for (String line : ran.lines()) {
       // The temporary directory's name varies in length.
       String shown = line.replace(temporary.toString(), "demo-path");
@@ -52,7 +53,12 @@ final class QuickstartTest {
     assertTrue(proposed.size() >= 4, second.text());
     assertTrue(second.lines().getLast().startsWith("Add --workbench"), second.text());
     for (String line : proposed) {
-      String[] words = line.split(" ", -1);
+      String[] words =
+          Pattern.compile("'[^']*'|\\S+")
+              .matcher(line)
+              .results()
+              .map(word -> word.group().replace("'", ""))
+              .toArray(String[]::new);
       Ran ran = Ran.varve(List.of(words).subList(1, words.length).toArray(String[]::new));
       assertEquals(0, ran.code(), line + "\n" + ran);
     }

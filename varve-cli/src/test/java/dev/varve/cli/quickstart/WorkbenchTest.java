@@ -141,7 +141,7 @@ final class WorkbenchTest {
             offer(new ByteArrayInputStream(new byte[] {'\n'}), true, out, interruption)::offer,
             task -> new Thread(task).start());
     try {
-      Matcher url = Pattern.compile(":(\\d+)/#sql\\?table=seen").matcher("");
+      Matcher url = Pattern.compile(":(\\d+)/#sql\\?table=telemetry").matcher("");
       while (!url.reset(out.toString(UTF_8)).find() && !serving.isDone()) {
         LockSupport.parkNanos(10_000_000);
       }
