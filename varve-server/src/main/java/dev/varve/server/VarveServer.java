@@ -108,7 +108,9 @@ public final class VarveServer implements AutoCloseable {
               + " ServerConfig.storeOptions");
     }
     if (config.text(Setting.PORT).equals("off")
-        && (cluster != null || config.path(Setting.SOCKET) == null)) {
+        && (cluster != null
+            || (config.path(Setting.SOCKET) == null
+                && config.path(Setting.PG_SOCKET_DIR) == null))) {
       throw new UsageException("port can be off only for a standalone server that has a socket");
     }
     if (!SERVED.add(store)) {
@@ -154,6 +156,22 @@ public final class VarveServer implements AutoCloseable {
   /// Returns the Unix socket of the PostgreSQL protocol, if `pg-socket-dir` is set.
   public Optional<Path> pgSocket() {
     return pg == null ? Optional.empty() : pg.socket();
+  }
+
+  /// Returns the number of clients that have connected so far.
+  public long acceptedClients() {
+    return service.stats().acceptedConnections.sum();
+  }
+
+  /// Returns whether a client is connected.
+  public boolean hasClients() {
+    return service.stats().connectedClients.get() > 0;
+  }
+
+  /// If no client is connected, rejects all later ones and returns true. Closing then interrupts
+  /// nobody.
+  public boolean retireIfUnused() {
+    return service.retireIfUnused();
   }
 
   /// Returns false once the server has begun to stop.

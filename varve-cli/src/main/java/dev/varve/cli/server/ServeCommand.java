@@ -35,6 +35,7 @@ final class ServeCommand implements Callable<Integer> {
   private final VarveCommand root;
 
   @Mixin private ServerOptions options = new ServerOptions();
+  @Mixin private LocalMode local = new LocalMode();
   @Mixin private RecordChoice.Prefixed record = new RecordChoice.Prefixed();
   @Mixin private SyncChoice.Prefixed sync = new SyncChoice.Prefixed();
 
@@ -49,7 +50,13 @@ final class ServeCommand implements Callable<Integer> {
       throw new UsageException("no store specified. Run: varve -d DIR serve");
     }
     ServerOptions.useOneLineLogs();
-    ServerConfig config = options.config(ServerConfig.defaults(), directory, root.console());
+    try (AddressFile address = new AddressFile();
+        LocalMode _ = local) {
+      return serve(directory, options.config(local.defaults(), directory, root.console()), address);
+    }
+  }
+
+  private int serve(Path directory, ServerConfig config, AddressFile address) {
     Sync.Builder toBase = sync.builder(root.console());
     Subscription subscription = record.subscription(root.console());
     Recorder recorder;
@@ -65,8 +72,14 @@ final class ServeCommand implements Callable<Integer> {
       if (recorder != null) {
         recorder.start();
       }
+      if (server.pgPort().isPresent() || server.pgSocket().isPresent()) {
+        address.publish(directory, addresses(config, server), local.linger());
+      }
+      local.start(directory);
       announce(directory, config, server);
-      while (server.isRunning() && !root.console().interruption().isAsked()) {
+      while (server.isRunning()
+          && !root.console().interruption().isAsked()
+          && !local.isOver(server)) {
         if (server.hasFailed()) {
           root.console().interruption().exitSoon(ExitCode.FAILED);
           root.console().error(server.failure().orElseThrow() + " and restart the server");
@@ -97,17 +110,25 @@ final class ServeCommand implements Callable<Integer> {
     return DirectoryAccess.builder(directory, root.keys().provider()).options(wanted).open();
   }
 
+  private static JsonLine addresses(ServerConfig config, VarveServer server) {
+    JsonLine line =
+        new JsonLine()
+            .put("bind", config.text(Setting.BIND))
+            .put("port", server.port())
+            .put("tls", config.path(Setting.TLS_CERT) != null);
+    server.httpPort().ifPresent(port -> line.put("httpPort", port));
+    server.pgPort().ifPresent(port -> line.put("pgPort", port));
+    server.socket().ifPresent(file -> line.put("socket", file.toString()));
+    server.pgSocket().ifPresent(file -> line.put("pgSocket", file.toString()));
+    return line;
+  }
+
   private void announce(Path directory, ServerConfig config, VarveServer server) {
     Console console = root.console();
     String bind = config.text(Setting.BIND);
     boolean tls = config.path(Setting.TLS_CERT) != null;
     if (console.isJson()) {
-      JsonLine line = new JsonLine().put("bind", bind).put("port", server.port()).put("tls", tls);
-      server.httpPort().ifPresent(port -> line.put("httpPort", port));
-      server.pgPort().ifPresent(port -> line.put("pgPort", port));
-      server.socket().ifPresent(file -> line.put("socket", file.toString()));
-      server.pgSocket().ifPresent(file -> line.put("pgSocket", file.toString()));
-      console.json(line);
+      console.json(addresses(config, server));
     } else {
       String serving = "serving " + directory + " on ";
       if (server.port() != 0) {

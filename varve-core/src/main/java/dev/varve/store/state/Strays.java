@@ -18,6 +18,9 @@ public record Strays(
   /// The default directory of the server's audit log.
   private static final String AUDIT = "audit";
 
+  /// The directory in which a running server gives its address.
+  private static final String RUN = "run";
+
   /// None.
   public static final Strays NONE = new Strays(List.of(), List.of(), List.of(), List.of());
 
@@ -33,6 +36,7 @@ public record Strays(
         case StoreFileName.Foreign _ -> {
           if (!name.equals(NewDirectory.LOST_AND_FOUND)
               && !name.equals(AUDIT)
+              && !name.equals(RUN)
               && !WriteHistory.isOwn(name)) {
             found.foreign.add(name);
           }

@@ -2,6 +2,8 @@ package dev.varve.server.pg;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.server.arrow.ArrowReader;
+import dev.varve.server.arrow.ArrowWriter;
 import dev.varve.server.sql.SqlCalls;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
@@ -24,7 +26,8 @@ import java.util.stream.Collectors;
 record Copy(SqlCalls client, MessageWriter out) {
   /// Runs `COPY FROM`, and throws the error of the input's stream as it is.
   static long load(SqlCalls client, Command command, CopyInput input) throws IOException {
-    try (SqlResult result = client.execute(command, new Object[] {input})) {
+    try (SqlResult result =
+        client.execute(command, new Object[] {input.withArrow(ArrowReader::new)})) {
       return result.updateCount();
     } catch (SqlException e) {
       input.throwIfBroken();
@@ -89,8 +92,22 @@ record Copy(SqlCalls client, MessageWriter out) {
     CopyOptions options = CopyOptions.of(copy, names, out.encoding);
     client.activity().copy(progress);
     try (SqlResult result = client.execute(query, new Object[0])) {
-      respond('H', options.format() == CopyOptions.Format.BINARY, result.columns().size());
-      return new CopyWriter(out, options, client.settings()).write(result, progress);
+      respond('H', options.format().isBinary(), result.columns().size());
+      return options.format() == CopyOptions.Format.ARROW
+          ? writeArrow(result, progress)
+          : new CopyWriter(out, options, client.settings()).write(result, progress);
+    }
+  }
+
+  private long writeArrow(SqlResult result, CopyProgress progress) throws IOException {
+    out.charge(ArrowWriter.MEMORY_BYTES);
+    try {
+      CopyOutput stream = new CopyOutput(out);
+      ArrowWriter.write(result, stream, client.settings(), progress);
+      stream.finish();
+      return progress.rows;
+    } finally {
+      out.charge(-ArrowWriter.MEMORY_BYTES);
     }
   }
 

@@ -52,6 +52,11 @@ final class MessageWriter {
     this.memory = memory;
   }
 
+  /// Charges or releases memory in which a reply is prepared.
+  void charge(long bytes) {
+    memory.accept(bytes);
+  }
+
   /// Starts a message, and drops any that was left incomplete.
   MessageWriter begin(char type) {
     buffer.position(complete);

@@ -106,6 +106,8 @@ public final class Service implements AutoCloseable {
   private final Maintenance maintenance;
   private final Housekeeping housekeeping;
   private final ServerStats stats;
+  private final Object admission = new Object();
+  private boolean retired;
   private final AtomicLong sessionIds = new AtomicLong();
   private final CompletableFuture<Boolean> stopRequest = new CompletableFuture<>();
   private volatile ServerConfig config;
@@ -199,12 +201,27 @@ public final class Service implements AutoCloseable {
     sql.serve(Tunnels.Kind.REDIS, new ForwardedScripts(this)::accept);
   }
 
+  /// If no client is connected, rejects all later ones and returns true.
+  public boolean retireIfUnused() {
+    synchronized (admission) {
+      retired |= stats.connectedClients.get() == 0;
+      return retired;
+    }
+  }
+
+  private boolean countClient() {
+    synchronized (admission) {
+      return stats.connectedClients.incrementAndGet() <= config.number(Setting.MAX_CLIENTS)
+          && !retired;
+    }
+  }
+
   /// Opens a session.
   ///
   /// @throws CommandException if there are `max-clients` already
   public ClientSession open(
       Transport transport, InetSocketAddress remote, InetSocketAddress local) {
-    if (stats.connectedClients.incrementAndGet() > config.number(Setting.MAX_CLIENTS)) {
+    if (!countClient()) {
       stats.connectedClients.decrementAndGet();
       stats.rejectedConnections.increment();
       disconnections.report(remote, "max-clients is reached");

@@ -31,6 +31,7 @@ public final class CopyInput implements AutoCloseable {
   }
 
   final long rowBytesMax;
+  CopyRows.@Nullable Decoder arrow;
   private final Client client;
   private final Charset encoding;
   private @Nullable InputStream stream;
@@ -58,6 +59,12 @@ public final class CopyInput implements AutoCloseable {
     this.client = client;
     this.encoding = encoding;
     this.rowBytesMax = Math.min(rowBytesMax, 1 << 29);
+  }
+
+  /// Makes the format `arrow` available, and returns this input.
+  public CopyInput withArrow(CopyRows.Decoder decoder) {
+    arrow = decoder;
+    return this;
   }
 
   /// Returns the client's encoding.

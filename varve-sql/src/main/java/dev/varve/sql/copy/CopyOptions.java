@@ -55,7 +55,13 @@ public record CopyOptions(
   public enum Format {
     TEXT,
     CSV,
-    BINARY
+    BINARY,
+    ARROW;
+
+    /// Returns whether the data is not lines of text.
+    public boolean isBinary() {
+      return this == BINARY || this == ARROW;
+    }
   }
 
   /// The start of the binary format.
@@ -99,7 +105,8 @@ public record CopyOptions(
           name + (options.containsKey(name) ? " takes a list of columns" : " takes one value"));
     }
     String name = options.getOrDefault("format", "text").toUpperCase(Locale.ROOT);
-    require(name.matches("TEXT|CSV|BINARY"), "the format must be text, csv or binary");
+    require(name.matches("TEXT|CSV|BINARY|ARROW"), "the format must be text, csv, binary or arrow");
+    require(!name.equals("ARROW") || options.size() == 1, "the format arrow takes no other option");
     Format format = Format.valueOf(name);
     boolean csv = format == Format.CSV;
     if (!csv

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// arrived, all threads parse them, and the batches and their errors come out in order.
 ///
 /// @threads the statement's
-public final class CopyReader implements AutoCloseable {
+public final class CopyReader implements CopyRows {
   /// The input, and the vectors, that a round has for each thread.
   private static final int LANE_INPUT_BYTES = 256 << 10;
 
@@ -77,6 +77,7 @@ public final class CopyReader implements AutoCloseable {
   }
 
   /// Returns the next rows, or null at the end. An error is thrown after the rows before it.
+  @Override
   public @Nullable Rows next() {
     while (true) {
       if (failure instanceof Error error) {

@@ -7,6 +7,7 @@ import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.txn.CopyProgress;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -68,12 +69,38 @@ public final class CopySource {
         .toList();
   }
 
+  /// Returns the columns that receive values.
+  public List<Column> columns() {
+    return columns;
+  }
+
+  /// Starts to read, in batches of up to `rowsMax` rows.
+  public CopyRows open(StatementContext context, int threadsMax, int rowsMax) {
+    if (options.format() != CopyOptions.Format.ARROW) {
+      return new CopyReader(this, context, threadsMax, rowsMax);
+    }
+    CopyRows.Decoder decoder = input.arrow;
+    if (decoder == null) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED, "COPY: the format arrow needs a server or the SQL shell");
+    }
+    start(context);
+    return decoder.open(this, context, rowsMax);
+  }
+
+  /// Reads at least one byte of the input for a [CopyRows.Decoder], or returns -1 at the end.
+  public int bytes(byte[] into, int offset, int length) {
+    int count = input.read(into, offset, length);
+    progress.bytes = input.position();
+    return count;
+  }
+
   /// The table is locked before the first read. After that, only a change of a parent table or a
   /// move of rows between shards can restart the statement.
   void start(StatementContext context) {
     hasShards = distributed && context.role() == ShardRole.COORDINATOR;
     context.transaction().session().activity().copy(progress);
-    boolean binary = options.format() == CopyOptions.Format.BINARY;
+    boolean binary = options.format().isBinary();
     input.start(context, binary, columns.size(), hasShards || hasParents);
   }
 

@@ -10,6 +10,12 @@ public interface Result extends AutoCloseable {
   /// Returns the next row in a new array, or null at the end.
   @Nullable Object @Nullable [] next();
 
+  /// Takes the rows that were computed together with the last one, or returns null if none are
+  /// left.
+  default @Nullable VectorRows takeComputed() {
+    return null;
+  }
+
   /// Returns the number of rows changed, or -1 for a query.
   long updateCount();
 

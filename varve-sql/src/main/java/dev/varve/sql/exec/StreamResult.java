@@ -39,6 +39,16 @@ final class StreamResult implements Result {
     return row;
   }
 
+  @Override
+  public @Nullable VectorRows takeComputed() {
+    if (batch == null || at == batch.size) {
+      return null;
+    }
+    VectorRows rest = new VectorRows(batch.columns, at, batch.size);
+    at = batch.size;
+    return rest;
+  }
+
   private void fetch() {
     try {
       batch = source.next();

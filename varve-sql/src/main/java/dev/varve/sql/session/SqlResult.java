@@ -1,5 +1,6 @@
 package dev.varve.sql.session;
 
+import dev.varve.sql.exec.VectorRows;
 import dev.varve.sql.plan.ResultColumn;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,6 +25,12 @@ public interface SqlResult extends AutoCloseable {
 
   /// Returns the next row, or null at the end.
   @Nullable Object @Nullable [] next();
+
+  /// Takes the rows that were computed together with the one that [#next] returned last, without
+  /// boxing them. Null means that the caller continues with [#next].
+  default @Nullable VectorRows takeComputed() {
+    return null;
+  }
 
   /// Reads all remaining rows.
   default List<List<@Nullable Object>> toList() {

@@ -1,6 +1,7 @@
 package dev.varve.sql.session;
 
 import dev.varve.sql.exec.Result;
+import dev.varve.sql.exec.VectorRows;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.storage.StatementContext;
@@ -70,6 +71,18 @@ final class StreamingResult implements SqlResult {
     Object[] row = first;
     first = null;
     return row != null ? exported(row) : fetch();
+  }
+
+  @Override
+  public @Nullable VectorRows takeComputed() {
+    synchronized (session) {
+      VectorRows rest = closed || exports || first != null ? null : rows.takeComputed();
+      if (rest != null && run != null) {
+        run.resume();
+        run.pause(rest.end() - rest.start());
+      }
+      return rest;
+    }
   }
 
   private @Nullable Object @Nullable [] fetch() {

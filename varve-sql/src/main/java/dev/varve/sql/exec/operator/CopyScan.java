@@ -3,6 +3,7 @@ package dev.varve.sql.exec.operator;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.copy.CopyReader;
+import dev.varve.sql.copy.CopyRows;
 import dev.varve.sql.copy.CopySource;
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.eval.Environment;
@@ -28,7 +29,7 @@ final class CopyScan extends Operator {
   private final Effect effect;
   private final Batch parsed;
   private final Batch out;
-  private @Nullable CopyReader reader;
+  private @Nullable CopyRows reader;
   private long[] lines = {};
   private int[] selected = {};
 
@@ -55,11 +56,8 @@ final class CopyScan extends Operator {
   public void open(long expectedRows) {
     StatementContext statement = environment.statement();
     reader =
-        new CopyReader(
-            source,
-            statement,
-            Team.limit(statement),
-            Batch.limit(environment.tuning, Batch.MAX_ROWS));
+        source.open(
+            statement, Team.limit(statement), Batch.limit(environment.tuning, Batch.MAX_ROWS));
   }
 
   @Override
