@@ -75,7 +75,7 @@ final class ColumnReader {
   private static SqlType parse(String type) {
     String[] parts = type.split("[(,)]");
     try {
-      if (parts.length > 1 && parts[0].equals("geometry")) {
+      if (parts.length > 1 && parts[0].matches("geometry|geography")) {
         parts[1] = String.valueOf(GeometryType.modifierOf(parts[1]));
       }
       return parts.length == 0

@@ -128,7 +128,10 @@ public final class EntryCodec {
       case UserCollation user ->
           out.record(1, user.collation(), UserCollation::write).text(2, user.provider());
       case InstalledExtension extension ->
-          out.id(1, extension.id()).text(2, extension.name()).database(3, extension.database());
+          out.id(1, extension.id())
+              .text(2, extension.name())
+              .database(3, extension.database())
+              .records(TaggedRecord.IGNORABLE, extension.members(), (o, id) -> o.id(1, id));
       case Namespace namespace ->
           out.id(1, namespace.id()).text(2, namespace.name()).database(3, namespace.database());
       case View view ->
@@ -184,7 +187,11 @@ public final class EntryCodec {
       case TRIGGER -> RoutineCodec.readTrigger(in);
       case COLLATION -> new UserCollation(in.record(1, UserCollation::read), in.text(2));
       case EXTENSION ->
-          new InstalledExtension(in.integer(1), in.text(2), DatabaseSettings.readId(in, 3));
+          new InstalledExtension(
+              in.integer(1),
+              in.text(2),
+              DatabaseSettings.readId(in, 3),
+              in.records(TaggedRecord.IGNORABLE, member -> member.integer(1)));
       case SCHEMA -> new Namespace(in.integer(1), in.text(2), DatabaseSettings.readId(in, 3));
       case VIEW ->
           new View(

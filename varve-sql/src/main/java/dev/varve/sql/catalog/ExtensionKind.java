@@ -18,7 +18,9 @@ public enum ExtensionKind {
   PGCRYPTO("pgcrypto", "1.4", "digests, password hashes and random bytes"),
   /// Always installed. It has an entry only to hold a comment.
   PLPGSQL("plpgsql", "1.0", "the language PL/pgSQL"),
-  POSTGIS("postgis", "3.6.0", "points, lines and polygons", "geometry"),
+  POSTGIS(
+      "postgis", "3.6.0", "points, lines and polygons", "geometry", "geography", "box2d", "box3d"),
+  TIMESCALEDB("timescaledb", "2.21.0", "hypertables, stored as time series"),
   UNACCENT("unaccent", "1.1", "removal of accents from text"),
   UUID_OSSP("uuid-ossp", "1.1", "UUIDs of versions 1, 3, 4 and 5"),
   VECTOR("vector", "0.8.1", "vector types and their indexes", "vector", "halfvec", "sparsevec");
@@ -68,6 +70,14 @@ public enum ExtensionKind {
     return this == HSTORE || this == LTREE || this == UNACCENT;
   }
 
+  /// Like [#isRecent()], for the name of a built-in type.
+  public static boolean isRecent(@Nullable SqlType type) {
+    ExtensionKind kind = type == null ? null : of(type);
+    return type != null
+        && kind != null
+        && (kind.isRecent() || (kind == POSTGIS && !type.name().startsWith("geometry")));
+  }
+
   /// Returns whether users' functions come before the built-in ones with this name.
   public static boolean yieldsFunction(String name) {
     ExtensionKind kind = owning(name);
@@ -92,8 +102,10 @@ public enum ExtensionKind {
       case PG_TRGM ->
           "(strict_word_|word_)?similarity|show_trgm|(show|set)_limit|gi(n|st)_trgm_ops";
       case PGCRYPTO -> "digest|hmac|crypt|gen_salt|gen_random_bytes";
-      case PLPGSQL -> "";
-      case POSTGIS -> "geometrytype|gist_geometry_ops_2d|st_(?!knn|ontopof)[a-z\\d]+";
+      case PLPGSQL, TIMESCALEDB -> "";
+      case POSTGIS ->
+          "geometry(type)?|geography|box[23]d|geomfromewk[bt]|postgis_\\w+"
+              + "|gist_geography_ops|gist_geometry_ops_2d|st_(?!knn|ontopof)[a-z\\d]+";
       case UUID_OSSP -> "uuid_(generate_\\w+|nil|ns_\\w+)";
       case VECTOR ->
           "(vector|halfvec|sparsevec)_\\w+|bit_(hamming|jaccard)_ops|l2_norm(alize)?|inner_product"

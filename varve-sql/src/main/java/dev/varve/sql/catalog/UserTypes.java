@@ -163,7 +163,7 @@ public final class UserTypes {
       return null;
     }
     Entry entry = schema.findOccupant(true, new Name(name.schema(), name.name(), name.position()));
-    if (extension != null && extension.isRecent()) {
+    if (ExtensionKind.isRecent(builtIn)) {
       return entry;
     }
     return builtIn != null && entry != null && !entry.kind().isDeclaredType() ? null : entry;

@@ -224,7 +224,8 @@ final class AlterTable {
     draft.series = SeriesOptions.alter(draft, options);
     boolean columnar = draft.series != null || TableOptions.isColumnar(options, draft.columnar);
     boolean moves = Distributing.alter(draft, options);
-    if (engine == draft.space.engine() && columnar == draft.columnar && !moves) {
+    boolean becomesSeries = draft.series != null && draft.original.series() == null;
+    if (engine == draft.space.engine() && columnar == draft.columnar && !moves && !becomesSeries) {
       draft.save();
     } else {
       draft.storeByColumn(columnar);

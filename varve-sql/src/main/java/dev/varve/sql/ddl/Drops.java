@@ -3,6 +3,7 @@ package dev.varve.sql.ddl;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
+import dev.varve.sql.catalog.InstalledExtension;
 import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Trigger;
@@ -47,6 +48,13 @@ final class Drops {
 
   void drop(List<Entry> targets) {
     for (Entry target : targets) {
+      Entry extension = InstalledExtension.owning(ddl.schema(), target.id());
+      if (extension != null && targets.stream().noneMatch(other -> other.id() == extension.id())) {
+        throw new SqlException(
+            SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+            "cannot drop %s, because %s requires it"
+                .formatted(ddl.describe(target), ddl.describe(extension)));
+      }
       if (target.definition() instanceof UserRange range
           && range.multi()
           && targets.stream().noneMatch(other -> other.id() == range.partnerId())) {
@@ -159,6 +167,7 @@ final class Drops {
   private void doom(Entry entry) {
     if (ids.add(entry.id())) {
       doomed.add(entry);
+      InstalledExtension.membersOf(ddl.schema(), entry).forEach(this::doom);
       if (entry.definition() instanceof Table table) {
         ddl.schema()
             .catalog()

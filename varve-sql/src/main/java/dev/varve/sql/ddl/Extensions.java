@@ -52,7 +52,7 @@ record Extensions(DdlContext ddl) {
     requireVersion(kind, create.version());
     int home = home(name, create.schema());
     requireFreeNames(kind, home);
-    install(kind, home);
+    var _ = new ExtensionScript(ddl, install(kind, home).id()).run();
   }
 
   private void requireFreeNames(ExtensionKind kind, int namespace) {
@@ -107,6 +107,9 @@ record Extensions(DdlContext ddl) {
     ExtensionKind kind = requireNonNull(ExtensionKind.named(entry.name()));
     if (alter.schema() == null) {
       requireVersion(kind, alter.version());
+      if (new ExtensionScript(ddl, entry.id()).run()) {
+        return;
+      }
       ddl.statement()
           .notice(
               Notice.of(
@@ -116,6 +119,7 @@ record Extensions(DdlContext ddl) {
       throw error(SqlState.FEATURE_NOT_SUPPORTED, "extension", alter.name(), "cannot be moved");
     } else {
       ddl.put(entry.withNamespace(home(alter.name(), alter.schema())));
+      new ExtensionScript(ddl, entry.id()).moveFrom(entry.namespace());
     }
   }
 

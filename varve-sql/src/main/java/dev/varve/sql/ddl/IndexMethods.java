@@ -166,7 +166,9 @@ final class IndexMethods {
             ? terms != null
             : index.isOrdered()
                 ? isOrdered(method, type, name)
-                : name == null || name.matches("(quad_|kd_)?point_ops|(sp)?gist_geometry_ops_2d");
+                : name == null
+                    || name.matches(
+                        "(quad_|kd_)?point_ops|(sp)?gist_geometry_ops_2d|gist_geography_ops");
     if (!served) {
       throw new SqlException(
           SqlState.UNDEFINED_OBJECT,

@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -25,13 +26,35 @@ final class SeriesOptions {
 
   /// Returns whether a new table with these options needs the storage of a time series.
   static boolean isSeries(Map<String, String> options) {
-    return options.containsKey("timeseries") || options.containsKey("ttl");
+    return options.containsKey("timeseries") || options.containsKey("ttl") || isHypertable(options);
+  }
+
+  private static boolean isHypertable(Map<String, String> options) {
+    String value = timescale(options, "hypertable");
+    return value != null && (Boolean) Casts.convert(value, SqlType.BOOLEAN);
+  }
+
+  private static @Nullable String timescale(Map<String, String> options, String name) {
+    return options.getOrDefault("tsdb." + name, options.get("timescaledb." + name));
+  }
+
+  /// Returns the option `partition_column`, or else the first timestamp column.
+  private static String hypertableColumn(TableDraft draft, Map<String, String> options) {
+    String named = timescale(options, "partition_column");
+    return named != null
+        ? named
+        : draft.columns.stream()
+            .filter(c -> c.type().isDateTime() && c.type().kind() != SqlType.Kind.DATE)
+            .findFirst()
+            .orElseThrow(() -> draft.invalid("needs a timestamp column to be a hypertable"))
+            .name();
   }
 
   /// Returns the settings of a new table, whose time column becomes `NOT NULL`. A TTL alone makes a
   /// time series of a table with one timestamp column.
   static @Nullable TimeSeries create(TableDraft draft, Map<String, String> options) {
-    String column = options.get("timeseries");
+    String column =
+        isHypertable(options) ? hypertableColumn(draft, options) : options.get("timeseries");
     if (column == null && options.containsKey("ttl")) {
       List<Column> times =
           draft.columns.stream()
@@ -49,8 +72,14 @@ final class SeriesOptions {
   }
 
   static @Nullable TimeSeries alter(TableDraft draft, Map<String, String> options) {
-    if (options.containsKey("timeseries")) {
-      throw draft.invalid("cannot change TIMESERIES; create another table and copy the rows");
+    if (options.containsKey("timeseries") || isHypertable(options)) {
+      if (draft.series != null) {
+        throw draft.invalid("cannot change TIMESERIES; create another table and copy the rows");
+      }
+      if (!draft.ddl.schema().referencesTo(draft.original).isEmpty()) {
+        throw draft.invalid("cannot become a time series, because a foreign key refers to it");
+      }
+      return create(draft, options);
     }
     return limits(draft, draft.series, options);
   }
@@ -59,6 +88,12 @@ final class SeriesOptions {
       TableDraft draft, @Nullable TimeSeries old, Map<String, String> options) {
     String ttl = options.get("ttl");
     String size = options.get("max_size");
+    if (old == null
+        && options.keySet().stream()
+            .anyMatch(
+                name -> name.matches(TableOptions.TIMESCALE) && !name.endsWith(".hypertable"))) {
+      throw draft.invalid("is not a hypertable");
+    }
     if (ttl == null && size == null) {
       return old;
     }

@@ -32,6 +32,12 @@ final class TableOptions {
       "(toast\\.)?(fillfactor|deduplicate_items|parallel_workers|toast_tuple_target"
           + "|user_catalog_table|log_autovacuum_min_duration|(auto)?vacuum_[a-z_]+)";
 
+  /// TimescaleDB's options. Those of chunks and compression cannot change a result, and a time
+  /// series is always compressed.
+  static final String TIMESCALE =
+      "(timescaledb|tsdb)\\.(hypertable|partition_column|chunk_interval|create_default_indexes"
+          + "|compress|(enable_)?columnstore|(compress_)?(segmentby|orderby|chunk_time_interval))";
+
   private TableOptions() {}
 
   /// Returns the options that have an effect.
@@ -45,7 +51,7 @@ final class TableOptions {
   /// Rejects unknown options, and returns the engine that the options name.
   static EngineKind engine(Map<String, String> options, EngineKind absent) {
     for (String option : withoutHints(options).keySet()) {
-      if (!OPTIONS.contains(option)) {
+      if (!OPTIONS.contains(option) && !option.matches(TIMESCALE)) {
         throw new SqlException(
             SqlState.FEATURE_NOT_SUPPORTED,
             "table option "

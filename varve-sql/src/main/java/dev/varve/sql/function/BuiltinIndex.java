@@ -39,6 +39,14 @@ final class BuiltinIndex {
     return Collections.unmodifiableSet(FOUND.keySet());
   }
 
+  /// Returns whether only groups that release 0.2 lacked have a name.
+  static boolean isRecent(String name) {
+    List<FunctionGroup> groups = GROUPS.get(name);
+    return groups != null
+        && (groups.getFirst() == FunctionGroup.POSTGIS
+            || groups.getFirst() == FunctionGroup.GEOGRAPHY);
+  }
+
   /// Returns the functions that have a name, if any.
   static List<ScalarFunction> overloads(String name) {
     List<ScalarFunction> found = FOUND.get(name);

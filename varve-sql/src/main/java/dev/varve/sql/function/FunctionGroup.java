@@ -49,6 +49,8 @@ enum FunctionGroup {
   HSTORE,
   UNACCENT,
   LTREE,
+  POSTGIS,
+  GEOGRAPHY,
   GENERAL;
 
   /// Declares the group's functions, and returns them by name.
@@ -100,6 +102,8 @@ enum FunctionGroup {
       case HSTORE -> HstoreFunctions.addTo(table);
       case UNACCENT -> UnaccentFunctions.addTo(table);
       case LTREE -> LtreeFunctions.addTo(table);
+      case POSTGIS -> PostgisFunctions.addTo(table);
+      case GEOGRAPHY -> GeographyFunctions.addTo(table);
       case GENERAL -> table.addGeneral();
     }
     return table.table;

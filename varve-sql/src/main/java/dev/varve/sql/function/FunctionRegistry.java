@@ -1,5 +1,6 @@
 package dev.varve.sql.function;
 
+import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
@@ -164,6 +165,11 @@ public final class FunctionRegistry {
   /// Returns whether a function or operator has this name.
   public boolean contains(String name) {
     return !overloads(name).isEmpty();
+  }
+
+  /// Returns whether users' routines come before the built-in functions with this name.
+  public static boolean yields(String name) {
+    return ExtensionKind.yieldsFunction(name) || BuiltinIndex.isRecent(name);
   }
 
   /// Returns whether an aggregate or window function has this name.

@@ -5,6 +5,7 @@ import dev.varve.sql.type.geometry.Bounds;
 import dev.varve.sql.type.geometry.GeoJson;
 import dev.varve.sql.type.geometry.Geometry;
 import dev.varve.sql.type.geometry.Shape;
+import dev.varve.sql.type.geometry.ShapeEdits;
 import dev.varve.sql.type.geometry.ShapeKind;
 import dev.varve.sql.type.geometry.ShapeOperations;
 import dev.varve.sql.type.geometry.Wkb;
@@ -58,7 +59,7 @@ final class ShapeMakers {
                   Shape.of(shape.kind().multi(), shape.isEmpty() ? List.of() : List.of(shape)));
       case "st_force2d" -> new Geometry(shape.map(ShapeMakers::flatten), false, value.srid());
       case "st_force3d" -> new Geometry(shape, true, value.srid());
-      case "st_reverse" -> value.with(shape.map(ShapeMakers::reverse));
+      case "st_reverse" -> value.with(ShapeEdits.reverse(shape));
       case "st_translate" -> {
         double[] by = {a.number(1), a.number(2), a.count() > 3 && value.hasZ() ? a.number(3) : 0};
         yield value.with(shape.map(xyz -> translate(xyz, by)));
@@ -190,11 +191,5 @@ final class ShapeMakers {
   private static double[] translate(double[] xyz, double[] by) {
     Arrays.setAll(xyz, i -> xyz[i] + by[i % 3]);
     return xyz;
-  }
-
-  private static double[] reverse(double[] xyz) {
-    double[] reversed = new double[xyz.length];
-    Arrays.setAll(reversed, i -> xyz[xyz.length - 3 - i + 2 * (i % 3)]);
-    return reversed;
   }
 }

@@ -30,16 +30,16 @@ final class ShapeMeasures {
       case "st_isvalidreason" ->
           Objects.requireNonNullElse(ShapeOperations.invalidity(value), "Valid Geometry");
       case "st_issimple" -> ShapeOperations.isSimple(value);
-      case "st_buffer" ->
-          ShapeOperations.buffer(
-              value,
-              a.number(1),
-              a.count() > 2 && a.get(2) instanceof Long n ? "quad_segs=" + n : a.text(2, ""));
+      case "st_buffer" -> ShapeOperations.buffer(value, a.number(1), bufferStyle(a));
       case "st_simplify", "st_simplifypreservetopology" ->
           ShapeOperations.simplify(value, a.number(1), !name.equals("st_simplify"));
       case "st_lineinterpolatepoint" -> ShapeOperations.interpolate(value, a.number(1));
       default -> ShapeOperations.apply(name, value);
     };
+  }
+
+  static String bufferStyle(Arguments a) {
+    return a.count() > 2 && a.get(2) instanceof Long n ? "quad_segs=" + n : a.text(2, "");
   }
 
   private static @Nullable Object ofPair(String name, Geometry x, Geometry y, Arguments a) {

@@ -5,6 +5,7 @@ import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.syntax.Parser;
@@ -58,6 +59,13 @@ final class TypeModifierFunctions {
         a -> {
           SqlType type = type(a, a.integer(1));
           return type == null ? null : UserTypes.declaration(a.context().schema(), type);
+        },
+        STABLE);
+    table.add(
+        "_pg_is_roll_up_state(bigint) bool",
+        a -> {
+          Table found = a.context().schema().findTable(Oids.id(a.integer(0)));
+          return found != null && RollUp.of(found) != null;
         },
         STABLE);
     table.add(
@@ -124,8 +132,7 @@ final class TypeModifierFunctions {
       return "ARRAY";
     }
     // The types of older extensions keep the names that released programs read here.
-    ExtensionKind extension = type == null ? null : ExtensionKind.of(type);
-    return a.integer(0) >= Oids.FIRST || (extension != null && extension.isRecent())
+    return a.integer(0) >= Oids.FIRST || ExtensionKind.isRecent(type)
         ? "USER-DEFINED"
         : new CatalogNames(a.context().schema()).typeName(a.integer(0), -2);
   }

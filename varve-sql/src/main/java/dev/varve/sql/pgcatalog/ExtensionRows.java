@@ -3,12 +3,16 @@ package dev.varve.sql.pgcatalog;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.ExtensionKind;
+import dev.varve.sql.catalog.InstalledExtension;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgRoles;
 import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.catalog.SystemRow;
 import dev.varve.sql.catalog.SystemTable;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -76,14 +80,22 @@ final class ExtensionRows {
 
   private static void extension(Rows rows, ExtensionKind kind) {
     Entry entry = entry(rows, kind);
-    rows.add(
-        "oid extname extowner extnamespace extrelocatable extversion",
-        oid(rows, kind),
-        kind.sqlName(),
-        entry == null ? PgRoles.DEFAULT : PgRoles.owner(entry),
-        Oids.of(kind.home(rows.schema()).id()),
-        kind != ExtensionKind.PLPGSQL,
-        kind.version());
+    SystemRow row =
+        rows.add(
+            "oid extname extowner extnamespace extrelocatable extversion",
+            oid(rows, kind),
+            kind.sqlName(),
+            entry == null ? PgRoles.DEFAULT : PgRoles.owner(entry),
+            Oids.of(kind.home(rows.schema()).id()),
+            kind != ExtensionKind.PLPGSQL,
+            kind.version());
+    for (Entry member : InstalledExtension.membersOf(rows.schema(), entry)) {
+      // A dump then has the rows that users have added to spatial_ref_sys.
+      if (kind == ExtensionKind.POSTGIS && member.kind() == EntryKind.TABLE) {
+        row.set("extconfig", List.of(Oids.of(member)))
+            .set("extcondition", List.of("WHERE NOT _postgis_is_epsg(srid)"));
+      }
+    }
   }
 
   private static void comment(Rows rows, ExtensionKind kind) {
@@ -100,6 +112,15 @@ final class ExtensionRows {
     Namespace home = kind.home(rows.schema());
     if (!home.isSystem()) {
       rows.add(columns, own, oid(rows, kind), catalog("pg_namespace"), Oids.of(home.id()), "n");
+    }
+    for (Entry member : InstalledExtension.membersOf(rows.schema(), entry(rows, kind))) {
+      rows.add(
+          columns,
+          catalog(requireNonNull(Oids.catalogOf(member.kind()))),
+          Oids.of(member),
+          own,
+          oid(rows, kind),
+          "e");
     }
     for (PgType type : TypeRows.OF_EXTENSIONS) {
       if (ExtensionKind.of(type.type()) == kind) {

@@ -127,8 +127,8 @@ final class TypeRows {
   private static boolean isHidden(Rows rows, PgType pg) {
     ExtensionKind kind = requireNonNull(ExtensionKind.of(pg.type()));
     String name = (pg.type().isArray() ? pg.type().element() : pg.type()).name();
-    return kind.isRecent()
-        && kind.find(rows.schema()) == null
+    return ExtensionKind.isRecent(pg.type())
+        && (kind == ExtensionKind.POSTGIS || kind.find(rows.schema()) == null)
         && UserTypes.findEntry(rows.schema(), new TypeName(name, List.of(), 0)) != null;
   }
 

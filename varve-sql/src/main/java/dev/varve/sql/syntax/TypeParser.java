@@ -35,7 +35,9 @@ final class TypeParser {
     List<Integer> arguments =
         !in.at("(")
             ? List.of()
-            : name.equals("geometry") ? shapeModifiers(in) : in.parenthesized(() -> modifier(in));
+            : name.equals("geometry") || name.equals("geography")
+                ? shapeModifiers(in)
+                : in.parenthesized(() -> modifier(in));
     if (name.equals("interval") && arguments.isEmpty()) {
       arguments = TimeParser.fields(in);
     }

@@ -1,6 +1,8 @@
 package dev.varve.sql.type;
 
 import dev.varve.sql.type.SqlType.Kind;
+import dev.varve.sql.type.geography.GeographyType;
+import dev.varve.sql.type.geometry.BoxType;
 import dev.varve.sql.type.geometry.GeometryType;
 import dev.varve.sql.type.hstore.HstoreType;
 import dev.varve.sql.type.jsonpath.JsonPathType;
@@ -24,8 +26,11 @@ public final class Types {
           // In alphabetical order, one on each line.
           BitType.BIT,
           BitType.VARBIT,
+          BoxType.BOX2D,
+          BoxType.BOX3D,
           InetType.CIDR,
           CitextType.CITEXT,
+          GeographyType.GEOGRAPHY,
           GeometryType.GEOMETRY,
           HalfVectorType.HALFVEC,
           HstoreType.HSTORE,

@@ -22,6 +22,7 @@ class ScriptTest {
             "transactions",
             "series",
             "shapes",
+            "hypertables",
             "motedb",
             "catalog",
             "applications")) {

@@ -2,6 +2,7 @@ package dev.varve.sql.session;
 
 import static dev.varve.sql.session.Scripts.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.sql.type.Point;
@@ -61,6 +62,52 @@ class ShapeIndexTest {
       compare("SELECT n, id FROM few JOIN # ON " + on + " ORDER BY n, id");
       compare("SELECT n, count(id) FROM few LEFT JOIN # ON " + on + " GROUP BY n ORDER BY n");
     }
+  }
+
+  @Test
+  void geographies_near_poles_and_the_antimeridian_equal_brute_force() {
+    fill("geography)", this::geography);
+    String select = "SELECT id FROM # WHERE ";
+    for (int round = 0; round < 2 * rounds; round++) {
+      compare(select + "st_intersects(?::geography, g) ORDER BY id", geography());
+      compare(select + "g && ?::geography ORDER BY id", geography());
+      compare(
+          select + "st_dwithin(g, ?::geography, ?, ?) ORDER BY id",
+          geography(),
+          size() * 1e4,
+          round % 2 == 0);
+      compare("SELECT g <-> ?::geography d FROM # ORDER BY d LIMIT 40", geography());
+      compare("SELECT st_distance(g, ?::geography) d FROM # ORDER BY d LIMIT 40", geography());
+    }
+    assertTrue(matches > 6 * rounds, "the searches found too little to compare");
+  }
+
+  @Test
+  void an_index_in_the_plane_serves_no_search_on_the_earth() {
+    fill("geometry)", this::geography);
+    String near = " WHERE st_dwithin(g, 'POINT(180 0)'::geography, 1e6) ORDER BY id";
+    for (String rest : List.of(near, " ORDER BY g <-> 'POINT(180 0)'::geography LIMIT 9")) {
+      assertFalse(run(session, "EXPLAIN SELECT id FROM indexed" + rest).contains("Index Search"));
+    }
+    run(session, "CREATE INDEX ON indexed USING gist ((g::geography))");
+    compare("SELECT id FROM #" + near.replace("(g,", "(g::geography,"));
+  }
+
+  private String geography() {
+    double x = 180 * random.nextInt(2) + coordinate();
+    double y = 85 * random.nextInt(-1, 2) + coordinate();
+    double size = size();
+    Supplier<String> near =
+        () ->
+            (x + size * random.nextInt(-2, 3))
+                + " "
+                + Math.clamp(y + size * random.nextGaussian() / 16, -90, 90);
+    String start = near.get();
+    return switch (random.nextInt(3)) {
+      case 0 -> "POINT(" + start + ")";
+      case 1 -> "LINESTRING(" + start + "," + near.get() + ")";
+      default -> "POLYGON((" + String.join(",", start, near.get(), near.get(), start) + "))";
+    };
   }
 
   private void fill(String type, Supplier<Object> values) {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.varve.kv.KeyWriter;
+import dev.varve.sql.type.geography.GeographyType;
+import dev.varve.sql.type.geometry.BoxType;
 import dev.varve.testing.Samples;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -104,6 +106,13 @@ class TypeLawsTest {
   }
 
   private static String text(SqlType type, Random random) {
+    if (type.definition() instanceof BoxType || type.isSame(GeographyType.GEOGRAPHY)) {
+      String form =
+          type.isSame(BoxType.BOX2D)
+              ? "BOX(%d %d,1 2)"
+              : type.isSame(BoxType.BOX3D) ? "BOX3D(%d 0 %d,1 2 3)" : "LINESTRING(%d %d,1 2)";
+      return form.formatted(random.nextInt(3), random.nextInt(3));
+    }
     if (type.definition() instanceof NumberListType) {
       return random
           .ints(random.nextInt(3), 0, 4)

@@ -2,9 +2,9 @@ package dev.varve.sql.plan.bind;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.function.BoundFunction;
+import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.function.ScalarFunction.Trait;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.ProcedureCall;
@@ -200,7 +200,7 @@ record RoutineBinder(Binder binder, Scope scope) {
         new RoutineOverloads(binder.types.argumentTypes(args), written.names, written.packed);
     boolean builtIn = binder.functions.contains(call.name());
     List<Match> matches = overloads.choose(candidates, (_, _) -> false);
-    boolean yields = !builtIn || ExtensionKind.yieldsFunction(call.name());
+    boolean yields = !builtIn || FunctionRegistry.yields(call.name());
     if (matches.isEmpty() && yields) {
       matches = overloads.choose(candidates, (i, type) -> adapts(args.get(i), type));
     }

@@ -74,6 +74,7 @@ record NearestPlanner(Estimates estimates, Goal goal) {
       if (kind == null
           || !kind.orders(call.name())
           || side < 0
+          || !SpatialPlanner.measuresLike(call, column)
           || filters.stream()
               .anyMatch(f -> f instanceof Scalar.Call && f.args().contains(column))) {
         continue;

@@ -8,6 +8,7 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.storage.IndexKind;
 import dev.varve.sql.storage.spatial.SpatialKind;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.geography.GeographyType;
 import dev.varve.sql.type.geometry.GeometryType;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -31,7 +32,13 @@ final class SpatialPlanner {
         continue;
       }
       List<SqlType> types = call.function().parameterTypes();
-      boolean ofShapes = spatial && types.getFirst().isSame(GeometryType.GEOMETRY);
+      if (spatial && !measuresLike(call, key)) {
+        continue;
+      }
+      boolean ofShapes =
+          spatial
+              && (types.getFirst().isSame(GeometryType.GEOMETRY)
+                  || types.getFirst().isSame(GeographyType.GEOGRAPHY));
       if (ofShapes ? !SpatialKind.needsContact(call.name()) : !kind.supports(call.name())) {
         continue;
       }
@@ -49,6 +56,12 @@ final class SpatialPlanner {
       }
     }
     return null;
+  }
+
+  /// Returns whether a call and an indexed value are both on the Earth, or both in the plane.
+  static boolean measuresLike(Scalar.Call call, Scalar key) {
+    return call.function().parameterTypes().getFirst().isSame(GeographyType.GEOGRAPHY)
+        == key.type().isSame(GeographyType.GEOGRAPHY);
   }
 
   /// A cast from `point` to `geometry` changes no position.

@@ -2,6 +2,7 @@ package dev.varve.sql.storage.spatial;
 
 import dev.varve.sql.type.Point;
 import dev.varve.sql.type.Sphere;
+import dev.varve.sql.type.geography.Spheroid;
 import dev.varve.sql.type.geometry.Bounds;
 import java.util.List;
 
@@ -34,16 +35,26 @@ record SpatialBox(double minX, double minY, double minZ, double maxX, double max
 
   /// Encloses a circle on the Earth, with a margin for rounding.
   static List<SpatialBox> onSphere(Point centre, double metres) {
-    double angle = metres / Sphere.RADIUS * (1 + 1e-6) + 1e-12;
-    double south = centre.y() - Math.toDegrees(angle);
-    double north = centre.y() + Math.toDegrees(angle);
-    double sine = Math.sin(angle) / Math.cos(Math.toRadians(centre.y()));
-    if (south <= -90 || north >= 90 || sine > 0.999) {
+    return widened(
+        new Bounds(centre.x(), centre.y(), centre.x(), centre.y()), metres / Sphere.RADIUS);
+  }
+
+  /// Encloses what is within a distance of a geography's bounds, on the sphere or the spheroid.
+  static List<SpatialBox> onEarth(Bounds bounds, double metres) {
+    return widened(bounds, metres / Spheroid.LEAST_RADIUS);
+  }
+
+  private static List<SpatialBox> widened(Bounds b, double radians) {
+    double angle = radians * (1 + 1e-6) + 1e-12;
+    double south = b.minY() - Math.toDegrees(angle);
+    double north = b.maxY() + Math.toDegrees(angle);
+    double sine = Math.sin(angle) / Math.cos(Math.toRadians(Math.max(-b.minY(), b.maxY())));
+    if (south <= -90 || north >= 90 || sine > 0.999 || b.maxX() - b.minX() >= 180) {
       return List.of(flat(-180, south, 180, north));
     }
     double width = Math.toDegrees(Math.asin(sine));
-    double west = centre.x() - width;
-    double east = centre.x() + width;
+    double west = b.minX() - width;
+    double east = b.maxX() + width;
     return wrapped(west < -180 ? west + 360 : west, south, east > 180 ? east - 360 : east, north);
   }
 

@@ -16,6 +16,9 @@ import dev.varve.sql.type.Sphere;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.geography.Geography;
+import dev.varve.sql.type.geography.GeographyType;
+import dev.varve.sql.type.geography.Spheroid;
 import dev.varve.sql.type.geometry.Bounds;
 import dev.varve.sql.type.geometry.Geometry;
 import dev.varve.sql.type.geometry.GeometryType;
@@ -78,7 +81,9 @@ public enum SpatialKind {
 
   /// Returns whether values of a type can be indexed.
   public static boolean accepts(SqlType type) {
-    return type.kind() == SqlType.Kind.POINT || type.isSame(GeometryType.GEOMETRY);
+    return type.kind() == SqlType.Kind.POINT
+        || type.isSame(GeometryType.GEOMETRY)
+        || type.isSame(GeographyType.GEOGRAPHY);
   }
 
   /// Returns whether a predicate on two geometries holds only if their bounds touch, or are within
@@ -88,7 +93,9 @@ public enum SpatialKind {
   }
 
   private static boolean isEmpty(@Nullable Object value) {
-    return value instanceof Geometry geometry && geometry.shape().isEmpty();
+    return (value instanceof Geography curved ? curved.geometry() : value)
+            instanceof Geometry geometry
+        && geometry.shape().isEmpty();
   }
 
   /// Returns the registration through which DDL, the planner and the verifier find this kind.
@@ -102,7 +109,9 @@ public enum SpatialKind {
       if (index.columns().size() != 1 || !accepts(index.type(table, 0))) {
         throw new SqlException(
             SqlState.DATATYPE_MISMATCH,
-            "a " + name + " index needs one column of type point or geometry");
+            "a "
+                + name
+                + " index needs one column of type point or geometry, or of type geography");
       }
       index
           .options()
@@ -120,6 +129,9 @@ public enum SpatialKind {
 
     @Override
     public Collection<byte[]> terms(Index index, @Nullable Object[] values) {
+      if (values[0] instanceof Geography curved && !isEmpty(curved)) {
+        return List.of(SpatialLayer.term(curved.bounds()));
+      }
       if (values[0] instanceof Geometry geometry && !isEmpty(geometry)) {
         Bounds bounds = geometry.bounds();
         if (geographic) {
@@ -182,6 +194,10 @@ public enum SpatialKind {
   }
 
   private static SpatialMetric metric(String function, @Nullable Object[] a) {
+    if (a[0] instanceof Geography target) {
+      boolean flattened = a.length > 1 ? (Boolean) requireNonNull(a[1]) : !function.equals("<->");
+      return new SpatialMetric.OnEarth(target, Spheroid.of(flattened));
+    }
     if (SPHERE_DISTANCES.contains(function)) {
       return new SpatialMetric.OnSphere(point(a, a.length));
     }
@@ -191,6 +207,10 @@ public enum SpatialKind {
   }
 
   private static Region region(String function, @Nullable Object[] a) {
+    if (a[0] instanceof Geography other) {
+      double reach = a.length > 1 ? Geometry.checkReach(number(a, 1)) : 0;
+      return new Region(SpatialBox.onEarth(other.bounds(), reach), null);
+    }
     if (a[0] instanceof Geometry other) {
       double reach = a.length > 1 ? Geometry.checkReach(number(a, 1)) : 0;
       return new Region(List.of(SpatialBox.around(other.bounds(), reach)), null);

@@ -2,6 +2,8 @@ package dev.varve.sql.storage.spatial;
 
 import dev.varve.sql.type.Point;
 import dev.varve.sql.type.Sphere;
+import dev.varve.sql.type.geography.Geography;
+import dev.varve.sql.type.geography.Spheroid;
 import dev.varve.sql.type.geometry.Geometry;
 import java.util.List;
 
@@ -68,6 +70,24 @@ sealed interface SpatialMetric {
           target.isPlain()
               ? SpatialBox.around(centre(), radius)
               : SpatialBox.around(target.bounds(), radius));
+    }
+  }
+
+  /// The distance from a geography that is not empty.
+  record OnEarth(Geography target, Spheroid surface) implements SpatialMetric {
+    @Override
+    public Point centre() {
+      return new Point(target.bounds().minX(), target.bounds().minY(), 0);
+    }
+
+    @Override
+    public double distance(Object value) {
+      return surface.distance((Geography) value, target);
+    }
+
+    @Override
+    public List<SpatialBox> boxes(double radius) {
+      return SpatialBox.onEarth(target.bounds(), radius);
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.varve.sql.type.geometry;
 
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -108,6 +109,18 @@ public final class GeoJson {
   /// Returns the result of a cast to JSON, which has all digits and any SRID.
   public static String cast(Geometry value) {
     return write(value, Wkt.DIGITS, value.srid());
+  }
+
+  /// Like [#write(Geometry, int)], with PostGIS's options: 0 for no `crs`, 2 for one, and 8 for the
+  /// default.
+  public static String writeWith(Geometry value, int digits, long options) {
+    if ((options & ~10) != 0) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED, "ST_AsGeoJSON supports the options 0, 2 and 8");
+    }
+    return options == 8
+        ? write(value, digits)
+        : write(value, digits, options == 0 ? 0 : value.srid());
   }
 
   private static String write(Geometry value, int digits, int srid) {

@@ -48,6 +48,13 @@ public final class GeometryType extends DataType {
     return ShapeKind.of((type.precision() - 1) / 2);
   }
 
+  /// Reverses [#modifierOf] for a type.
+  public static String shapeName(SqlType type) {
+    ShapeKind kind = kindOf(type);
+    return (kind == null ? "Geometry" : kind.title())
+        + (type.precision() > 0 && hasZ(type) ? "Z" : "");
+  }
+
   private static boolean hasZ(SqlType type) {
     return type.precision() % 2 == 0;
   }
@@ -68,12 +75,7 @@ public final class GeometryType extends DataType {
     if (type.precision() == 0) {
       return "geometry";
     }
-    ShapeKind kind = kindOf(type);
-    return "geometry("
-        + (kind == null ? "Geometry" : kind.title())
-        + (hasZ(type) ? "Z" : "")
-        + (type.scale() == 0 ? "" : "," + type.scale())
-        + ")";
+    return "geometry(" + shapeName(type) + (type.scale() == 0 ? "" : "," + type.scale()) + ")";
   }
 
   @Override

@@ -2,9 +2,11 @@ package dev.varve.sql.type.geometry;
 
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.WorkMeter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.function.UnaryOperator;
 
 /// The structure and coordinates of a geometry. A point or a line has positions; a polygon has its
@@ -202,5 +204,17 @@ public final class Shape {
     return isLeaf()
         ? of(kind, change.apply(xyz.clone()))
         : of(kind, parts.stream().map(part -> part.map(change)).toList());
+  }
+
+  /// Like [#map], for a function that changes the position at an offset of the array.
+  public Shape mapPositions(ObjIntConsumer<double[]> change) {
+    return map(
+        all -> {
+          for (int i = 0; i < all.length; i += 3) {
+            WorkMeter.spend(16);
+            change.accept(all, i);
+          }
+          return all;
+        });
   }
 }

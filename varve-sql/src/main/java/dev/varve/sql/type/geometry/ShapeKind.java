@@ -32,6 +32,11 @@ public enum ShapeKind {
     return code >= 1 && code <= ALL.size() ? ALL.get(code - 1) : null;
   }
 
+  /// Returns the simple kind of the dimension 0, 1 or 2.
+  public static ShapeKind ofDimension(int dimension) {
+    return ALL.get(dimension);
+  }
+
   static @Nullable ShapeKind named(String name) {
     for (ShapeKind kind : ALL) {
       if (kind.title.equalsIgnoreCase(name)) {

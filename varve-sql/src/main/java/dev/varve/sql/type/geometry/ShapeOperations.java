@@ -11,6 +11,7 @@ import org.locationtech.jts.linearref.LengthIndexedLine;
 import org.locationtech.jts.operation.buffer.BufferOp;
 import org.locationtech.jts.operation.buffer.BufferParameters;
 import org.locationtech.jts.operation.distance.DistanceOp;
+import org.locationtech.jts.operation.linemerge.LineMerger;
 import org.locationtech.jts.operation.overlayng.OverlayNG;
 import org.locationtech.jts.operation.overlayng.OverlayNGRobust;
 import org.locationtech.jts.operation.valid.IsValidOp;
@@ -84,11 +85,33 @@ public final class ShapeOperations {
       case "st_pointonsurface" ->
           map(value, value.shape().dimension() == 1, g -> g.getInteriorPoint());
       case "st_convexhull" -> map(value, true, g -> g.isEmpty() ? g : g.convexHull());
+      case "st_linemerge" -> map(value, true, ShapeOperations::mergeLines);
       case "st_boundary" -> value.with(boundary(value.shape(), value.hasZ()));
       case "st_makevalid" -> map(value, true, g -> g.isValid() ? g : GeometryFixer.fix(g));
       case "st_unaryunion" -> map(value, true, g -> g.isEmpty() ? g : OverlayNGRobust.union(g));
       default -> throw new IllegalArgumentException(function);
     };
+  }
+
+  private static org.locationtech.jts.geom.Geometry mergeLines(
+      org.locationtech.jts.geom.Geometry lines) {
+    LineMerger merger = new LineMerger();
+    merger.add(lines);
+    return lines.isEmpty() ? lines : Jts.FACTORY.buildGeometry(merger.getMergedLineStrings());
+  }
+
+  /// Returns the part of a line between two fractions of its length.
+  public static Geometry substring(Geometry line, double from, double to) {
+    requireLine(line);
+    if (!(from >= 0 && from <= to && to <= 1)) {
+      throw Shape.invalid("the fractions must be between 0 and 1, and in order");
+    }
+    return from == to
+        ? interpolate(line, from)
+        : map(
+            line,
+            true,
+            g -> new LengthIndexedLine(g).extractLine(from * g.getLength(), to * g.getLength()));
   }
 
   private static Shape boundary(Shape shape, boolean hasZ) {
