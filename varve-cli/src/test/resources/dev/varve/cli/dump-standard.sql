@@ -73,3 +73,8 @@ COMMENT ON CONSTRAINT large ON "Lab".sample IS 'new rows only';
 COMMENT ON TYPE mood IS 'two moods';
 GRANT SELECT ON admins TO PUBLIC;
 GRANT UPDATE (bio) ON "user" TO PUBLIC;
+CREATE TABLE published (id int PRIMARY KEY, note text, secret text);
+ALTER TABLE published REPLICA IDENTITY USING INDEX published_pkey;
+CREATE PUBLICATION part FOR TABLE published (id, note) WHERE (id > 0);
+CREATE PUBLICATION lab FOR TABLES IN SCHEMA "Lab" WITH (publish = 'insert');
+COMMENT ON PUBLICATION part IS 'without secrets';

@@ -34,6 +34,7 @@ class ArchitectureTest {
           "storage.search",
           "storage.statistics",
           "storage.remote",
+          "storage.changes",
           "storage.write",
           "storage.schema",
           "storage.series",

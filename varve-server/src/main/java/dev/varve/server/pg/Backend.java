@@ -43,6 +43,7 @@ final class Backend {
   private final FunctionCalls functions;
   private final Handover handover;
   private final Templates templates = new Templates();
+  private @Nullable Replication replication;
   private boolean failed;
   private boolean ready;
 
@@ -77,6 +78,12 @@ final class Backend {
     names = new NamedObjects(session, client, handover);
   }
 
+  /// Makes this a replication connection, or throws if the role may not have one.
+  void replicate() {
+    replication = new Replication(client, input, in, out, service.sql().workers());
+    handover.replicates = true;
+  }
+
   /// Creates the statements and portals of a session that has moved here, from its next messages.
   void restore(int messages) throws IOException {
     for (int i = 0; i < messages; i++) {
@@ -92,6 +99,16 @@ final class Backend {
 
   /// Returns when the session moves to the leader, or null when the client says goodbye.
   Handover.@Nullable Moved run() throws IOException {
+    try {
+      return serve();
+    } finally {
+      if (replication != null) {
+        replication.withdrawSnapshot();
+      }
+    }
+  }
+
+  private Handover.@Nullable Moved serve() throws IOException {
     for (char type = in.next(); type != 'X'; type = in.next()) {
       ready &= type == 'd' || type == 'c' || type == 'f';
       if (skipping && type != 'S') {
@@ -237,6 +254,12 @@ final class Backend {
     names.closePortal("");
     offset = 0;
     names.openCursors(null);
+    ReplicationRequest request = replication == null ? null : ReplicationRequest.parse(text);
+    if (replication != null && request != null) {
+      requireNotFailed();
+      complete(replication.run(request));
+      return;
+    }
     if (Splitter.isSingle(text)) {
       recordedStatement(text, true);
       return;

@@ -32,6 +32,9 @@ final class Handover {
   private final MessageWriter out;
   private final Map<String, byte[]> parses = new HashMap<>();
 
+  /// Whether this is a replication connection.
+  boolean replicates;
+
   /// The current message, unless the session is on the leader.
   private byte @Nullable [] message;
 
@@ -103,7 +106,7 @@ final class Handover {
     List<byte[]> messages = new ArrayList<>();
     portals.forEach(portal -> messages.addAll(portal.messages));
     messages.addAll(parses.values());
-    byte[] opening = state.write(new Packet()).integer(messages.size()).toBytes();
+    byte[] opening = state.write(new Packet()).integer(messages.size()).flag(replicates).toBytes();
     Tunnel tunnel = service.forward(Tunnels.Kind.POSTGRESQL, opening);
     if (tunnel == null) {
       return null;

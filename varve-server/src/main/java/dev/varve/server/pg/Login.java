@@ -137,6 +137,11 @@ final class Login {
     return parameters.getOrDefault("database", parameters.getOrDefault("user", ""));
   }
 
+  /// Returns whether the client asks for a replication connection.
+  boolean replicates() {
+    return "database".equalsIgnoreCase(parameters.get("replication"));
+  }
+
   /// Applies the remaining parameters.
   void configure(Settings settings) {
     parameters.forEach(
@@ -144,9 +149,10 @@ final class Login {
           switch (name) {
             case "user", "database" -> {}
             case "replication" -> {
-              if (!value.matches("(?i)false|off|no|0")) {
+              if (!value.matches("(?i)false|off|no|0|database")) {
                 throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED, "replication connections are not supported");
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "physical replication is not supported; use replication=database");
               }
             }
             case "options" -> LoginOptions.apply(value, settings);

@@ -237,6 +237,9 @@ final class PgConnection {
       login.configure(opened.settings());
       opened.open(login.database());
       Backend serving = backend(session, opened);
+      if (login.replicates()) {
+        serving.replicate();
+      }
       byte[] secret = new byte[Integer.BYTES + login.cancelKeyBytes()];
       RANDOM.nextBytes(secret);
       key = ByteBuffer.wrap(secret).putInt(opened.activity().pid()).array();
@@ -263,6 +266,10 @@ final class PgConnection {
         from.onAbandon(this::abort);
         Backend serving = backend(session, opened);
         serving.restore(opening.integer());
+        // A node of release 0.2.0 sends no flag.
+        if (opening.hasMore() && opening.flag()) {
+          serving.replicate();
+        }
         var _ = serving.run();
       }
     }

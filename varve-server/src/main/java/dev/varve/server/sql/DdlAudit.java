@@ -43,6 +43,8 @@ final class DdlAudit {
   }
 
   private static boolean isLoggedInFull(AccessCommand command) {
-    return !(command instanceof AccessCommand.SetRole || command instanceof AccessCommand.OfPolicy);
+    return !(command instanceof AccessCommand.SetRole
+        || command instanceof AccessCommand.OfPolicy
+        || command instanceof AccessCommand.OfPublication);
   }
 }

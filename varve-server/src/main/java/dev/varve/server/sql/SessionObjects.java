@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Portals;
+import dev.varve.sql.session.ReplicationSession;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.storage.Cancellation;
@@ -32,6 +33,12 @@ public record SessionObjects(SqlClient client) {
     if (session != null) {
       session.deallocate(name);
     }
+  }
+
+  /// Starts a command of a replication connection.
+  public ReplicationSession replication() {
+    client.authorize();
+    return new ReplicationSession(client.session(), client.start());
   }
 
   /// See [Portals#open].

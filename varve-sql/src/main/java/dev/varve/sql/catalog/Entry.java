@@ -135,7 +135,7 @@ public record Entry(
     if (definition instanceof Namespace schema) {
       names.add(Namespace.key(schema.database(), name()));
     }
-    if (kind().isRelation()) {
+    if (kind().isRelation() || kind() == EntryKind.PUBLICATION_MEMBER) {
       names.add(new Catalog.Key(namespace, false, name()));
     }
     if (kind() == EntryKind.COLLATION) {
@@ -150,6 +150,8 @@ public record Entry(
       names.add(new Catalog.Key(namespace, false, trigger.key()));
     } else if (definition instanceof Policy policy) {
       names.add(new Catalog.Key(namespace, false, policy.key()));
+    } else if (definition instanceof DatabaseObject object) {
+      names.add(DatabaseObject.key(kind(), object.database(), name()));
     }
     if (definition instanceof Table table) {
       table.indexes().forEach(index -> names.add(new Catalog.Key(namespace, false, index.name())));

@@ -121,6 +121,8 @@ public final class EntryCodec {
       case Table table -> TableCodec.write(out, table);
       case DatabaseSettings settings -> settings.write(out);
       case Role role -> role.write(out);
+      case Publication publication -> publication.write(out);
+      case PublicationMember member -> member.write(out);
       case Policy policy -> policy.write(out);
       case Sequence sequence -> sequence.write(out);
       case Routine routine -> RoutineCodec.write(out, routine);
@@ -181,6 +183,8 @@ public final class EntryCodec {
       case TABLE -> TableCodec.read(in);
       case DATABASE -> DatabaseSettings.read(in);
       case ROLE -> Role.read(in);
+      case PUBLICATION -> Publication.read(in);
+      case PUBLICATION_MEMBER -> PublicationMember.read(in);
       case POLICY -> Policy.read(in);
       case SEQUENCE -> Sequence.read(in);
       case ROUTINE -> RoutineCodec.readRoutine(in);

@@ -19,7 +19,9 @@ public enum EntryKind {
   POLICY,
   DATABASE,
   ROLE,
-  RANGE;
+  RANGE,
+  PUBLICATION,
+  PUBLICATION_MEMBER;
 
   /// Returns whether the name is among those of tables and indexes.
   public boolean isRelation() {

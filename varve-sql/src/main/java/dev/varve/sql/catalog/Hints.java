@@ -47,7 +47,7 @@ public record Hints(Map<String, Map<String, String>> parts) {
     if (parts.isEmpty()) {
       return this;
     }
-    Set<String> present = new HashSet<>(Set.of(Entry.SELF));
+    Set<String> present = new HashSet<>(Set.of(Entry.SELF, ReplicaIdentity.PART));
     table.columns().forEach(column -> present.add(Entry.part(column)));
     table.indexes().forEach(index -> present.add(Entry.part(index)));
     Map<String, Map<String, String>> kept = new TreeMap<>(parts);

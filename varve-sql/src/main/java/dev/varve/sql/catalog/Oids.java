@@ -68,6 +68,7 @@ public final class Oids {
       case COLLATION -> "pg_collation";
       case ROUTINE -> "pg_proc";
       case TRIGGER -> "pg_trigger";
+      case PUBLICATION -> "pg_publication";
       case POLICY -> "pg_policy";
       case TABLE, VIEW, MATERIALIZED_VIEW, SEQUENCE -> "pg_class";
       case ENUM, RANGE, COMPOSITE, DOMAIN -> "pg_type";

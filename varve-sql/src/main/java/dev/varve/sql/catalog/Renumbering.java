@@ -55,6 +55,9 @@ public final class Renumbering {
         String old = Entry.part(from.indexes().get(i));
         String part = Entry.part(to.indexes().get(i));
         copy = copy.withComment(old, null).withComment(part, entry.comments().get(old));
+        if (ReplicaIdentity.of(entry).names(from.indexes().get(i))) {
+          hints.put(ReplicaIdentity.PART, Map.of(ReplicaIdentity.NAME, part));
+        }
         Map<String, String> declared = hints.remove(old);
         if (declared != null) {
           hints.put(part, declared);

@@ -95,6 +95,9 @@ public final class Schema {
     if (entry.kind() == EntryKind.DATABASE || entry.kind() == EntryKind.ROLE) {
       return false;
     }
+    if (entry.definition() instanceof DatabaseObject object) {
+      return object.database() == path.database();
+    }
     Namespace home = entry.definition() instanceof Namespace self ? self : namespace(entry);
     if (home.database() != path.database() && !home.isSystem()) {
       return false;

@@ -25,6 +25,8 @@ record AccessExecutor(DdlContext ddl) {
       case AccessCommand.RenameDatabase rename -> new Databases(ddl).rename(rename);
       case AccessCommand.DropDatabase drop -> new Databases(ddl).drop(drop);
       case AccessCommand.Comment comment -> comment(comment);
+      case AccessCommand.OfPublication of ->
+          new PublicationDefinitions(ddl).execute(of.name(), of.command());
       case AccessCommand.OfPolicy policy -> new Policies(ddl).execute(policy.command());
     }
   }

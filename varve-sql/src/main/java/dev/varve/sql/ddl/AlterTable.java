@@ -6,6 +6,7 @@ import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.ReplicaIdentity;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.syntax.Ddl;
@@ -156,7 +157,13 @@ final class AlterTable {
       case Ddl.AlterIdentity alter -> edit(draft -> new IdentityColumns(draft).alter(alter));
       case Ddl.DropIdentity drop ->
           new IdentityColumns(draft()).drop(drop.column(), drop.ifExists());
-      case Ddl.SetNotNull set -> constraints().setNotNull(set.column(), set.notNull());
+      case Ddl.SetNotNull set -> {
+        if (!set.notNull()) {
+          ReplicaIdentity.of(ddl.schema().entry(tableId))
+              .requireOutside(draft().position(set.column()));
+        }
+        constraints().setNotNull(set.column(), set.notNull());
+      }
       case Ddl.AddConstraint add -> constraints().add(add.constraint());
       case Ddl.DropConstraint drop -> constraints().drop(drop);
       case Ddl.RenameConstraint rename -> constraints().rename(rename.name(), rename.to());
@@ -167,6 +174,7 @@ final class AlterTable {
           ddl.put(ddl.schema().entry(tableId).with(Entry.Flag.FORCE_ROW_SECURITY, set.on()));
       case Ddl.SwitchRowSecurity set ->
           ddl.put(ddl.schema().entry(tableId).with(Entry.Flag.ROW_SECURITY, set.on()));
+      case Ddl.SetReplicaIdentity set -> PublicationMembers.setIdentity(draft(), set);
       case Ddl.SwitchTriggers set -> new TriggerDefinitions(ddl).enable(tableId, set);
       case Ddl.Attach attach -> new Attachments(ddl).attach(tableId, attach);
       case Ddl.Detach detach -> new Attachments(ddl).detach(tableId, detach.partition());

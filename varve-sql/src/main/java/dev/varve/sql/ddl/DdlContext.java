@@ -2,12 +2,14 @@ package dev.varve.sql.ddl;
 
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.DatabaseObject;
 import dev.varve.sql.catalog.Definition;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Policy;
+import dev.varve.sql.catalog.PublicationMember;
 import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Schema;
@@ -274,8 +276,16 @@ record DdlContext(
           + " on "
           + describe(schema().entry(trigger.relation()));
     }
+    if (entry.definition() instanceof PublicationMember member) {
+      return "publication of "
+          + describe(schema().entry(member.target()))
+          + " in "
+          + describe(schema().entry(member.publication()));
+    }
     String name =
-        entry.kind() == EntryKind.EXTENSION || schema().isOnPath(entry)
+        entry.kind() == EntryKind.EXTENSION
+                || entry.definition() instanceof DatabaseObject
+                || schema().isOnPath(entry)
             ? Names.quote(entry.name())
             : schema().qualifiedName(entry);
     return entry.kind().noun() + " " + name;

@@ -5,6 +5,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Privilege;
+import dev.varve.sql.catalog.Publications;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Space;
@@ -68,6 +69,7 @@ public final class DdlExecutor {
             ? alter.only()
             : statement instanceof Ddl.CreateIndex create && create.only();
     new Inheritance(ddl, before, only).settle();
+    Publications.of(ddl.schema().catalog()).validate();
     return rows;
   }
 

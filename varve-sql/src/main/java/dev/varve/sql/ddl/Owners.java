@@ -301,7 +301,7 @@ public final class Owners {
   }
 
   static void put(DdlContext ddl, Entry entry, Grants grants) {
-    if (!grants.equals(entry.grants())) {
+    if (!grants.equals(entry.grants()) && entry.kind() != EntryKind.PUBLICATION_MEMBER) {
       ddl.editor().set(ddl.schema().with(entry.with(grants)));
     }
   }

@@ -3,6 +3,7 @@ package dev.varve.sql.ddl;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.setting.Notice;
+import dev.varve.sql.storage.changes.ChangeRecorder;
 import dev.varve.sql.storage.write.Triggers;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
@@ -35,6 +36,8 @@ record Truncation(DdlContext ddl) {
       }
     }
     fire(tables, RoutineCommand.Timing.BEFORE);
+    ChangeRecorder.truncated(
+        ddl.statement(), tables, statement.cascade(), statement.restartIdentity());
     for (Table table : tables) {
       TableDraft draft = new TableDraft(ddl, ddl.schema().table(table.id()));
       draft.saveEmpty(table.space().engine(), statement.restartIdentity());

@@ -78,8 +78,12 @@ final class StatementTriggers {
       Optional.ofNullable(Triggers.of(environment.statement(), instead.view().id()))
           .ifPresent(all -> all.begin(instead.event(), instead.assigned()));
     }
-    Triggers triggers =
-        target == null ? null : TableWriter.of(environment.statement(), target.table()).triggers();
+    if (target == null) {
+      return;
+    }
+    TableWriter writer = TableWriter.of(environment.statement(), target.table());
+    events.forEach(writer::requireIdentity);
+    Triggers triggers = writer.triggers();
     if (triggers != null) {
       ORDER.stream().filter(events::contains).forEach(event -> triggers.begin(event, assigned));
     }

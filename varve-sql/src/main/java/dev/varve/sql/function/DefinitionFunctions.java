@@ -15,6 +15,7 @@ import dev.varve.sql.catalog.PartitionSql;
 import dev.varve.sql.catalog.PgConstraint;
 import dev.varve.sql.catalog.PgRelation;
 import dev.varve.sql.catalog.Policy;
+import dev.varve.sql.catalog.PublicationMember;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SqlText;
 import dev.varve.sql.catalog.StoredQuery;
@@ -176,7 +177,7 @@ final class DefinitionFunctions {
         StoredQuery condition =
             owner instanceof Policy policy
                 ? (tree.kind() == NodeTree.Kind.USING ? policy.using() : policy.check())
-                : null;
+                : owner instanceof PublicationMember member ? member.filter() : null;
         yield condition == null ? null : text.policy(condition);
       }
       case BOUND ->

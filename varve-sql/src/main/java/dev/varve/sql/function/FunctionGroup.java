@@ -22,6 +22,7 @@ enum FunctionGroup {
   SESSION,
   ACTIVITY,
   MONITOR,
+  REPLICATION,
   PRIVILEGE,
   LARGE_OBJECT,
   AGGREGATES,
@@ -74,6 +75,7 @@ enum FunctionGroup {
       case SEQUENCE -> SequenceFunctions.addTo(table);
       case SESSION -> SessionFunctions.addTo(table);
       case ACTIVITY -> ActivityFunctions.addTo(table);
+      case REPLICATION -> ReplicationFunctions.addTo(table);
       case MONITOR -> MonitorFunctions.addTo(table);
       case PRIVILEGE -> PrivilegeFunctions.addTo(table);
       case LARGE_OBJECT -> LargeObjectFunctions.addTo(table);
@@ -125,6 +127,7 @@ enum FunctionGroup {
           ACTIVITY,
           MONITOR,
           PRIVILEGE,
+          REPLICATION,
           LARGE_OBJECT ->
           true;
       default -> false;

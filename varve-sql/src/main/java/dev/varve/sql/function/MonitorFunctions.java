@@ -8,7 +8,6 @@ import dev.varve.sql.catalog.PgRelation;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.txn.RowCounts;
-import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.OpaqueType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -28,12 +27,13 @@ final class MonitorFunctions {
           a -> changed(a, kind),
           STABLE);
     }
-    table.add("pg_current_wal_lsn() pg_lsn", MonitorFunctions::position, VOLATILE);
+
     table.add("pg_lsn(pg_lsn) pg_lsn", a -> a.get(0));
     // Only a standby has these.
     table.add("pg_last_wal_receive_lsn pg_last_wal_replay_lsn() pg_lsn", _ -> null, VOLATILE);
     table.add("pg_last_xact_replay_timestamp() timestamptz", _ -> null, VOLATILE);
-    table.add("pg_wal_lsn_diff(pg_lsn, pg_lsn) numeric", a -> number(a, 0).subtract(number(a, 1)));
+    table.add(
+        "pg_wal_lsn_diff -(pg_lsn, pg_lsn) numeric", a -> number(a, 0).subtract(number(a, 1)));
     table.add(
         "pg_stat_statements_reset(bigint?, bigint?, bigint?) timestamptz",
         MonitorFunctions::reset,
@@ -44,12 +44,6 @@ final class MonitorFunctions {
     PgRelation relation = PgRelation.find(a.context().schema(), a.integer(0));
     Table table = relation == null || relation.index() != null ? null : relation.table();
     return table == null ? 0 : a.context().session().changedRows(table, kind);
-  }
-
-  private static Object position(Arguments a) {
-    long sequence = a.context().session().lastSequence();
-    return Casts.convert(
-        "%X/%X".formatted(sequence >>> Integer.SIZE, (int) sequence), OpaqueType.LSN);
   }
 
   private static BigDecimal number(Arguments a, int argument) {

@@ -59,7 +59,6 @@ final class RelationFunctions {
     PartitionFunctions.addTo(table);
     // No relation has extended statistics.
     table.add("pg_get_statisticsobjdef pg_get_statisticsobjdef_columns(bigint) text", _ -> null);
-    table.add("pg_relation_is_publishable(regclass) boolean", a -> find(a) == null ? null : false);
   }
 
   private static long oid(Arguments a) {

@@ -18,8 +18,8 @@ public interface SessionAccess {
   /// Returns how many rows of a table were changed in one way.
   long changedRows(Table table, RowCounts.Kind kind);
 
-  /// Returns the sequence number of the store's last commit.
-  long lastSequence();
+  /// Returns the replication slots.
+  SlotAccess slots();
 
   /// Returns the channels of notifications.
   Channels channels();

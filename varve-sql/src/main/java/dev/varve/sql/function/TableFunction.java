@@ -3,6 +3,7 @@ package dev.varve.sql.function;
 import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.SqlType;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
@@ -85,6 +86,18 @@ public record TableFunction(
   /// Returns the same function with an estimate for the optimizer.
   public TableFunction estimating(ToDoubleFunction<@Nullable Object[]> rows) {
     return new TableFunction(shape, columns, body, rows);
+  }
+
+  /// Returns a function with the same columns, for a body that yields an [Invocation] or null.
+  public TableFunction calling(ScalarFunction.Body other) {
+    return new TableFunction(
+        shape,
+        columns,
+        (a, fields) ->
+            other.apply(a) instanceof Invocation call
+                ? call.open(fields)
+                : Collections.emptyIterator(),
+        TableFunction::guess);
   }
 
   private static double guess(@Nullable Object[] arguments) {

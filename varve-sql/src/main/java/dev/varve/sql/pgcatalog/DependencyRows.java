@@ -2,6 +2,7 @@ package dev.varve.sql.pgcatalog;
 
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.DatabaseObject;
 import dev.varve.sql.catalog.Definition;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Domain;
@@ -116,7 +117,7 @@ final class DependencyRows {
   }
 
   private void dependencies() {
-    if (entry.namespace() != Namespace.ROOT) {
+    if (entry.namespace() != Namespace.ROOT && !(entry.definition() instanceof DatabaseObject)) {
       add(self, new Address("pg_namespace", Oids.of(entry.namespace())), NORMAL);
     }
     if (entry.kind().isType()) {

@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.IndexShape;
 import dev.varve.sql.catalog.NodeTree;
 import dev.varve.sql.catalog.Oids;
+import dev.varve.sql.catalog.ReplicaIdentity;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableSql;
 import dev.varve.sql.catalog.UserCollation;
@@ -52,7 +53,7 @@ final class IndexRows {
     rows.add(
         "indexrelid indrelid indnatts indnkeyatts indisunique indnullsnotdistinct indisprimary"
             + " indisexclusion indimmediate indisvalid indkey indcollation indclass indoption"
-            + " indexprs indpred",
+            + " indisreplident indexprs indpred",
         Oids.of(index),
         Oids.of(table.id()),
         columns.size(),
@@ -67,6 +68,7 @@ final class IndexRows {
         collations,
         classes,
         options,
+        ReplicaIdentity.of(rows.schema().entry(table.id())).names(index),
         shape.expressions().isEmpty()
             ? null
             : new NodeTree(NodeTree.Kind.KEYS, Oids.of(index), 0)

@@ -10,6 +10,7 @@ import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgRelation;
 import dev.varve.sql.catalog.PgRoles;
 import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.catalog.ReplicaIdentity;
 import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.Space;
@@ -128,7 +129,7 @@ final class RelationRows {
         .set("relrowsecurity", entry.flags().contains(Entry.Flag.ROW_SECURITY))
         .set("relforcerowsecurity", entry.flags().contains(Entry.Flag.FORCE_ROW_SECURITY))
         .set("relfilenode", Oids.of(entry))
-        .set("relreplident", "d")
+        .set("relreplident", String.valueOf(ReplicaIdentity.of(entry).kind()))
         .set("relchecks", table.checks().size())
         .set("relhasindex", !table.indexes().isEmpty())
         .set("relispopulated", !entry.flags().contains(Entry.Flag.UNPOPULATED));

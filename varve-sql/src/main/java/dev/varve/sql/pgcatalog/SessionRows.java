@@ -50,7 +50,7 @@ final class SessionRows {
     return rows.context().session().activities();
   }
 
-  private static boolean maySee(Rows rows, Activity session) {
+  static boolean maySee(Rows rows, Activity session) {
     return RoleRows.isEnabled(rows, session.user())
         || rows.context().rights().isInBuiltIn(rows.context().caller().user(), "pg_read_all_stats");
   }

@@ -51,6 +51,7 @@ public final class SystemCatalog implements SystemRows {
     DatabaseRows.addTo(this);
     RoleRows.addTo(this);
     PolicyRows.addTo(this);
+    PublicationRows.addTo(this);
     PrivilegeRows.addTo(this);
     SessionRows.addTo(this);
     MonitorRows.addTo(this);

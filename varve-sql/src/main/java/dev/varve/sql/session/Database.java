@@ -24,6 +24,7 @@ import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.TableVerifier;
+import dev.varve.sql.storage.changes.ChangeLog;
 import dev.varve.sql.storage.outbox.Outbox;
 import dev.varve.sql.storage.outbox.SyncFlag;
 import dev.varve.sql.storage.remote.ShardCoordinator;
@@ -226,6 +227,7 @@ public final class Database implements AutoCloseable {
 
   private void release(Session session) { // Until it is removed, closing the database waits for it.
     shared.temporary.release(session.interrupts);
+    ChangeLog.of(shared.tables).slots.ended(session.activity());
     sessions.remove(session);
     shared.tables.activities().remove(session.interrupts);
   }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.Storage;
+import dev.varve.sql.storage.changes.ChangeLog;
 import dev.varve.sql.storage.outbox.Outboxes;
 import dev.varve.sql.storage.remote.ShardCoordinator;
 import dev.varve.sql.storage.series.SeriesUpkeep;
@@ -21,6 +22,7 @@ final class Features {
     }
     SeriesUpkeep.install(tables);
     tables.install(new Outboxes());
+    tables.install(new ChangeLog(tables));
     if (storage.role() == ShardRole.COORDINATOR) {
       ShardCoordinator coordinator = new ShardCoordinator(tables, requireNonNull(storage.link()));
       tables.install(coordinator);

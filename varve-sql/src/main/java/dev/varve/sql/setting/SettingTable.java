@@ -244,6 +244,27 @@ public final class SettingTable {
           oneOf(ReplicationRole.class),
           Trait.PRIVILEGED);
 
+  /// The most replication slots of a store.
+  public static final Setting<Integer> MAX_REPLICATION_SLOTS =
+      add("max_replication_slots", 64, integer(0, 1000), READ_ONLY);
+
+  /// The most KiB of changes that a replication slot retains, or -1. A bare number counts MiB.
+  public static final Setting<Long> MAX_SLOT_WAL_KEEP_SIZE =
+      add(
+          "max_slot_wal_keep_size",
+          4L << 20,
+          Format.of(
+              text ->
+                  text.equals("-1")
+                      ? -1L
+                      : KILOBYTES.parse().apply(text.matches("\\d+") ? text + "MB" : text, 0L),
+              value -> value < 0 ? "-1" : KILOBYTES.show().apply(value)),
+          Trait.PRIVILEGED);
+
+  /// How long a replication connection waits for a sign of life from its client.
+  public static final Setting<Long> WAL_SENDER_TIMEOUT =
+      add("wal_sender_timeout", 60_000L, MILLISECONDS, SERVER);
+
   /// Whether a new routine's body is checked.
   public static final Setting<Boolean> CHECK_FUNCTION_BODIES =
       add("check_function_bodies", true, FLAG);
@@ -277,7 +298,10 @@ public final class SettingTable {
     add("max_prepared_transactions", 0, integer(0, 0), READ_ONLY);
     add("superuser_reserved_connections", 0, integer(0, 0), READ_ONLY);
     add("track_activity_query_size", 1L, KILOBYTES, READ_ONLY);
-    add("wal_level", "minimal", TEXT, READ_ONLY);
+    add("wal_level", "logical", TEXT, READ_ONLY);
+    add("max_wal_senders", MAX_REPLICATION_SLOTS.initial(), integer(0, 1000), READ_ONLY);
+    // Replication clients give their own files these permissions.
+    add("data_directory_mode", "0700", TEXT, READ_ONLY);
     // No vacuum runs. Job queues read its schedule to pace their own maintenance.
     add("autovacuum", false, FLAG, READ_ONLY);
     add("autovacuum_naptime", "1min", TEXT, READ_ONLY);

@@ -17,7 +17,7 @@ public final class CommitAdditions {
   }
 
   /// Commits batches that do not decide the transaction.
-  static void without(Runnable commit) {
+  public static void without(Runnable commit) {
     during(commit, _ -> {});
   }
 

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// The snapshots that `pg_export_snapshot` has offered to other transactions.
 ///
 /// @threads safe
-final class ExportedSnapshots {
+public final class ExportedSnapshots {
   /// The most snapshots that one transaction can export.
   static final int PER_TRANSACTION_MAX = 100;
 
@@ -21,7 +21,7 @@ final class ExportedSnapshots {
   private long exported;
 
   /// Returns a transaction's identifiers, followed by a new one.
-  synchronized List<String> add(List<String> earlier, ReadView view) {
+  public synchronized List<String> add(List<String> earlier, ReadView view) {
     if (earlier.size() == PER_TRANSACTION_MAX) {
       throw new SqlException(
           SqlState.PROGRAM_LIMIT_EXCEEDED,
@@ -32,16 +32,15 @@ final class ExportedSnapshots {
     return Stream.concat(earlier.stream(), Stream.of(id)).toList();
   }
 
-  static void checkImport(boolean started, boolean onlyReadsOneSnapshot) {
+  static void checkImport(boolean started, boolean hasFixedSnapshot) {
     if (started) {
       throw new SqlException(
           SqlState.ACTIVE_SQL_TRANSACTION, "SET TRANSACTION SNAPSHOT must come before any query");
     }
-    if (!onlyReadsOneSnapshot) {
+    if (!hasFixedSnapshot) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED,
-          "a transaction that imports a snapshot must be READ ONLY, and REPEATABLE READ or"
-              + " SERIALIZABLE");
+          "a transaction that imports a snapshot must be REPEATABLE READ or SERIALIZABLE");
     }
   }
 
@@ -55,7 +54,7 @@ final class ExportedSnapshots {
     return view.share();
   }
 
-  synchronized void remove(String id) {
+  public synchronized void remove(String id) {
     requireNonNull(views.remove(id)).release();
   }
 }

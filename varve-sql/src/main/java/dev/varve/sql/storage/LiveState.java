@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.LargeObjects;
 import dev.varve.sql.function.SessionAccess;
+import dev.varve.sql.function.SlotAccess;
 import dev.varve.sql.txn.Activities;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.txn.Channels;
@@ -69,8 +70,8 @@ public record LiveState(StatementContext context) implements SessionAccess {
   }
 
   @Override
-  public long lastSequence() {
-    return context.store().lastSequence();
+  public SlotAccess slots() {
+    return store().feature(SlotSource.class).access(context);
   }
 
   /// Returns the advisory locks and the locks on tables.

@@ -19,7 +19,8 @@ public interface Participant {
     SHARDS,
     CHECKS,
     TRIGGERS,
-    APPENDS
+    APPENDS,
+    CHANGES
   }
 
   /// Why a mark is taken.

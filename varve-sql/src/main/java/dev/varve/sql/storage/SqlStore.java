@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 public final class SqlStore {
   private static final Space CATALOG = new Space(0, EngineKind.RBTREE);
 
-  final ExportedSnapshots exportedSnapshots = new ExportedSnapshots();
+  public final ExportedSnapshots exportedSnapshots = new ExportedSnapshots();
   public final Storage storage;
   public final Tuning tuning;
   volatile Supplier<Routines> routines =
@@ -413,6 +413,16 @@ public final class SqlStore {
   /// Returns null if the space was dropped.
   public @Nullable SpaceState find(Space space) {
     return spaces.get(space);
+  }
+
+  /// Returns the open transactions that have begun to change rows.
+  public Set<SqlTransaction> rowChangers() {
+    Set<SqlTransaction> found = new HashSet<>();
+    spaces
+        .values()
+        .forEach(state -> state.owners().forEach(each -> found.add((SqlTransaction) each)));
+    found.removeIf(each -> !each.changesRows);
+    return found;
   }
 
   public long commits() {

@@ -52,7 +52,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     /// Its deletes are those of retention.
     EVICT,
     /// It only moves rows between shards.
-    MOVE
+    MOVE,
+    /// It applies the changes that a subscription has received.
+    REPLICATE
   }
 
   /// Signals that the statement must run again on a newer snapshot.
@@ -75,6 +77,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   boolean recordedChanges;
 
   private Purpose purpose = Purpose.CHANGE;
+
+  /// Whether a statement has begun to change rows. Other threads read it.
+  public volatile boolean changesRows;
 
   /// Whether it may commit on a full disk although it deletes no rows.
   boolean usesReserve;
@@ -398,7 +403,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   /// Makes this transaction read a snapshot that another has exported.
   public void importSnapshot(String id) {
-    ExportedSnapshots.checkImport(isStarted() || view != null, hasFixedSnapshot() && readOnly);
+    ExportedSnapshots.checkImport(isStarted() || view != null, hasFixedSnapshot());
     view = store.exportedSnapshots.open(id);
     importedSnapshot = true;
     nextStatement();

@@ -97,11 +97,11 @@ final class AlterTableParser {
       return new Ddl.Hint(null, in.name());
     }
     if (in.accept("replica", "identity")) {
-      if (in.acceptAny("default", "full", "nothing")) {
-        return new Ddl.Hint(null, null);
+      if (in.at("default") || in.at("full") || in.at("nothing")) {
+        return new Ddl.SetReplicaIdentity(in.next().text().charAt(0), null);
       }
       in.expect("using", "index");
-      return new Ddl.Hint(null, in.name());
+      return new Ddl.SetReplicaIdentity('i', in.name());
     }
     if (in.accept("reset")) {
       Map<String, String> options = new LinkedHashMap<>(tables.optionList());

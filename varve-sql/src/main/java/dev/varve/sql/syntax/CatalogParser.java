@@ -19,7 +19,7 @@ record CatalogParser(Tokens in, QueryParser queries) {
   private static final Set<String> ABSENT =
       Tokens.words(
           """
-          cast conversion database foreign language operator publication role rule server
+          cast conversion database foreign language operator role rule server
           statistics subscription tablespace user\
           """);
 

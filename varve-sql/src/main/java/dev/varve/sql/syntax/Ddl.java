@@ -248,6 +248,9 @@ public sealed interface Ddl extends Statement {
   /// `FORCE ROW LEVEL SECURITY` or `NO FORCE ROW LEVEL SECURITY`.
   record ForceRowSecurity(boolean on) implements Change {}
 
+  /// `REPLICA IDENTITY`, with its letter in `pg_class.relreplident`.
+  record SetReplicaIdentity(char kind, @Nullable Name index) implements Change {}
+
   /// `ENABLE TRIGGER` or `DISABLE TRIGGER`.
   ///
   /// @param name null for `ALL` or `USER`

@@ -81,6 +81,11 @@ public abstract class SharedSpace {
     return writes;
   }
 
+  /// Returns the transactions that have a write set here.
+  public synchronized List<Transaction> owners() {
+    return writers.stream().map(each -> each.owner).toList();
+  }
+
   /// Blocks new writers, then waits for the current ones to finish.
   public synchronized WriteSet lockExclusive(Transaction transaction) {
     WriteSet own = transaction.writes(this);

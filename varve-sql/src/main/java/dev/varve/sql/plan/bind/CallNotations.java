@@ -4,6 +4,7 @@ import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
 
 import dev.varve.sql.function.BoundFunction;
 import dev.varve.sql.function.ScalarFunction;
+import dev.varve.sql.function.TableFunction;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.syntax.Expr;
@@ -136,10 +137,7 @@ record CallNotations(Binder binder, Scope scope) {
     traits.remove(ScalarFunction.Trait.VARIADIC);
     traits.add(ACCEPTS_NULL);
     args.add(array);
-    return Composites.call(
-        name + " VARIADIC",
-        example.type(),
-        args,
+    ScalarFunction.Body spread =
         a -> {
           if (!(a.values()[leading.size()] instanceof ArrayValue) && !name.equals("format")) {
             return null;
@@ -150,7 +148,12 @@ record CallNotations(Binder binder, Scope scope) {
             values.addAll(rest.elements());
           }
           return example.withArgumentCount(values.size()).call(a.context(), values.toArray());
-        },
+        };
+    return Composites.call(
+        name + " VARIADIC",
+        example.type(),
+        args,
+        example.overload().body() instanceof TableFunction rows ? rows.calling(spread) : spread,
         traits.toArray(ScalarFunction.Trait[]::new));
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.DatabaseObject;
 import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryCodec;
@@ -101,6 +102,8 @@ public final class ShardSchema {
     if (entry.kind() == EntryKind.SEQUENCE
         || entry.kind() == EntryKind.TRIGGER
         || entry.kind() == EntryKind.POLICY
+        || entry.kind() == EntryKind.PUBLICATION_MEMBER
+        || entry.definition() instanceof DatabaseObject
         || (home != null
             && home.definition() instanceof Namespace schema
             && schema.isTemporary())) {

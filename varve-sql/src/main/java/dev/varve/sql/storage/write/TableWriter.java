@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Publication;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.storage.IndexKeys;
@@ -14,6 +15,7 @@ import dev.varve.sql.storage.RowRules;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.StatementWriter;
 import dev.varve.sql.storage.TableRows;
+import dev.varve.sql.storage.changes.ChangeRecorder;
 import dev.varve.sql.storage.remote.RemoteRows;
 import dev.varve.sql.storage.remote.RowConflict;
 import dev.varve.sql.storage.remote.RowOperation;
@@ -67,6 +69,9 @@ public final class TableWriter implements StatementWriter {
   private final @Nullable ForeignKeys foreignKeys;
   private final @Nullable Triggers triggers;
 
+  /// Null unless the table is published.
+  private final @Nullable ChangeRecorder recorder;
+
   /// Null unless other shards have rows of the table.
   private final @Nullable RemoteRows remote;
 
@@ -94,6 +99,7 @@ public final class TableWriter implements StatementWriter {
     partitions =
         table.isPartitioned() ? new PartitionWriter(context, rows, requireNonNull(triggers)) : null;
     remote = RemoteRows.of(context, table);
+    recorder = ChangeRecorder.of(context, table);
   }
 
   /// In PostgreSQL triggers enforce foreign keys, so what turns all triggers off does that too.
@@ -112,8 +118,22 @@ public final class TableWriter implements StatementWriter {
     return triggers != null;
   }
 
+  /// Returns whether neither another shard nor a replication slot needs the rows.
   boolean isLocal() {
-    return remote == null;
+    return remote == null && (recorder == null || !recorder.isActive());
+  }
+
+  /// Throws if the table publishes updates or deletions, and its replica identity rules them out.
+  public void requireIdentity(Event event) {
+    if (recorder != null && event != Event.INSERT) {
+      recorder.require(Publication.Action.valueOf(event.name()));
+    }
+  }
+
+  private void publish(@Nullable Object @Nullable [] old, @Nullable Object @Nullable [] row) {
+    if (recorder != null) {
+      recorder.changed(old, row);
+    }
   }
 
   /// Returns the triggers that can fire, or null if there are none.
@@ -306,6 +326,7 @@ public final class TableWriter implements StatementWriter {
 
   private void add(@Nullable Object[] row, boolean givesNumber) {
     rows.add(context, rows.key(row, null), row, false);
+    publish(null, row);
     if (foreignKeys != null) {
       foreignKeys.requireParents(null, row, false);
     }
@@ -416,7 +437,10 @@ public final class TableWriter implements StatementWriter {
     skipped =
         !remove(
             node,
-            foreignKeys == null && triggers == null && rows.secondary.length == 0
+            foreignKeys == null
+                    && triggers == null
+                    && recorder == null
+                    && rows.secondary.length == 0
                 ? new Object[0]
                 : requireNonNull(read(node)));
     return !skipped;
@@ -479,6 +503,7 @@ public final class TableWriter implements StatementWriter {
       foreignKeys.removeKeys(old, null);
     }
     rows.remove(context, node, old, false);
+    publish(old, null);
     replicate(RowOperation.DELETE, node.key, null);
     count(RowCounts.Kind.DELETED);
     if (triggers != null) {
@@ -519,6 +544,7 @@ public final class TableWriter implements StatementWriter {
       move(node, old, row);
     } else {
       rows.replace(context, node, old, row);
+      publish(old, row);
     }
 
     if (foreignKeys != null) {
@@ -542,6 +568,7 @@ public final class TableWriter implements StatementWriter {
       return false;
     }
     rows.remove(context, node, old, false);
+    publish(old, null);
     if (triggers != null) {
       triggers.changed(Event.DELETE, old, null);
     }
@@ -566,8 +593,12 @@ public final class TableWriter implements StatementWriter {
         displaced = new Backlog<>(context.transaction(), Displaced::of);
       }
       displaced.add(new Displaced(key, new RowCodec().encode(table, row)));
+      // A consumer could not apply an update to a key that is still taken.
+      requireIdentity(Event.UPDATE);
+      publish(old, null);
     } else {
       rows.add(context, key, row, false);
+      publish(old, row);
     }
   }
 
@@ -576,7 +607,11 @@ public final class TableWriter implements StatementWriter {
       try (Backlog<Displaced> waiting = displaced) {
         displaced = null;
         waiting.forEach(
-            next -> rows.add(context, next.key(), RowCodec.decode(table, next.row()), false));
+            next -> {
+              Object[] row = RowCodec.decode(table, next.row());
+              rows.add(context, next.key(), row, false);
+              publish(null, row);
+            });
       }
     }
   }

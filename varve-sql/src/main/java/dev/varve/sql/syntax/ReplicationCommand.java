@@ -1,0 +1,40 @@
+package dev.varve.sql.syntax;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A statement about a publication or a subscription.
+public sealed interface ReplicationCommand {
+  /// How a statement changes a list.
+  enum Edit {
+    ADD,
+    SET,
+    DROP
+  }
+
+  /// A table of a publication, or a schema. The name of `CURRENT_SCHEMA` is empty.
+  record Member(boolean schema, Name name, List<Name> columns, Ddl.@Nullable Source filter) {}
+
+  /// `CREATE PUBLICATION`.
+  record CreatePublication(boolean allTables, List<Member> members, Map<String, String> options)
+      implements ReplicationCommand {}
+
+  /// `ALTER PUBLICATION` with tables or schemas.
+  record EditMembers(Edit edit, List<Member> members) implements ReplicationCommand {}
+
+  /// `ALTER ... SET (...)`.
+  record SetOptions(Map<String, String> options) implements ReplicationCommand {}
+
+  /// `ALTER ... RENAME TO`.
+  record Rename(Name to) implements ReplicationCommand {}
+
+  /// `ALTER ... OWNER TO`.
+  record SetOwner(Name owner) implements ReplicationCommand {}
+
+  /// `COMMENT ON`.
+  record Comment(@Nullable String text) implements ReplicationCommand {}
+
+  /// `DROP`.
+  record Drop(List<Name> names, boolean ifExists) implements ReplicationCommand {}
+}
