@@ -78,3 +78,5 @@ ALTER TABLE published REPLICA IDENTITY USING INDEX published_pkey;
 CREATE PUBLICATION part FOR TABLE published (id, note) WHERE (id > 0);
 CREATE PUBLICATION lab FOR TABLES IN SCHEMA "Lab" WITH (publish = 'insert');
 COMMENT ON PUBLICATION part IS 'without secrets';
+CREATE SUBSCRIPTION idle CONNECTION 'dbname=shop' PUBLICATION a, "B"
+  WITH (connect = false, slot_name = NONE, streaming = on, disable_on_error);

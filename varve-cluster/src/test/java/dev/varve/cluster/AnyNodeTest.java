@@ -1,7 +1,7 @@
 package dev.varve.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static dev.varve.cluster.SqlNodes.run;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -41,8 +41,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
-import org.postgresql.replication.PGReplicationStream;
 import org.postgresql.PGNotification;
+import org.postgresql.replication.PGReplicationStream;
 import org.postgresql.util.PSQLException;
 
 /// SQL through a node that does not lead: forwarded sessions, and reads of its own copy.
@@ -363,21 +363,39 @@ final class AnyNodeTest {
     }
   }
 
-  @Test @Order(Integer.MAX_VALUE - 1)
-void a_replication_slot_streams_through_a_follower_after_a_change_of_leader() throws Exception {
-nodes.onLeader("CREATE TABLE fed (id int PRIMARY KEY, v text)");
-nodes.onLeader("SELECT pg_create_logical_replication_slot('s', 'test_decoding')");
-nodes.onLeader("INSERT INTO fed VALUES (1, repeat('x', 300000))");
-SqlClusterTest.lead(nodes, follower);
-assertEquals(follower, nodes.awaitLeader(ALL));
-nodes.onLeader("DELETE FROM fed");
-String login = "varve?user=default&replication=database&preferQueryMode=simple&assumeMinServerVersion=15";
-try (Connection client = nodes.connect(List.of(leader), "any", login);
- PGReplicationStream stream = client.unwrap(PGConnection.class).getReplicationAPI().replicationStream().logical().withSlotName("s").withSlotOption("include-xids", false).start()) {
-for (String change : List.of("INSERT: id[integer]:1 v[text]:'" + "x".repeat(300_000) + "'", "DELETE: id[integer]:1")) {
-for (String line : List.of("BEGIN", "table public.fed: " + change, "COMMIT")) { assertEquals(line, UTF_8.decode(stream.read()).toString()); } } } }
+  @Test
+  @Order(Integer.MAX_VALUE - 1)
+  void a_replication_slot_streams_through_a_follower_after_a_change_of_leader() throws Exception {
+    nodes.onLeader("CREATE TABLE fed (id int PRIMARY KEY, v text)");
+    nodes.onLeader("SELECT pg_create_logical_replication_slot('s', 'test_decoding')");
+    nodes.onLeader("INSERT INTO fed VALUES (1, repeat('x', 300000))");
+    SqlClusterTest.lead(nodes, follower);
+    assertEquals(follower, nodes.awaitLeader(ALL));
+    nodes.onLeader("DELETE FROM fed");
+    String login =
+        "varve?user=default&replication=database&preferQueryMode=simple&assumeMinServerVersion=15";
+    try (Connection client = nodes.connect(List.of(leader), "any", login);
+        PGReplicationStream stream =
+            client
+                .unwrap(PGConnection.class)
+                .getReplicationAPI()
+                .replicationStream()
+                .logical()
+                .withSlotName("s")
+                .withSlotOption("include-xids", false)
+                .start()) {
+      for (String change :
+          List.of(
+              "INSERT: id[integer]:1 v[text]:'" + "x".repeat(300_000) + "'",
+              "DELETE: id[integer]:1")) {
+        for (String line : List.of("BEGIN", "table public.fed: " + change, "COMMIT")) {
+          assertEquals(line, UTF_8.decode(stream.read()).toString());
+        }
+      }
+    }
+  }
 
-@Test
+  @Test
   @Order(Integer.MAX_VALUE)
   void a_new_leader_keeps_its_readers_and_ends_forwarded_transactions() throws Exception {
     try (Connection forwarded = nodes.connect(follower);

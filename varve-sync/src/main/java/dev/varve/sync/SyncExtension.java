@@ -10,19 +10,21 @@ import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sync.subscription.Subscriptions;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
 /// Makes every database a possible base, by adding the functions `sync_grant`, `sync_publish` and
-/// `sync_receive`. Having this module on the class path is enough.
+/// `sync_receive`, and runs its subscriptions. Having this module on the class path is enough.
 public final class SyncExtension implements Extension {
   /// Called by the service loader.
   public SyncExtension() {}
 
   @Override
   public void install(SqlStore tables, FunctionRegistry functions) {
+    tables.install(new Subscriptions(tables, functions));
     Publisher publisher = new Publisher(functions);
     functions.registerBuiltIn(
         "sync_publish",

@@ -123,6 +123,7 @@ public final class EntryCodec {
       case Role role -> role.write(out);
       case Publication publication -> publication.write(out);
       case PublicationMember member -> member.write(out);
+      case Subscription subscription -> subscription.write(out);
       case Policy policy -> policy.write(out);
       case Sequence sequence -> sequence.write(out);
       case Routine routine -> RoutineCodec.write(out, routine);
@@ -185,6 +186,7 @@ public final class EntryCodec {
       case ROLE -> Role.read(in);
       case PUBLICATION -> Publication.read(in);
       case PUBLICATION_MEMBER -> PublicationMember.read(in);
+      case SUBSCRIPTION -> Subscription.read(in);
       case POLICY -> Policy.read(in);
       case SEQUENCE -> Sequence.read(in);
       case ROUTINE -> RoutineCodec.readRoutine(in);

@@ -21,7 +21,8 @@ public enum EntryKind {
   ROLE,
   RANGE,
   PUBLICATION,
-  PUBLICATION_MEMBER;
+  PUBLICATION_MEMBER,
+  SUBSCRIPTION;
 
   /// Returns whether the name is among those of tables and indexes.
   public boolean isRelation() {

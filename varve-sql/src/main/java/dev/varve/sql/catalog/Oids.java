@@ -69,6 +69,7 @@ public final class Oids {
       case ROUTINE -> "pg_proc";
       case TRIGGER -> "pg_trigger";
       case PUBLICATION -> "pg_publication";
+      case SUBSCRIPTION -> "pg_subscription";
       case POLICY -> "pg_policy";
       case TABLE, VIEW, MATERIALIZED_VIEW, SEQUENCE -> "pg_class";
       case ENUM, RANGE, COMPOSITE, DOMAIN -> "pg_type";

@@ -27,6 +27,8 @@ record AccessExecutor(DdlContext ddl) {
       case AccessCommand.Comment comment -> comment(comment);
       case AccessCommand.OfPublication of ->
           new PublicationDefinitions(ddl).execute(of.name(), of.command());
+      case AccessCommand.OfSubscription of ->
+          new SubscriptionDefinitions(ddl).execute(of.name(), of.command());
       case AccessCommand.OfPolicy policy -> new Policies(ddl).execute(policy.command());
     }
   }

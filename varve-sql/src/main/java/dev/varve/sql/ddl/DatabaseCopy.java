@@ -1,6 +1,7 @@
 package dev.varve.sql.ddl;
 
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.InstalledExtension;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Renumbering;
@@ -38,6 +39,7 @@ final class DatabaseCopy {
     originals =
         new Schema(ddl.schema().catalog(), SearchPath.PUBLIC.in(template.id()))
             .entries().stream()
+                .filter(entry -> entry.kind() != EntryKind.SUBSCRIPTION)
                 // An extension in pg_catalog is visible from every database.
                 .filter(
                     entry ->

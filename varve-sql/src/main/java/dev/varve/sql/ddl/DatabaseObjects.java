@@ -50,10 +50,6 @@ record DatabaseObjects(DdlContext ddl, EntryKind kind) {
     ddl.editor().set(ddl.schema().with(object));
   }
 
-  void rename(Name name, Name to) {
-    replace(((DatabaseObject) owned(name).definition()).withName(newName(to)));
-  }
-
   /// @param privileged whether only an administrator could have created the object
   void setOwner(Entry entry, Name owner, boolean privileged) {
     new Owners(ddl).set(entry, owner);

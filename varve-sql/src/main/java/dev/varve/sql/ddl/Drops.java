@@ -128,6 +128,11 @@ final class Drops {
 
   private void remove() {
     for (Entry entry : doomed) {
+      if (entry.kind() == EntryKind.SUBSCRIPTION) {
+        throw new SqlException(
+            SqlState.OBJECT_IN_USE,
+            "drop " + ddl.describe(entry) + " first, which also frees its slot on the publisher");
+      }
       if (entry.definition() instanceof Table table
           && table.bound() != null
           && !ids.contains(table.bound().parent())) {

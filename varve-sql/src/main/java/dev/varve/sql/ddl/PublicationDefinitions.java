@@ -29,7 +29,8 @@ record PublicationDefinitions(DdlContext ddl, DatabaseObjects objects) {
         objects.replace(withOptions(owned(name), set.options()));
         new PublicationMembers(ddl, owned(name)).validate();
       }
-      case ReplicationCommand.Rename rename -> objects.rename(name, rename.to());
+      case ReplicationCommand.Rename rename ->
+          objects.replace(owned(name).withName(objects.newName(rename.to())));
       case ReplicationCommand.SetOwner set ->
           objects.setOwner(
               objects.owned(name),
@@ -40,6 +41,7 @@ record PublicationDefinitions(DdlContext ddl, DatabaseObjects objects) {
       case ReplicationCommand.Comment comment ->
           new Comments(ddl).set(objects.owned(name), comment.text());
       case ReplicationCommand.Drop drop -> new Drops(ddl, false).drop(objects.targets(drop));
+      default -> throw new IllegalArgumentException("not a statement about a publication");
     }
   }
 

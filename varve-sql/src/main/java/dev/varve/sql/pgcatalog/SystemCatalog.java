@@ -52,6 +52,7 @@ public final class SystemCatalog implements SystemRows {
     RoleRows.addTo(this);
     PolicyRows.addTo(this);
     PublicationRows.addTo(this);
+    SubscriptionRows.addTo(this);
     PrivilegeRows.addTo(this);
     SessionRows.addTo(this);
     MonitorRows.addTo(this);

@@ -113,10 +113,16 @@ public final class Database implements AutoCloseable {
 
   /// Runs SQL on a store, and closes the store with the database.
   public static Database owning(Store store) {
+    return own(new Owned(store, false));
+  }
+
+  private record Owned(Store store, boolean isClone) implements Storage {}
+
+  private static Database own(Owned storage) {
     try {
-      return new Database(() -> store, true);
+      return new Database(storage, true);
     } catch (RuntimeException e) {
-      store.close();
+      storage.store.close();
       throw e;
     }
   }
@@ -135,7 +141,7 @@ public final class Database implements AutoCloseable {
   /// one. Functions, index kinds and file restrictions that were set through Java are not copied.
   public Database openClone() {
     shared.tables.settleSequences();
-    return owning(store.openClone());
+    return own(new Owned(store.openClone(), true));
   }
 
   /// Returns the store, for keyspaces, backups and statistics.

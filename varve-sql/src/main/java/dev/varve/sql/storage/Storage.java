@@ -48,6 +48,11 @@ public interface Storage {
     return true;
   }
 
+  /// Returns whether this is a clone, whose subscriptions would take the changes of its original.
+  default boolean isClone() {
+    return false;
+  }
+
   /// Returns what the database does with distributed tables. It never changes.
   default ShardRole role() {
     ShardLink link = link();

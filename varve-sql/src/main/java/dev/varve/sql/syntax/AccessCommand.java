@@ -107,6 +107,9 @@ public sealed interface AccessCommand {
   /// A statement about a publication.
   record OfPublication(Name name, ReplicationCommand command) implements AccessCommand {}
 
+  /// A statement about a subscription.
+  record OfSubscription(Name name, ReplicationCommand command) implements AccessCommand {}
+
   /// `REASSIGN OWNED`.
   record ReassignOwned(List<Name> roles, Name to) implements AccessCommand {}
 

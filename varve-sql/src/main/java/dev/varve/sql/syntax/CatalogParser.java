@@ -20,7 +20,7 @@ record CatalogParser(Tokens in, QueryParser queries) {
       Tokens.words(
           """
           cast conversion database foreign language operator role rule server
-          statistics subscription tablespace user\
+          statistics tablespace user\
           """);
 
   /// Parses a statement, or returns null if the next one is of another kind.

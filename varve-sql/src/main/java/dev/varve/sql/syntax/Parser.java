@@ -46,6 +46,9 @@ public final class Parser {
 
   private static final Pattern ROLE_WORD =
       Pattern.compile("(?i)\\b(create|alter)\\b[^;]{0,200}?\\b(role|user|group)\\b");
+  private static final Pattern SUBSCRIPTION_WORD =
+      Pattern.compile("(?i)\\b(create|alter)\\b[^;]{0,200}?\\bsubscription\\b");
+  private static final Pattern STRING_START = Pattern.compile("['$]");
   private static final Pattern PASSWORD_WORD = Pattern.compile("(?i)\\bpassword\\b");
 
   private final Tokens in;
@@ -117,12 +120,16 @@ public final class Parser {
   }
 
   /// Returns text for logs: without what follows the word `PASSWORD` in a statement about a role,
-  /// also inside a string.
+  /// or the start of a string in one about a subscription, also inside a string.
   public static String redact(String text) {
-    Matcher role = ROLE_WORD.matcher(text);
-    Matcher password = PASSWORD_WORD.matcher(text);
-    return role.find() && password.find(role.end())
-        ? text.substring(0, password.end()) + " (redacted)"
+    return cut(cut(text, ROLE_WORD, PASSWORD_WORD), SUBSCRIPTION_WORD, STRING_START);
+  }
+
+  private static String cut(String text, Pattern statement, Pattern beforeSecret) {
+    Matcher start = statement.matcher(text);
+    Matcher last = beforeSecret.matcher(text);
+    return start.find() && last.find(start.end())
+        ? text.substring(0, last.end()) + " (redacted)"
         : text;
   }
 

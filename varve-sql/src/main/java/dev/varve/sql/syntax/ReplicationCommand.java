@@ -23,6 +23,26 @@ public sealed interface ReplicationCommand {
   /// `ALTER PUBLICATION` with tables or schemas.
   record EditMembers(Edit edit, List<Member> members) implements ReplicationCommand {}
 
+  /// `CREATE SUBSCRIPTION`.
+  record CreateSubscription(String connection, List<Name> publications, Map<String, String> options)
+      implements ReplicationCommand {}
+
+  /// `ALTER SUBSCRIPTION ... CONNECTION`.
+  record SetConnection(String connection) implements ReplicationCommand {}
+
+  /// `ALTER SUBSCRIPTION` with publications.
+  record EditPublications(Edit edit, List<Name> names, Map<String, String> options)
+      implements ReplicationCommand {}
+
+  /// `ALTER SUBSCRIPTION ... REFRESH PUBLICATION`.
+  record Refresh(Map<String, String> options) implements ReplicationCommand {}
+
+  /// `ALTER SUBSCRIPTION ... ENABLE` or `DISABLE`.
+  record Enable(boolean on) implements ReplicationCommand {}
+
+  /// `ALTER SUBSCRIPTION ... SKIP`.
+  record Skip(Map<String, String> options) implements ReplicationCommand {}
+
   /// `ALTER ... SET (...)`.
   record SetOptions(Map<String, String> options) implements ReplicationCommand {}
 

@@ -20,7 +20,8 @@ record ReplicationParser(Tokens in, QueryParser queries) {
       return null;
     }
     Token noun = in.peek(comment ? 2 : 1);
-    if (!noun.is("publication")) {
+    boolean publication = noun.is("publication");
+    if (!publication && !noun.is("subscription")) {
       return null;
     }
     in.next();
@@ -30,20 +31,22 @@ record ReplicationParser(Tokens in, QueryParser queries) {
     Name name = in.name();
     ReplicationCommand command =
         switch (verb.text()) {
-          case "create" -> createPublication();
-          case "alter" -> alter();
-          case "drop" -> drop(name, ifExists);
+          case "create" -> publication ? createPublication() : createSubscription();
+          case "alter" -> alter(publication);
+          case "drop" -> drop(name, ifExists, publication);
           default -> new ReplicationCommand.Comment(RoutineParser.comment(in));
         };
     return AccessParser.of(
         comment ? "COMMENT" : (verb.text() + " " + noun.text()).toUpperCase(Locale.ROOT),
         name,
-        new AccessCommand.OfPublication(name, command));
+        publication
+            ? new AccessCommand.OfPublication(name, command)
+            : new AccessCommand.OfSubscription(name, command));
   }
 
-  private ReplicationCommand drop(Name first, boolean ifExists) {
+  private ReplicationCommand drop(Name first, boolean ifExists, boolean several) {
     List<Name> names = new ArrayList<>(List.of(first));
-    while (in.accept(",")) {
+    while (several && in.accept(",")) {
       names.add(in.name());
     }
     in.acceptAny("restrict", "cascade"); // Nothing depends on these objects.
@@ -59,7 +62,7 @@ record ReplicationParser(Tokens in, QueryParser queries) {
         all, !all && in.accept("for") ? members() : List.of(), with());
   }
 
-  private ReplicationCommand alter() {
+  private ReplicationCommand alter(boolean publication) {
     if (in.accept("rename", "to")) {
       return new ReplicationCommand.Rename(in.name());
     }
@@ -69,7 +72,41 @@ record ReplicationParser(Tokens in, QueryParser queries) {
     if (in.peek(1).is("(") && in.accept("set")) {
       return new ReplicationCommand.SetOptions(options());
     }
-    return new ReplicationCommand.EditMembers(edit(), members());
+    return publication
+        ? new ReplicationCommand.EditMembers(edit(), members())
+        : alterSubscription();
+  }
+
+  private ReplicationCommand createSubscription() {
+    return new ReplicationCommand.CreateSubscription(connection(), publications(), with());
+  }
+
+  private ReplicationCommand alterSubscription() {
+    if (in.at("connection")) {
+      return new ReplicationCommand.SetConnection(connection());
+    }
+    if (in.at("enable") || in.at("disable")) {
+      return new ReplicationCommand.Enable(in.next().is("enable"));
+    }
+    if (in.accept("refresh", "publication")) {
+      return new ReplicationCommand.Refresh(with());
+    }
+    return in.accept("skip")
+        ? new ReplicationCommand.Skip(options())
+        : new ReplicationCommand.EditPublications(edit(), publications(), with());
+  }
+
+  /// The usual error would quote the next token, which may hold a password.
+  private String connection() {
+    if (!in.accept("connection") || in.peek().kind() != Token.Kind.STRING) {
+      throw in.error(SqlState.SYNTAX_ERROR, "syntax error: expected CONNECTION and a string");
+    }
+    return in.next().text();
+  }
+
+  private List<Name> publications() {
+    in.expect("publication");
+    return in.list(in::name);
   }
 
   private Edit edit() {

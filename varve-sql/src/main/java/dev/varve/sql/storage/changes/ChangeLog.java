@@ -116,8 +116,8 @@ public final class ChangeLog implements SlotSource {
     return visible.get();
   }
 
-  /// A replicated write is durable when it becomes visible.
-  void sync() {
+  /// Makes all visible commits durable, as replicated ones already are.
+  public void sync() {
     if (store.storage.isLocal() && !store.isReadOnly()) {
       store.storage.store().sync();
     }

@@ -1,0 +1,245 @@
+package dev.varve.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.varve.Varve;
+import dev.varve.fs.CrashImage;
+import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.ProgressListener;
+import dev.varve.kv.StoreOptions;
+import dev.varve.server.VarveServer;
+import dev.varve.server.config.ServerConfig;
+import dev.varve.sql.session.Database;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.type.SqlException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// An embedded database subscribes to a server.
+@NullMarked
+@Timeout(600)
+final class SubscriptionTest {
+  private final Database published = Database.inMemory();
+  private final Session source = published.session();
+  private final VarveServer server =
+      VarveServer.start(
+          published.store(),
+          ServerConfig.defaults().with("port", "0").with("http-port", "off").with("pg-port", "0"));
+  private MemoryFileSystem disk = new MemoryFileSystem();
+  private Database database = open();
+  private Session target = database.session();
+
+  private Database open() {
+    return Database.owning(
+        Varve.open(disk, Path.of("/store"), StoreOptions.defaults(), ProgressListener.NONE));
+  }
+
+  @AfterEach
+  void stop() {
+    database.close();
+    server.close();
+    published.close();
+  }
+
+  private static String run(Session session, String... statements) {
+    String rows = "";
+    for (String sql : statements) {
+      try (SqlResult result = session.execute(sql)) {
+        rows = result.toList().toString();
+      }
+    }
+    return rows;
+  }
+
+  private void both(String... statements) {
+    run(source, statements);
+    run(target, statements);
+  }
+
+  private String failure(String... statements) {
+    return assertThrows(SqlException.class, () -> run(target, statements)).code();
+  }
+
+  private String subscription() {
+    return "CREATE SUBSCRIPTION s CONNECTION 'postgresql://default:hush@127.0.0.1:"
+        + server.pgPort().orElseThrow()
+        + "/varve' PUBLICATION p";
+  }
+
+  private void subscribe() {
+    run(source, "CREATE PUBLICATION p FOR ALL TABLES WITH (publish_via_partition_root)");
+    run(target, subscription());
+    await("[[r]]", "SELECT DISTINCT srsubstate FROM pg_subscription_rel");
+  }
+
+  private void await(String expected, String query) {
+    long start = System.nanoTime();
+    while (!run(target, query).equals(expected)
+        && System.nanoTime() - start < TimeUnit.SECONDS.toNanos(90)) {
+      LockSupport.parkNanos(10_000_000);
+    }
+    assertEquals(expected, run(target, query), this::error);
+  }
+
+  private String error() {
+    return run(target, "SELECT last_error FROM pg_stat_subscription");
+  }
+
+  private void awaitSame(String query) {
+    await(run(source, query), query);
+  }
+
+  private void restartFrom(MemoryFileSystem image) {
+    database.close();
+    disk = image;
+    database = open();
+    target = database.session();
+  }
+
+  @Test
+  void rows_without_a_key_arrive_once_across_restarts_and_a_refresh() {
+    both("CREATE TABLE a (n int)");
+    subscribe();
+    both("CREATE TABLE b (n int)");
+    for (int i = 0; i < 60; i++) {
+      run(
+          source,
+          "BEGIN",
+          "INSERT INTO a VALUES (" + i + ")",
+          "INSERT INTO b VALUES (" + i + ")",
+          "COMMIT");
+      switch (i) {
+        case 10 -> run(target, "ALTER SUBSCRIPTION s DISABLE");
+        case 20 ->
+            run(target, "ALTER SUBSCRIPTION s REFRESH PUBLICATION", "ALTER SUBSCRIPTION s ENABLE");
+        case 30, 49 -> awaitSame("SELECT count(*) FROM b");
+        case 21, 35, 50 -> restartFrom(disk);
+        default -> {}
+      }
+    }
+    awaitSame("TABLE a UNION ALL TABLE b ORDER BY 1");
+    run(target, "DROP SUBSCRIPTION s");
+    assertEquals("[]", run(source, "TABLE pg_replication_slots"));
+  }
+
+  @Test
+  void every_kind_of_change_finds_its_row() {
+    both(
+        "CREATE TABLE keyed (id int GENERATED ALWAYS AS IDENTITY, k char(3) PRIMARY KEY, n int"
+            + " UNIQUE DEFERRABLE, g int GENERATED ALWAYS AS (-n) STORED)",
+        "CREATE TABLE heap (a int, b text[]) PARTITION BY LIST (a)",
+        "CREATE TABLE one PARTITION OF heap FOR VALUES IN (1)",
+        "CREATE TABLE rest PARTITION OF heap DEFAULT");
+    List.of("heap", "one", "rest")
+        .forEach(table -> run(source, "ALTER TABLE " + table + " REPLICA IDENTITY FULL"));
+    run(
+        source,
+        "INSERT INTO keyed (k, n) VALUES ('a', 1), ('b', 2)",
+        "INSERT INTO heap VALUES (1, NULL), (1, NULL), (2, '{x}')");
+    run(target, "ALTER TABLE keyed ADD extra int DEFAULT 5");
+    subscribe();
+    run(
+        source,
+        "UPDATE keyed SET n = 3 - n, k = upper(k)",
+        "DELETE FROM one WHERE ctid = (SELECT min(ctid) FROM one)",
+        "UPDATE heap SET a = 3 WHERE a = 2");
+    awaitSame("SELECT heap::text FROM heap ORDER BY 1");
+    awaitSame("SELECT id, k, n, g FROM keyed ORDER BY 1");
+    run(source, "TRUNCATE heap, keyed", "INSERT INTO keyed (k) VALUES ('c')");
+    await("[[3, 5, 0]]", "SELECT id, extra, (SELECT count(*) FROM heap) FROM keyed");
+  }
+
+  @Test
+  void a_conflict_stops_at_its_transaction_until_that_is_skipped() {
+    both("CREATE TABLE t (id int PRIMARY KEY)");
+    subscribe();
+    run(
+        target,
+        "INSERT INTO t VALUES (2)",
+        "ALTER SUBSCRIPTION s DISABLE",
+        "ALTER SUBSCRIPTION s SET (disable_on_error)");
+    run(
+        source,
+        "INSERT INTO t VALUES (1)",
+        "INSERT INTO t VALUES (9), (2)",
+        "INSERT INTO t VALUES (3)");
+    run(target, "ALTER SUBSCRIPTION s ENABLE");
+    await("[[false]]", "SELECT subenabled FROM pg_subscription");
+    assertEquals("[[1], [2]]", run(target, "TABLE t"));
+    run(
+        target,
+        "ALTER SUBSCRIPTION s SKIP (lsn = '" + error().replaceAll(".*lsn |\\)]]", "") + "')",
+        "ALTER SUBSCRIPTION s ENABLE");
+    await("[[1], [2], [3]]", "TABLE t");
+  }
+
+  @Test
+  void a_restored_store_notices_the_changes_that_it_has_missed() {
+    both("CREATE TABLE t (id int)");
+    subscribe();
+    MemoryFileSystem backup = disk.crash(new CrashImage(1, CrashImage.Mode.SYNCED_ONLY));
+    run(source, "INSERT INTO t VALUES (1)");
+    while (!run(
+            source, "SELECT confirmed_flush_lsn = pg_current_wal_lsn() FROM pg_replication_slots")
+        .equals("[[true]]")) {
+      LockSupport.parkNanos(10_000_000);
+    }
+    restartFrom(backup);
+    await("[[true]]", "SELECT last_error LIKE '%subscribe again' FROM pg_stat_subscription");
+  }
+
+  @Test
+  void users_get_neither_the_password_nor_the_privileges_of_a_subscription() {
+    both("CREATE TABLE t (id int)");
+    run(
+        target,
+        "CREATE ROLE ann",
+        "ALTER TABLE t ADD who text DEFAULT current_user",
+        "ALTER TABLE t OWNER TO ann");
+    assertEquals("42704", failure(subscription()));
+    assertFalse(target.activity().query().contains("hush"));
+    assertEquals("25001", failure("BEGIN", subscription()));
+    run(target, "ROLLBACK");
+    run(source, "INSERT INTO t VALUES (1)");
+    subscribe();
+    run(source, "INSERT INTO t VALUES (2)");
+    await("[[1, ann], [2, ann]]", "TABLE t");
+    assertEquals("42501", failure("ALTER SUBSCRIPTION s OWNER TO ann"));
+    assertEquals("[[s]]", run(target, "SET ROLE ann", "SELECT subname FROM pg_subscription"));
+    for (String sql :
+        List.of(
+            "TABLE pg_subscription",
+            "SELECT s::text FROM pg_subscription s",
+            "DROP SUBSCRIPTION s",
+            subscription())) {
+      assertEquals("42501", failure(sql), sql);
+    }
+  }
+
+  @Test
+  void a_copied_database_has_the_publications_and_no_subscription() {
+    run(
+        target,
+        "CREATE TABLE t (id int PRIMARY KEY)",
+        "ALTER TABLE t REPLICA IDENTITY USING INDEX t_pkey",
+        "CREATE PUBLICATION q FOR TABLE t WHERE (id > 0)",
+        subscription() + " WITH (connect = false)",
+        "CREATE DATABASE d TEMPLATE varve",
+        "USE d",
+        "DELETE FROM t");
+    assertEquals(
+        "[[t, 1]]",
+        run(
+            target,
+            "SELECT tablename, (SELECT count(*) FROM pg_subscription) FROM pg_publication_tables"));
+  }
+}
