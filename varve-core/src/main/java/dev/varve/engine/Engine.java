@@ -165,6 +165,14 @@ public interface Engine extends AutoCloseable {
     return null;
   }
 
+  /// Starts a sorted run. Returns null if the engine does not support them.
+  default @Nullable EngineRun newRun() {
+    return null;
+  }
+
+  /// Like [#reserve], for [leaves][MutationReader#ingestedLeaves].
+  default void reserveLeaves(byte[] leaves) {}
+
   /// Returns the last commit in the engine's files, or 0 if the catalog's value applies.
   default long flushedThrough() {
     return 0;

@@ -14,8 +14,9 @@ public sealed interface Change {
   /// A range of keys was deleted.
   record DeleteRange(String keyspace, KeyRange range) implements Change {}
 
-  /// A bulk load was ingested as files. Its entries are not delivered: read them from the keyspace.
-  /// That read may include later changes, which the feed delivers afterwards.
+  /// A bulk load was ingested as files, or a sorted run before the store retained history. Its
+  /// entries are not delivered: read them from the keyspace. That read may include later changes,
+  /// which the feed delivers afterwards.
   ///
   /// @param entries the number of entries
   record Load(String keyspace, long entries) implements Change {}

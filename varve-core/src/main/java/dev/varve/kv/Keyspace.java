@@ -134,6 +134,13 @@ public interface Keyspace extends KeyspaceView {
   /// Starts a [BulkLoad], which adds many entries in one commit.
   BulkLoad bulkLoad();
 
+  /// Starts a [SortedRun], which a batch can add to this keyspace.
+  ///
+  /// @throws UsageException if the engine keeps its entries in memory
+  default SortedRun newRun() {
+    throw new UsageException("keyspace '" + name() + "' does not support sorted runs");
+  }
+
   /// The keyspace as it was when `snapshot` was taken, to be read until the snapshot is closed.
   ///
   /// @throws UsageException if the snapshot is another store's, or older than the keyspace

@@ -23,7 +23,7 @@ public final class Limits {
     checkKeyLength(key.length);
   }
 
-  static void checkKeyLength(int length) {
+  public static void checkKeyLength(int length) {
     if ((length - 1) >>> 16 != 0) {
       throw new LimitException(
           "a key must have 1 to " + KEY_BYTES_MAX + " bytes, this one has " + length);
@@ -37,7 +37,7 @@ public final class Limits {
     checkValueLength(value.length);
   }
 
-  static void checkValueLength(int length) {
+  public static void checkValueLength(int length) {
     if (length > VALUE_BYTES_MAX) {
       throw new LimitException(
           "a value can have at most " + VALUE_BYTES_MAX + " bytes, this one has " + length);

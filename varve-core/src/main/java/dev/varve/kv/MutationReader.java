@@ -27,7 +27,7 @@ public final class MutationReader {
     CREATE_KEYSPACE,
     /// Drops a keyspace.
     DROP_KEYSPACE,
-    /// Adds bulk-loaded files to a keyspace.
+    /// Adds bulk-loaded files or leaves to a keyspace.
     INGEST
   }
 
@@ -43,6 +43,7 @@ public final class MutationReader {
   private int valueOffset;
   private int valueLength;
   private int rangeFlags;
+  private long leafEntries;
   private List<IngestedFile> ingested = List.of();
   private @Nullable String problem;
 
@@ -69,10 +70,10 @@ public final class MutationReader {
       return false;
     }
     int code = array[at++];
-    if (code < 1 || code > KINDS.length) {
+    if (code < 1 || code > MutationWriter.INGEST_LEAVES) {
       return damaged("unknown mutation type " + code);
     }
-    kind = KINDS[code - 1];
+    kind = code == MutationWriter.INGEST_LEAVES ? Kind.INGEST : KINDS[code - 1];
     keyspace = length(Integer.MAX_VALUE);
     if (keyspace < 0) {
       return damaged("invalid keyspace id");
@@ -83,7 +84,7 @@ public final class MutationReader {
       case DELETE_RANGE -> readDeleteRange();
       case CREATE_KEYSPACE -> readCreateKeyspace();
       case DROP_KEYSPACE -> true;
-      case INGEST -> readIngest();
+      case INGEST -> code == MutationWriter.INGEST ? readIngest() : readLeaves();
     };
   }
 
@@ -173,6 +174,18 @@ public final class MutationReader {
       ingested.add(new IngestedFile(number, fileBytes, entries, Bytes.getLong(array, at)));
       at += Long.BYTES;
     }
+    return true;
+  }
+
+  private boolean readLeaves() {
+    ingested = List.of();
+    leafEntries = number();
+    valueLength = length(Limits.BATCH_BYTES_MAX);
+    valueOffset = at;
+    if (leafEntries < 1 || valueLength < 1 || valueLength > limit - at) {
+      return damaged("invalid ingested leaves");
+    }
+    at += valueLength;
     return true;
   }
 
@@ -273,6 +286,18 @@ public final class MutationReader {
   /// The files of an ingest.
   public List<IngestedFile> ingestedFiles() {
     return List.copyOf(ingested);
+  }
+
+  /// Returns the description of an ingest's B+Tree leaves, or null if it adds files.
+  public byte @Nullable [] ingestedLeaves() {
+    return ingested.isEmpty() ? value() : null;
+  }
+
+  /// Returns the number of entries that an ingest adds.
+  public long ingestedEntries() {
+    return ingested.isEmpty()
+        ? leafEntries
+        : ingested.stream().mapToLong(IngestedFile::entries).sum();
   }
 
   /// The name of a keyspace being created.

@@ -25,6 +25,7 @@ public final class MutationWriter {
   static final int CREATE_KEYSPACE = 4;
   static final int DROP_KEYSPACE = 5;
   static final int INGEST = 6;
+  static final int INGEST_LEAVES = 7;
   static final int HAS_FROM = 1;
   static final int HAS_TO = 2;
 
@@ -185,6 +186,25 @@ public final class MutationWriter {
       at += Long.BYTES;
     }
     finish(at);
+  }
+
+  /// Encodes the ingestion of leaves that are already in a B+Tree's heap file.
+  ///
+  /// @param leaves their description, in the engine's format
+  /// @throws LimitException if the encoding would exceed [Limits#BATCH_BYTES_MAX]
+  public void ingestLeaves(int keyspace, long entries, byte[] leaves) {
+    ensure(leaves.length);
+    finish(bytes(Varints.write(array, begin(INGEST_LEAVES, keyspace), entries), leaves));
+  }
+
+  /// Appends the mutations of another writer.
+  ///
+  /// @throws LimitException if the encoding would exceed [Limits#BATCH_BYTES_MAX]
+  public void addAll(MutationWriter other) {
+    ensure(other.byteSize());
+    System.arraycopy(other.array, HEADROOM_BYTES, array, end, other.byteSize());
+    end += other.byteSize();
+    count += other.count;
   }
 
   private int begin(int code, int keyspace) {

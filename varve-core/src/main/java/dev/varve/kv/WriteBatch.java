@@ -24,6 +24,7 @@ public final class WriteBatch {
   /** Each keyspace once; usually there are few. */
   private final List<Keyspace> keyspaces = new ArrayList<>();
 
+  private List<SortedRun> runs = List.of();
   private boolean onlyDeletes = true;
   private boolean freesSpace;
 
@@ -99,6 +100,35 @@ public final class WriteBatch {
     return this;
   }
 
+  /// Adds the entries of a run as puts, without copying them to the log. The run must stay open
+  /// until the batch is written, and can be written once.
+  ///
+  /// Writing the batch throws [UsageException] if it also puts or deletes one of the run's keys, or
+  /// if the range from the run's first key to its last overlaps a range delete or another run.
+  ///
+  /// In two cases entries pass through memory. Writing throws [LimitException], and leaves the run
+  /// as it was, if they need more than a quarter of the budget:
+  /// - [EngineKind#BTREE] merges those of the run's leaves that interleave with existing keys.
+  /// - All entries are logged while the store [retains history][Store#retainsHistory], so that
+  ///   feeds and backups get them, or while the keyspace's engine is being switched.
+  public WriteBatch adopt(SortedRun run) {
+    run.finish();
+    if (run.entries() > 0) {
+      runs = runs.isEmpty() ? new ArrayList<>() : runs;
+      runs.add(run);
+      onlyDeletes = false;
+      note(run.keyspace());
+    }
+    return this;
+  }
+
+  /// Returns the runs that the batch adopts.
+  ///
+  /// @lifetime until the batch is changed
+  public List<SortedRun> runs() {
+    return runs.isEmpty() ? List.of() : Collections.unmodifiableList(runs);
+  }
+
   /// Removes each put and delete that a later one of the same key supersedes. The effect of the
   /// batch is unchanged. This saves work if most keys repeat and wastes time otherwise, so it is
   /// not automatic.
@@ -120,6 +150,7 @@ public final class WriteBatch {
   public WriteBatch clear() {
     writer.clear();
     keyspaces.clear();
+    runs = List.of();
     onlyDeletes = true;
     freesSpace = false;
     return this;
@@ -127,12 +158,12 @@ public final class WriteBatch {
 
   /// Returns how many mutations there are.
   public int size() {
-    return writer.count();
+    return writer.count() + runs.size();
   }
 
   /// Returns whether the batch has no mutations.
   public boolean isEmpty() {
-    return writer.count() == 0;
+    return size() == 0;
   }
 
   /// Returns how many bytes they take in the log.
@@ -153,6 +184,14 @@ public final class WriteBatch {
     Map<Integer, String> names = new HashMap<>();
     keyspaces.forEach(keyspace -> names.put(keyspace.id(), keyspace.name()));
     List<Change> changes = new ArrayList<>(size());
+    for (SortedRun run : runs) {
+      try (SortedRun.Scan scan = run.scan(KeyRange.all(), false)) {
+        while (scan.next()) {
+          changes.add(
+              new Change.Put(run.keyspace().name(), scan.key().toArray(), scan.value().toArray()));
+        }
+      }
+    }
     MutationReader reader =
         new MutationReader().reset(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end());
     while (reader.next()) {

@@ -41,18 +41,38 @@ final class BatchCommit {
           own(store, keyspace).keyspace().engine(), batch.byteSize(), !batch.freesSpace());
     }
     BeforeLane.fetch(store, encoded);
+    if (!batch.runs().isEmpty()) {
+      return adopt(store, batch, encoded, durability);
+    }
     int lane = pipeline.lock();
     try {
-      pipeline.requireUsable();
-      for (Keyspace keyspace : batch.keyspaces()) {
-        own(store, keyspace).requireReadable();
-      }
+      requireOpen(store, batch);
       boolean onlyDeletes = validate(store, batch, encoded);
       // The encoding decides, not the batch's flag: a caller may have written to it directly.
       boolean freesSpace = batch.isOnlyDeletes() ? onlyDeletes : batch.freesSpace();
       return batch.isEmpty() ? 0 : pipeline.commit(lane, encoded, durability, freesSpace);
     } finally {
       pipeline.unlock(lane);
+    }
+  }
+
+  private static long adopt(
+      StoreCore store, WriteBatch batch, MutationWriter encoded, Durability durability) {
+    Adoption adoption = new Adoption(store, batch.runs(), encoded);
+    store.pipeline().lockAll();
+    try {
+      requireOpen(store, batch);
+      boolean _ = validate(store, batch, encoded);
+      return adoption.commit(durability);
+    } finally {
+      store.pipeline().unlockAll();
+    }
+  }
+
+  private static void requireOpen(StoreCore store, WriteBatch batch) {
+    store.pipeline().requireUsable();
+    for (Keyspace keyspace : batch.keyspaces()) {
+      own(store, keyspace).requireReadable();
     }
   }
 

@@ -447,8 +447,12 @@ public final class OpenStore implements ImportJournal.Host {
   @Override
   public ChangeFeed changes(FeedOptions options) {
     core.pipeline().requireOpen();
-    long after =
-        options.after() == FeedOptions.NOW ? core.moments().visibleThrough() : options.after();
+    return options.after() == FeedOptions.NOW
+        ? StoreFeed.fromNow(core, last -> changes(options, last))
+        : changes(options, options.after());
+  }
+
+  private ChangeFeed changes(FeedOptions options, long after) {
     if (after > core.moments().visibleThrough()) {
       throw new UsageException(
           "the store has "

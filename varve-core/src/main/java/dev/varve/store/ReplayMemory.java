@@ -79,6 +79,17 @@ final class ReplayMemory {
     }
   }
 
+  /// The catalog names a keyspace before it ingests leaves, so an unknown one was dropped.
+  private void reserveLeaves(long sequence, MutationReader ingest) {
+    KeyspaceState keyspace = core.keyspaceTable().find(ingest.keyspace());
+    byte[] leaves = ingest.ingestedLeaves();
+    if (leaves != null
+        && keyspace != null
+        && sequence > Math.max(keyspace.flushedThrough(), keyspace.engine().flushedThrough())) {
+      keyspace.engine().reserveLeaves(leaves);
+    }
+  }
+
   /// Frees memory after a commit of `bytes`, if necessary.
   ///
   /// @throws LimitException when the log does not fit in the heap and the store must not write
@@ -155,6 +166,7 @@ final class ReplayMemory {
   private void survey(long sequence, MutationReader mutations) {
     while (mutations.next()) {
       if (mutations.kind() == MutationReader.Kind.INGEST) {
+        reserveLeaves(sequence, mutations);
         ingests
             .computeIfAbsent(mutations.keyspace(), _ -> new ArrayList<>())
             .addAll(mutations.ingestedFiles());

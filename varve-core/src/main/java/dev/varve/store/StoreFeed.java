@@ -5,7 +5,6 @@ import dev.varve.kv.ChangeFeed;
 import dev.varve.kv.Commit;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.HistoryGoneException;
-import dev.varve.kv.IngestedFile;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.MutationReader;
@@ -28,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A feed of an open store's commits, read from its log.
@@ -115,6 +115,16 @@ final class StoreFeed implements ChangeFeed {
       store.pipeline().unlockAll();
     }
     return feed;
+  }
+
+  /// Passes the last commit to `open`, and ensures that all later ones log their sorted runs.
+  static ChangeFeed fromNow(StoreCore store, LongFunction<ChangeFeed> open) {
+    try (LogHistory.Hold _ = store.log().history().resume(store.moments().visibleThrough())) {
+      // Waits for a commit that has not seen the hold.
+      store.pipeline().lockLanes();
+      store.pipeline().unlockAll();
+      return open.apply(store.moments().visibleThrough());
+    }
   }
 
   @Override
@@ -234,9 +244,7 @@ final class StoreFeed implements ChangeFeed {
         KeyRange both = reader.range().intersect(filter.range);
         yield both.isEmpty() ? null : new Change.DeleteRange(name, both);
       }
-      case INGEST ->
-          new Change.Load(
-              name, reader.ingestedFiles().stream().mapToLong(IngestedFile::entries).sum());
+      case INGEST -> new Change.Load(name, reader.ingestedEntries());
       case CREATE_KEYSPACE ->
           new Change.CreateKeyspace(name, KeyspaceOptions.parse(reader.optionsText()));
       case DROP_KEYSPACE -> new Change.DropKeyspace(name);

@@ -19,6 +19,7 @@ import dev.varve.kv.Limits;
 import dev.varve.kv.MutationWriter;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Snapshot;
+import dev.varve.kv.SortedRun;
 import dev.varve.kv.StoreIoException;
 import dev.varve.kv.SwapResult;
 import dev.varve.kv.UsageException;
@@ -66,8 +67,8 @@ final class StoreKeyspace extends EngineView implements Keyspace {
   @Override
   public ChangeFeed watch(KeyRange range) {
     requireReadable();
-    return StoreFeed.open(
-        owner, new StoreFeed.Filter(Set.of(name()), range), null, store.moments().visibleThrough());
+    StoreFeed.Filter filter = new StoreFeed.Filter(Set.of(name()), range);
+    return StoreFeed.fromNow(store, last -> StoreFeed.open(owner, filter, null, last));
   }
 
   @Override
@@ -303,6 +304,13 @@ final class StoreKeyspace extends EngineView implements Keyspace {
     store.pipeline().requireUsable();
     requireReadable();
     return new StoreBulkLoad(this);
+  }
+
+  @Override
+  public SortedRun newRun() {
+    store.pipeline().requireUsable();
+    requireReadable();
+    return new StoreRun(this);
   }
 
   @Override

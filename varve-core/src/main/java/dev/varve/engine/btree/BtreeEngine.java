@@ -8,6 +8,7 @@ import dev.varve.engine.Engine;
 import dev.varve.engine.EngineContext;
 import dev.varve.engine.EngineCursor;
 import dev.varve.engine.EngineImage;
+import dev.varve.engine.EngineRun;
 import dev.varve.engine.EngineStats;
 import dev.varve.engine.KeyBatch;
 import dev.varve.engine.WritePlan;
@@ -51,7 +52,7 @@ public final class BtreeEngine implements Engine {
   private volatile @Nullable Parts parts;
 
   /** What there is once it is known what is on the device. */
-  private record Parts(
+  record Parts(
       Heap heap,
       Tree tree,
       LeafCache cache,
@@ -60,7 +61,9 @@ public final class BtreeEngine implements Engine {
       FlushEpochs flushEpochs,
       TreeReader reader,
       TreeWriter writer,
-      BtreeFlush flush) {}
+      BtreeFlush flush,
+      TreeIngest ingest,
+      AtomicLong runBytes) {}
 
   private final AtomicLong entriesSeen = new AtomicLong();
   private final AtomicLong keyBytesSeen = new AtomicLong();
@@ -155,7 +158,20 @@ public final class BtreeEngine implements Engine {
     BtreeFlush flush =
         new BtreeFlush(context, settings, heap, cache, loader, table, flushEpochs, writer);
     TreeReader reader = new TreeReader(tree, loader, epochs, context.visibility());
-    parts = new Parts(heap, tree, cache, loader, table, flushEpochs, reader, writer, flush);
+    TreeIngest ingest = new TreeIngest(context, heap, tree, loader, table, flushEpochs, writer);
+    parts =
+        new Parts(
+            heap,
+            tree,
+            cache,
+            loader,
+            table,
+            flushEpochs,
+            reader,
+            writer,
+            flush,
+            ingest,
+            new AtomicLong());
     show(totals);
   }
 
@@ -252,7 +268,15 @@ public final class BtreeEngine implements Engine {
         writer.deleteRange(sequence, mutation.range(), emptyRanges.scan(sequence));
         bytes += mutation.keyLength() + mutation.valueLength();
       }
-      case CREATE_KEYSPACE, DROP_KEYSPACE, INGEST ->
+      case INGEST -> {
+        byte[] leaves = mutation.ingestedLeaves();
+        if (leaves == null) {
+          throw new IllegalArgumentException("not for this engine: an ingest of sstables");
+        }
+        emptyRanges.ingest(sequence);
+        bytes += parts().ingest.apply(sequence, leaves);
+      }
+      case CREATE_KEYSPACE, DROP_KEYSPACE ->
           throw new IllegalArgumentException("not for this engine: " + mutation.kind());
     }
   }
@@ -264,6 +288,16 @@ public final class BtreeEngine implements Engine {
     writtenBytes.setRelease(writtenBytes.getPlain() + bytes);
     parts().flush.wrote(bytes);
     bytes = 0;
+  }
+
+  @Override
+  public EngineRun newRun() {
+    return new BtreeRun(context, settings, parts());
+  }
+
+  @Override
+  public void reserveLeaves(byte[] leaves) {
+    LoadedLeaves _ = parts().ingest.reserve(leaves);
   }
 
   @Override
@@ -488,7 +522,7 @@ public final class BtreeEngine implements Engine {
   public long verify(byte[] state, Consumer<String> problems) throws IOException {
     Parts now = parts();
     try {
-      return now.heap.verify(problems);
+      return now.heap.verify(problems, now.flushEpochs::linked);
     } catch (IOException e) {
       if (now.flush.isClosed()) {
         // The keyspace was dropped meanwhile, and its files were closed.
@@ -511,12 +545,16 @@ public final class BtreeEngine implements Engine {
     now.flush.ifStill(
         () -> {
           check.checkObjects(
-              now.heap.objects(ObjectKind.LEAF),
-              now.heap.objects(ObjectKind.VALUE),
-              now.flushEpochs.all());
+              objects(now, ObjectKind.LEAF), objects(now, ObjectKind.VALUE), now.flushEpochs.all());
           problems.addAll(now.heap.validate());
         });
     return problems;
+  }
+
+  private static List<StoredObject> objects(Parts now, ObjectKind kind) {
+    List<StoredObject> all = new ArrayList<>(now.heap.objects(kind));
+    now.flushEpochs.linked().stream().filter(each -> each.kind() == kind).forEach(all::add);
+    return all;
   }
 
   @Override

@@ -290,7 +290,7 @@ final class BtreeFlush {
   }
 
   /** What writes to the heap. */
-  private interface HeapWork {
+  interface HeapWork {
     void run() throws IOException;
   }
 
@@ -324,6 +324,18 @@ final class BtreeFlush {
         event.bytes = heap.stats().bytesWritten() - before;
         event.commit();
       }
+    }
+  }
+
+  /// Writes for a sorted run. It shares the file with flushes, so an I/O error fails the store.
+  void writeLoad(HeapWork work) throws IOException {
+    try {
+      work.run();
+    } catch (IOException e) {
+      if (!closed && !(e instanceof NoSpaceException)) {
+        context.services().fail(e);
+      }
+      throw e;
     }
   }
 
@@ -410,6 +422,11 @@ final class BtreeFlush {
     }
   }
 
+  /// Has the background release the heap file's free space, if there is much.
+  void shortenLater() {
+    restAfter(REST_AFTER, REST_ATTEMPTS);
+  }
+
   /** One short batch, so that no flush waits long. The flush of what is written asks anew. */
   private void rest(int attempts) {
     restAsked.set(false);
@@ -459,6 +476,23 @@ final class BtreeFlush {
     try (HeapBatch batch = heap.begin()) {
       batch.defragment(fill);
       batch.commit(heap.cut(), heap.note());
+    }
+  }
+
+  /// Ensures that the heap has a map, without which recovery would discard its file.
+  void createMap() throws IOException {
+    if (heap.stats().mapBytes() > 0) {
+      return;
+    }
+    flushing.lock();
+    try {
+      if (closed) {
+        throw new CancellationException("the keyspace is closed");
+      }
+      write(0, () -> defragment(settings.heap().targetFill()));
+    } finally {
+      flushing.unlock();
+      release();
     }
   }
 

@@ -70,6 +70,27 @@ public final class BtreeSalvage {
     return new Result(salvage.whole, through);
   }
 
+  /// Reads the leaves that a commit in the log ingests.
+  public static void ingested(
+      HeapSalvage.Source source, byte[] leaves, Sink sink, Consumer<String> losses) {
+    BtreeSalvage salvage = new BtreeSalvage(losses);
+    try {
+      HeapSalvage.loaded(
+          source,
+          LoadedLeaves.decode(leaves, source.directory()).objects(),
+          found -> {
+            salvage.takeValue(found);
+            if (found.kind() == ObjectKind.LEAF) {
+              salvage.forEach(found, sink);
+              salvage.values.clear();
+            }
+          },
+          losses);
+    } catch (CorruptionException | FormatException | IOException e) {
+      losses.accept("the entries of a sorted run are lost (" + e.getMessage() + ")");
+    }
+  }
+
   private void lost(String what) {
     whole = false;
     losses.accept(what);
@@ -121,10 +142,15 @@ public final class BtreeSalvage {
     for (Found leaf : leaves) {
       NavigableMap<byte[], byte[]> own = new TreeMap<>(Bytes::compare);
       forEach(leaf, own::put);
-      if (!own.isEmpty()) {
+      if (leaf.uncertain()) {
+        own.forEach(all::putIfAbsent);
+      } else if (!own.isEmpty()) {
         all.subMap(leaf.name(), true, own.lastKey(), true).clear();
         all.putAll(own);
       }
+    }
+    if (leaves.stream().anyMatch(Found::uncertain)) {
+      lost("the heap file has leaves of bulk loads, which are used even if they were rolled back");
     }
     all.forEach(sink::put);
   }

@@ -71,6 +71,11 @@ final class EpochFlush {
   void run(ProgressListener listener, FlushPhases phases) throws IOException {
     try (HeapBatch batch = heap.begin()) {
       long begun = context.clock().nanos();
+      for (FlushEpochs.Ingest ingest : sealed.ingested()) {
+        ingest.linked().forEach(batch::adopt);
+        ingest.merged().forEach(batch::adopt);
+        ingest.merged().forEach(batch::free);
+      }
       int done = 0;
       for (DirtyLeaf dirty : inKeyOrder()) {
         write(batch, dirty);

@@ -1,9 +1,12 @@
 package dev.varve.engine.btree;
 
+import dev.varve.engine.btree.heap.StoredObject;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /// What changed since the last flush began, and what is being flushed.
@@ -21,6 +24,7 @@ final class FlushEpochs {
   /// @param totals what the keyspace has as of `cut`
   /// @param leaves what is to be done with which leaves
   /// @param values values that are kept apart and were made in it
+  /// @param ingested the objects of the sorted runs that it ingested
   /// @param bytes what all that takes in memory
   record Sealed(
       long number,
@@ -28,7 +32,17 @@ final class FlushEpochs {
       Totals totals,
       List<DirtyLeaf> leaves,
       List<LargeValue> values,
+      List<Ingest> ingested,
       long bytes) {}
+
+  /// The objects of a sorted run.
+  ///
+  /// @param linked those that became part of the tree
+  /// @param merged those whose entries were copied to other leaves
+  record Ingest(List<StoredObject> linked, List<StoredObject> merged) {}
+
+  /// The ingests that the map lacks, oldest first. Any thread may read them.
+  private final List<Ingest> ingests = new CopyOnWriteArrayList<>();
 
   private long open = 1;
   private Set<DirtyLeaf> leaves = new LinkedHashSet<>();
@@ -58,6 +72,15 @@ final class FlushEpochs {
     grow(value.length());
   }
 
+  void add(Ingest ingest) {
+    ingests.add(ingest);
+  }
+
+  /// Returns the objects that the tree has, or had, and that only the log names.
+  List<StoredObject> linked() {
+    return ingests.stream().flatMap(ingest -> ingest.linked().stream()).toList();
+  }
+
   /// Takes note that what is dirty takes so many bytes more.
   @SuppressWarnings("NonAtomicVolatileUpdate") // The writer alone writes it.
   void grow(long bytes) {
@@ -66,7 +89,7 @@ final class FlushEpochs {
 
   /// Whether nothing changed since the last seal.
   boolean isClean() {
-    return leaves.isEmpty() && values.isEmpty();
+    return leaves.isEmpty() && values.isEmpty() && ingests.isEmpty();
   }
 
   /// Ends the open epoch and begins the next. What was sealed before has been flushed.
@@ -74,7 +97,9 @@ final class FlushEpochs {
     if (sealed != null) {
       throw new IllegalStateException("the epoch before is not flushed yet");
     }
-    Sealed now = new Sealed(open, cut, totals, new ArrayList<>(leaves), values, openBytes);
+    Sealed now =
+        new Sealed(
+            open, cut, totals, new ArrayList<>(leaves), values, List.copyOf(ingests), openBytes);
     sealed = now;
     open++;
     leaves = new LinkedHashSet<>();
@@ -90,6 +115,7 @@ final class FlushEpochs {
 
   /// Takes note that what was sealed is flushed.
   void flushed() {
+    Objects.requireNonNull(sealed).ingested().forEach(_ -> ingests.removeFirst());
     sealed = null;
   }
 

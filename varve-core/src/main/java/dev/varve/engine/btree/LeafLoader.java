@@ -16,6 +16,8 @@ import dev.varve.kv.StoreIoException;
 import dev.varve.kv.VarveException;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,9 @@ final class LeafLoader {
   private final Durations reads = new Durations();
   private final Durations decodes = new Durations();
   private volatile boolean closed;
+
+  /// The commits that ingested sorted runs, by generation, while a snapshot may be older.
+  private final Map<Long, Long> ingests = new ConcurrentHashMap<>();
 
   LeafLoader(
       EngineContext context,
@@ -148,11 +153,16 @@ final class LeafLoader {
   /// @throws CorruptionException when it is damaged
   /// @throws StoreIoException when the device refuses
   LeafEntries read(StoredObject object) {
+    return read(object, values);
+  }
+
+  /// Like [#read(StoredObject)], for a page whose large values the tree does not have.
+  LeafEntries read(StoredObject object, PageCodec.LargeValues known) {
     try {
       long begun = clock.nanos();
       byte[] page = heap.read(object);
       long gotten = clock.nanos();
-      LeafEntries entries = PageCodec.decode(page, values);
+      LeafEntries entries = PageCodec.decode(page, known, ingestedAt(object));
       readBytes.add(page.length);
       reads.add(gotten - begun);
       decodes.add(clock.nanos() - gotten);
@@ -167,6 +177,22 @@ final class LeafLoader {
   /// Returns whether every leaf is cached.
   boolean isComplete() {
     return cache.isComplete();
+  }
+
+  /// Hides the pages of a generation from snapshots before a commit.
+  void ingested(long generation, long sequence) {
+    ingests.values().removeIf(Retention.of(visibility)::needsNoneBefore);
+    ingests.put(generation, sequence);
+  }
+
+  /// Returns the commit that ingested a page, or 0 if every snapshot may see it.
+  long ingestedAt(StoredObject object) {
+    Long sequence = ingests.isEmpty() ? null : ingests.get(object.generation());
+    if (sequence != null && Retention.of(visibility).needsNoneBefore(sequence)) {
+      ingests.remove(object.generation());
+      return 0;
+    }
+    return sequence == null ? 0 : sequence;
   }
 
   /// Returns whether a scan can cache leaves and still leave memory for others.

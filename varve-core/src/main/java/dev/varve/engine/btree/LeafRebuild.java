@@ -112,6 +112,15 @@ final class LeafRebuild {
     return sources[sourceOf[rank]].key(newest[rank]);
   }
 
+  /// Returns the number of keys before this one.
+  int rankOf(byte[] key) {
+    int rank = 0;
+    while (rank < keys && Bytes.compare(key(rank), key) < 0) {
+      rank++;
+    }
+    return rank;
+  }
+
   /// The keys, two or more, as two leaves that take about as much as each other.
   ///
   /// @param room for so many bytes of records more in each, at least

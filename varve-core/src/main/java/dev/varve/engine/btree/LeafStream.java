@@ -62,7 +62,7 @@ final class LeafStream implements AutoCloseable {
     remaining -= inBatch ? 1 : 0;
     Leaf leaf = place.leaf();
     StoredObject object = leaf.storedOnly();
-    if (object == null || !tree.hasShape(place.shape())) {
+    if (object == null || !tree.hasShape(place.shape()) || loader.ingestedAt(object) != 0) {
       return false;
     }
     long begun = loader.nanos();

@@ -113,6 +113,25 @@ final class PageCodec {
     return new Page(out, length, keys, values);
   }
 
+  /// Returns the page of a sorted run's leaf.
+  ///
+  /// @lifetime the page's bytes until the next call
+  Page encode(PageDraft draft) {
+    byte[] prefix = LeafBuilder.prefix(draft.key(0), draft.key(draft.keys - 1));
+    end = 0;
+    put(0);
+    putNumber(draft.keys);
+    putNumber(prefix.length);
+    putBytes(prefix, 0, prefix.length);
+    for (int i = 0; i < draft.keys; i++) {
+      int suffix = draft.starts[i] + prefix.length;
+      putNumber(draft.keyLengths[i] - prefix.length);
+      putBytes(draft.bytes, suffix, draft.starts[i + 1] - suffix);
+    }
+    int length = compress();
+    return new Page(out, length, draft.keys, draft.values);
+  }
+
   private void encode(
       Revisions revisions,
       int prefixLength,
@@ -204,6 +223,11 @@ final class PageCodec {
   ///
   /// @throws MalformedPage when the bytes are no page
   static LeafEntries decode(byte[] page, LargeValues values) throws MalformedPage {
+    return decode(page, values, 0);
+  }
+
+  /// Like [#decode(byte[], LargeValues)], with the sequence number of a page that stores none.
+  static LeafEntries decode(byte[] page, LargeValues values, long sequence) throws MalformedPage {
 
     long length = page.length < 2 ? Varints.MALFORMED : Varints.read(page, 1, page.length);
     if (length < 0 || length > Integer.MAX_VALUE - 16) {
@@ -223,7 +247,7 @@ final class PageCodec {
     if (!codec.decompress(page, at, page.length - at, plain, 0, (int) length)) {
       throw new MalformedPage("bytes that cannot be decompressed");
     }
-    LeafEntries entries = new PageReader(plain, (int) length, values).read();
+    LeafEntries entries = new PageReader(plain, (int) length, values, sequence).read();
     BUFFERS.give(plain);
     return entries;
   }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class PageReader {
   private final byte[] plain;
   private final int end;
+  private final long impliedSequence;
   private final LargeValues values;
   private int at;
   private long recordCount;
@@ -24,7 +25,8 @@ final class PageReader {
   private int valueLength;
   private @Nullable LargeValue large;
 
-  PageReader(byte[] plain, int end, LargeValues values) {
+  PageReader(byte[] plain, int end, LargeValues values, long impliedSequence) {
+    this.impliedSequence = impliedSequence;
     this.end = end;
     this.plain = plain;
     this.values = values;
@@ -139,7 +141,7 @@ final class PageReader {
   }
 
   private void readRevision(boolean withSequences, long newer) throws MalformedPage {
-    sequence = withSequences ? number("a sequence number") : 0;
+    sequence = withSequences ? number("a sequence number") : impliedSequence;
     if (sequence >= newer || sequence >= 1L << 56) {
       throw new MalformedPage("revisions out of order");
     }

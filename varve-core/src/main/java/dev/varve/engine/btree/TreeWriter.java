@@ -10,6 +10,7 @@ import dev.varve.engine.btree.heap.StoredObject;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.MutationReader;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -282,6 +283,46 @@ final class TreeWriter {
     entries += change;
     keyBytes += change * keyLength;
     valueBytes += change * valueLength;
+  }
+
+  // Ingests.
+
+  /// Links consecutive leaves of a sorted run into a gap between the keys of one leaf.
+  void link(long sequence, List<LoadedLeaf> loaded) {
+    applying = sequence;
+    appends.forget();
+    prefetch.clear();
+    byte[] first = loaded.getFirst().first();
+    divide(tree.find(first, 0, first.length), first, loaded.getLast().last());
+    Leaf before = tree.find(first, 0, first.length);
+    for (LoadedLeaf each : loaded) {
+      Leaf leaf = new Leaf(each.object());
+      leaf.setStoredValues(each.values());
+      cache.found(leaf);
+      split(before, leaf);
+      before = leaf;
+      entries += each.keys();
+      keyBytes += each.keyBytes();
+      valueBytes += each.valueBytes();
+    }
+  }
+
+  /// Moves a leaf's keys after a gap to a leaf of their own, and drops its obsolete keys.
+  private void divide(Leaf leaf, byte[] first, byte[] last) {
+    LeafRebuild all = new LeafRebuild(Retention.of(visibility)).add(writable(leaf), Leaf.NO_COVER);
+    int at = all.rankOf(first);
+    LeafEntries left = all.build(0, at, null, tree.order(), 0);
+    makeRoom(
+        leaf,
+        at == all.keys()
+            ? new LeafRoom.Rebuilt(left)
+            : new LeafRoom.Split(
+                left,
+                LeafRebuild.separator(last, all.key(at)),
+                all.build(at, all.keys(), null, tree.order(), 0)));
+    if (at == 0) {
+      emptied.add(leaf.low());
+    }
   }
 
   // Deletes.

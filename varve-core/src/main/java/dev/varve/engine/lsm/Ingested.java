@@ -1,10 +1,12 @@
 package dev.varve.engine.lsm;
 
+import dev.varve.engine.lsm.memtable.Memtable;
 import dev.varve.engine.lsm.sstable.SstableLookup;
 import dev.varve.engine.lsm.sstable.SstableReader;
 import dev.varve.engine.lsm.version.SstableMeta;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Files that a commit took in and that the manifest does not name yet.
 ///
@@ -14,6 +16,8 @@ final class Ingested {
   private final long below;
   private final List<SstableMeta> metas;
   private final SstableRun run;
+  private @Nullable Memtable rest;
+  private volatile boolean complete;
 
   /// @param sequence the commit
   /// @param below memtables with this number or a greater one are newer, the others older
@@ -32,6 +36,22 @@ final class Ingested {
 
   long below() {
     return below;
+  }
+
+  /// Notes that the commit has been applied.
+  void complete(@Nullable Memtable otherWrites) {
+    rest = otherWrites;
+    complete = true;
+  }
+
+  boolean isComplete() {
+    return complete;
+  }
+
+  /// Returns the commit's other writes, if any. One edit must add both to the manifest, because
+  /// recovery replays a commit whole or not at all.
+  @Nullable Memtable rest() {
+    return rest;
   }
 
   List<SstableMeta> metas() {

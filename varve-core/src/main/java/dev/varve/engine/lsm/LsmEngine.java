@@ -8,6 +8,7 @@ import dev.varve.engine.Engine;
 import dev.varve.engine.EngineContext;
 import dev.varve.engine.EngineCursor;
 import dev.varve.engine.EngineImage;
+import dev.varve.engine.EngineRun;
 import dev.varve.engine.EngineStats;
 import dev.varve.engine.KeyBatch;
 import dev.varve.engine.lsm.compaction.CompactionStats;
@@ -169,7 +170,13 @@ public final class LsmEngine implements Engine {
   }
 
   @Override
+  public EngineRun newRun() {
+    return ingest.newRun(lookups);
+  }
+
+  @Override
   public void finish(long sequence) {
+    state.completeIngest();
     if (state.now().active().memoryBytes() >= Math.min(bufferLimit, settings.memtableBytes())) {
       state.seal();
       long _ = filled.incrementAndGet();

@@ -172,38 +172,48 @@ final class LsmFlush {
 
   /** Has the manifest name what is oldest; answers whether there was anything. */
   private boolean step(long sequence, ProgressListener listener) throws IOException {
+    // In this order, a memtable is never taken ahead of files that were ingested before it.
+    Memtable memtable = state.oldestSealed();
     Ingested ingested = state.nextIngested();
     if (ingested != null) {
-      if (ingested.sequence() > sequence) {
+      if (ingested.sequence() > sequence || !ingested.isComplete()) {
         return false;
       }
-      install(ingested);
+      Memtable rest = ingested.rest();
+      if (rest == null) {
+        context.services().syncLog(ingested.sequence());
+        install(VersionEdit.flush(List.of(), ingested.sequence()), List.of(), ingested);
+      } else {
+        flush(rest, ingested, listener);
+      }
       return true;
     }
-    Memtable memtable = state.oldestSealed();
     if (memtable == null || memtable.stats().largestSequence() > sequence) {
       return false;
     }
-    flush(memtable, listener);
+    flush(memtable, null, listener);
     return true;
   }
 
-  /** All that is older than these files is in the version, and all that is newer in memory. */
-  private void install(Ingested ingested) throws IOException {
-    context.services().syncLog(ingested.sequence());
-    compaction.place(
-        ingested.metas(),
-        level ->
-            files.install(
-                VersionEdit.ingest(ingested.metas(), level, ingested.sequence()),
-                List.of(),
-                List.of(ingested)));
+  /// Installs a flush and its commit's ingested files. All older writes are in the version.
+  private void install(VersionEdit edit, List<Memtable> flushed, @Nullable Ingested ingested)
+      throws IOException {
+    if (ingested == null) {
+      files.install(edit, flushed, List.of());
+    } else {
+      compaction.place(
+          ingested.metas(),
+          level ->
+              files.install(
+                  edit.withIngested(ingested.metas(), level), flushed, List.of(ingested)));
+    }
   }
 
-  private void flush(Memtable memtable, ProgressListener listener) throws IOException {
+  private void flush(Memtable memtable, @Nullable Ingested ingested, ProgressListener listener)
+      throws IOException {
     FlushEvent event = Recording.isOn() ? new FlushEvent() : null;
     if (event == null) {
-      long _ = write(memtable, listener);
+      long _ = write(memtable, ingested, listener);
       return;
     }
     event.begin();
@@ -211,7 +221,7 @@ final class LsmFlush {
     event.engine = EngineKind.LSM.name();
     event.entries = memtable.stats().entries();
     try {
-      event.bytes = write(memtable, listener);
+      event.bytes = write(memtable, ingested, listener);
       event.succeeded = true;
     } finally {
       event.commit();
@@ -219,7 +229,8 @@ final class LsmFlush {
   }
 
   /** Writes a memtable, and puts its files in its place; answers how long they are. */
-  private long write(Memtable memtable, ProgressListener listener) throws IOException {
+  private long write(Memtable memtable, @Nullable Ingested ingested, ProgressListener listener)
+      throws IOException {
     long begun = context.clock().nanos();
     long bytes = memtable.memoryBytes();
     MemtableStats had = memtable.stats();
@@ -236,8 +247,7 @@ final class LsmFlush {
       for (BlobInfo blob : blobs) {
         changes.add(new BlobChange.Comes(blob.number(), blob.size(), blob.recordBytes()));
       }
-      files.install(
-          VersionEdit.flush(made, through).withBlobs(changes), List.of(memtable), List.of());
+      install(VersionEdit.flush(made, through).withBlobs(changes), List.of(memtable), ingested);
       throttle.flushed(bytes, context.clock().nanos() - begun);
     } catch (NoSpaceException | CancellationException | VarveException e) {
       // It was not installed, and the next attempt writes another file.

@@ -36,6 +36,7 @@ final class LsmIngest {
   private final Map<Long, SstableReader> prepared = new ConcurrentHashMap<>();
 
   private final Set<LsmBulkWriter> writers = ConcurrentHashMap.newKeySet();
+  private final Set<LsmRun> runs = ConcurrentHashMap.newKeySet();
 
   LsmIngest(
       EngineContext context,
@@ -61,6 +62,16 @@ final class LsmIngest {
 
   void ended(LsmBulkWriter writer) {
     writers.remove(writer);
+  }
+
+  void ended(LsmRun run) {
+    runs.remove(run);
+  }
+
+  LsmRun newRun(LookupPool lookups) {
+    LsmRun run = new LsmRun(this, files, lookups, compaction.targetFileBytes());
+    runs.add(run);
+    return run;
   }
 
   boolean isClosed() {
@@ -140,6 +151,7 @@ final class LsmIngest {
   /// Ends what writes aside, and waits for it.
   void stop() {
     writers.forEach(LsmBulkWriter::stop);
+    runs.forEach(LsmRun::close);
   }
 
   /// Lets go of files that no commit took in.

@@ -160,6 +160,16 @@ final class LsmState {
     release();
   }
 
+  /// Ends a commit. If it has ingested files, its other writes get a memtable of their own.
+  void completeIngest() {
+    ReadState now = state;
+    if (!now.ingested().isEmpty() && !now.ingested().getFirst().isComplete()) {
+      Memtable rest = now.active().isEmpty() ? null : now.active();
+      seal();
+      now.ingested().getFirst().complete(rest);
+    }
+  }
+
   /// The numbers of the files that the manifest does not name yet.
   Set<Long> ingestedNumbers() {
     return ingestedNumbers(List.of());

@@ -4,6 +4,7 @@ import dev.varve.engine.lsm.sstable.SstableInfo;
 import dev.varve.engine.lsm.sstable.SstableOptions;
 import dev.varve.engine.lsm.sstable.SstableWriter;
 import dev.varve.engine.lsm.sstable.Stamp;
+import dev.varve.kv.ByteSlice;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,30 @@ final class RunWriter implements AutoCloseable {
   ///
   /// @throws IOException when the device refuses
   void add(SortedEntries entries) throws IOException {
+    current()
+        .add(
+            entries.keyArray(),
+            entries.keyOffset(),
+            entries.keyLength(),
+            STAMP,
+            entries.valueArray(),
+            entries.valueOffset(),
+            entries.valueLength());
+  }
+
+  void add(ByteSlice key, ByteSlice value) throws IOException {
+    current()
+        .add(
+            key.array(),
+            key.offset(),
+            key.length(),
+            STAMP,
+            value.array(),
+            value.offset(),
+            value.length());
+  }
+
+  private SstableWriter current() throws IOException {
     SstableWriter own = writer;
     if (own != null && own.estimatedSize() >= fileBytes) {
       cut(own);
@@ -46,14 +71,7 @@ final class RunWriter implements AutoCloseable {
       own = files.newSstable(files.versions().newNumber(), options);
       writer = own;
     }
-    own.add(
-        entries.keyArray(),
-        entries.keyOffset(),
-        entries.keyLength(),
-        STAMP,
-        entries.valueArray(),
-        entries.valueOffset(),
-        entries.valueLength());
+    return own;
   }
 
   private void cut(SstableWriter own) throws IOException {

@@ -202,6 +202,16 @@ public final class DiskBudget {
     }
   }
 
+  /// Admits data that is written outside the log. The caller holds no lane.
+  ///
+  /// @throws DiskFullException if it would take from the reserve
+  public void admitUnlogged(long bytes) {
+    long available = measure();
+    if (available < 2 * bytes) {
+      reclaim(bytes, false, available, 2 * bytes + reserve() / 4);
+    }
+  }
+
   private DiskFullException reserveReached() {
     return full(
         new IOException(
@@ -209,7 +219,7 @@ public final class DiskBudget {
   }
 
   /// Returns the exception for a rejected write.
-  DiskFullException full(IOException cause) {
+  public DiskFullException full(IOException cause) {
     admittedEnd.set(0);
     creditEnd = 0;
     boolean bounded = files.capacity() == store.options().disk().bytes();

@@ -142,7 +142,7 @@ public final class Flusher {
       return;
     }
     try {
-      giveBackLog(false);
+      giveBackLog(false, false);
     } catch (IOException | VarveException | CancellationException e) {
       // The log stays until a flush of the store; what fails the store has failed it by now.
       return;
@@ -157,7 +157,7 @@ public final class Flusher {
     lock.lock();
     try {
       if (!store.isEphemeral() && !failure.isFailed()) {
-        giveBackLog(true);
+        giveBackLog(true, true);
       }
     } catch (IOException | CancellationException e) {
       // Nothing depends on it; what fails the store has failed it by now.
@@ -167,11 +167,31 @@ public final class Flusher {
     }
   }
 
+  /// Ensures that the catalog names the files of a keyspace whose engine has written some.
+  ///
+  /// @throws IOException if an I/O error occurs
+  public void nameFiles(KeyspaceState keyspace) throws IOException {
+    while (!store.isEphemeral()
+        && keyspace.engineState().length == 0
+        && !keyspace.isDropped()
+        && !keyspace.isSucceeded()) {
+      lock.lock();
+      try {
+        store.pipeline().requireUsable();
+        // Taking a lane starts the log.
+        store.pipeline().unlock(store.pipeline().lock());
+        giveBackLog(true, false);
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
   /**
    * Names in the catalog what engines have written by themselves: if that frees a segment, and at
    * last in any case. A file's end that no catalog knows of could be lost, and pass for torn.
    */
-  private void giveBackLog(boolean last) throws IOException {
+  private void giveBackLog(boolean always, boolean last) throws IOException {
     if (!log.hasBegun()) {
       return;
     }
@@ -201,7 +221,7 @@ public final class Flusher {
         through > flushedThrough && log.frees(through, catalog.newest().segments().firstNeeded());
     due |=
         accepted - namedAt > store.budget().bytesMax() >> UNNAMED_SHIFT && hasUnnamedFiles(moment);
-    if (!due && !last) {
+    if (!due && !always) {
       return;
     }
     List<byte[]> states = new ArrayList<>();

@@ -1,5 +1,7 @@
 package dev.varve.store.salvage;
 
+import dev.varve.engine.btree.BtreeSalvage;
+import dev.varve.engine.btree.heap.HeapSalvage;
 import dev.varve.engine.lsm.sstable.SstableRemains;
 import dev.varve.format.StoreFileName;
 import dev.varve.format.StoreId;
@@ -9,12 +11,12 @@ import dev.varve.kv.Durability;
 import dev.varve.kv.FormatException;
 import dev.varve.kv.IngestedFile;
 import dev.varve.kv.Keyspace;
+import dev.varve.kv.MutationReader;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.function.Consumer;
 
 /// Writes what is sound of files that the log of a damaged store names into a new one.
@@ -35,8 +37,18 @@ final class IngestSalvage {
 
   private IngestSalvage() {}
 
-  static void salvage(Target target, List<IngestedFile> files, Consumer<String> losses) {
-    for (IngestedFile file : files) {
+  static void salvage(Target target, MutationReader ingest, Consumer<String> losses) {
+    byte[] leaves = ingest.ingestedLeaves();
+    if (leaves != null) {
+      BtreeSalvage.ingested(
+          new HeapSalvage.Source(target.fileSystem, target.from, target.id, target.number),
+          leaves,
+          (key, value) ->
+              target.store.write(
+                  new WriteBatch().put(target.keyspace, key, value), Durability.NONE),
+          losses);
+    }
+    for (IngestedFile file : ingest.ingestedFiles()) {
       String name = StoreFileName.sstable(target.number, file.number());
       String lost = ": its " + file.entries() + " bulk-loaded entries are lost";
       SstableRemains.Owner owner =

@@ -512,7 +512,7 @@ public final class Salvager {
           } else if (sequence > filesOf(id).through()) {
             IngestSalvage.salvage(
                 new IngestSalvage.Target(fs, from, storeId, filesOf(id).number(), store, keyspace),
-                mutations.ingestedFiles(),
+                mutations,
                 losses::add);
           }
         }

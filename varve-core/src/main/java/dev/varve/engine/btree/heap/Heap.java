@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The objects of one keyspace on the device.
@@ -250,6 +252,49 @@ public final class Heap implements AutoCloseable {
     open = null;
   }
 
+  /// Starts to store objects that a later batch may adopt. Batches go on meanwhile.
+  public HeapLoad beginLoad() {
+    return new HeapLoad(this, objects);
+  }
+
+  /// Takes the slots of an object that a [HeapLoad] of an earlier process stored.
+  ///
+  /// @throws CorruptionException if they are not free, or not in the file
+  public void claim(StoredObject object) {
+    String problem = objects.claim(object, file.size());
+    if (problem != null) {
+      throw corrupt(object, "the slots of a " + object + " that the log names", problem);
+    }
+  }
+
+  int failedSyncs() {
+    return file.failedSyncs();
+  }
+
+  /// Syncs the slots of a load, and includes them in the images of the file.
+  void syncLoad(int failedSyncs) throws IOException {
+    committing.lock();
+    try {
+      requireSound();
+      file.sync(failedSyncs);
+      objects.resized(file.size());
+    } finally {
+      committing.unlock();
+    }
+  }
+
+  /// Releases the free slabs at the end of the file.
+  void truncate() throws IOException {
+    committing.lock();
+    try {
+      requireSound();
+      file.truncate(objects::trim);
+      objects.resized(file.size());
+    } finally {
+      committing.unlock();
+    }
+  }
+
   HeapOptions options() {
     return options;
   }
@@ -306,8 +351,8 @@ public final class Heap implements AutoCloseable {
     committing.lock();
     try {
       prepare();
-      file.truncate(objects.trim());
-      file.sync();
+      file.truncate(objects::trim);
+      file.sync(changes.failedSyncs);
       makeDurable(changes, edit);
       counters.add(bytesWritten, changes.moved.size(), bytesMoved, map);
       replaced.delete(this::isMapPinned);
@@ -410,17 +455,28 @@ public final class Heap implements AutoCloseable {
   ///
   /// @throws IOException when the device refuses
   public long verify(Consumer<String> problems) throws IOException {
+    return verify(problems, List::of);
+  }
+
+  /// Like [#verify(Consumer)], and also reads the loaded objects that the next batches will adopt.
+  ///
+  /// @throws IOException if an I/O error occurs
+  public long verify(Consumer<String> problems, Supplier<List<StoredObject>> loaded)
+      throws IOException {
     HeapVerifier verifier = new HeapVerifier(environment, number, objects, reader, problems);
     try (HeapPin _ = pin()) {
+      List<StoredObject> unmapped = new ArrayList<>(loaded.get());
       StoredObject[] live;
       committing.lock();
       try {
+        unmapped.removeIf(object -> object.state() != StoredObject.State.PENDING);
         live = objects.sorted();
         verifier.verifyMap(live);
       } finally {
         committing.unlock();
       }
-      return verifier.verifyObjects(live);
+      return verifier.verifyObjects(
+          Stream.concat(Stream.of(live), unmapped.stream()).toArray(StoredObject[]::new));
     }
   }
 

@@ -39,12 +39,11 @@ public final class HeapBatch implements AutoCloseable {
   private final HeapObjects objects;
   private final long number;
   private final SlotWriter writer;
+  private final ObjectWriter output;
   private final Changes changes = new Changes();
   private Stage stage = Stage.OPEN;
 
-  /** Bytes of the slots that hold what was stored, and what was moved. */
-  private long bytesStored;
-
+  /** Bytes of the slots that were moved. */
   private long bytesMoved;
 
   HeapBatch(Heap heap, HeapObjects objects, long number) {
@@ -52,6 +51,8 @@ public final class HeapBatch implements AutoCloseable {
     this.objects = objects;
     this.number = number;
     this.writer = heap.newWriter();
+    this.output = new ObjectWriter(objects, writer, number, 0);
+    changes.failedSyncs = heap.failedSyncs();
   }
 
   /** Work of a batch. */
@@ -95,54 +96,16 @@ public final class HeapBatch implements AutoCloseable {
     Invariants.require(
         name.length <= Limits.KEY_BYTES_MAX && length <= Limits.VALUE_BYTES_MAX,
         "an object within the limits");
-    return during(() -> store(kind, new SlotWriter.Content(name, payload, offset), length));
+    StoredObject object =
+        during(() -> output.store(kind, new SlotWriter.Content(name, payload, offset), length));
+    changes.stored.add(object);
+    return object;
   }
 
-  private StoredObject store(ObjectKind kind, SlotWriter.Content content, int length)
-      throws IOException {
-    SizeClasses classes = objects.classes();
-    long objectBytes = (long) content.name().length + length;
-    int pieces = classes.pieces(objectBytes);
-    int[] sizeClasses = new int[pieces];
-    long rest = objectBytes;
-    for (int piece = 0; piece < pieces; piece++) {
-      int next = classes.first(rest);
-      sizeClasses[piece] = classes.ofPiece(next);
-      rest -= next;
-    }
-    int[] units = objects.take(sizeClasses);
-    boolean done = false;
-    try {
-      StoredObject object = write(kind, content, length, units);
-      changes.stored.add(object);
-      done = true;
-      return object;
-    } finally {
-      if (!done) {
-        objects.untake(units);
-      }
-    }
-  }
-
-  private StoredObject write(
-      ObjectKind kind, SlotWriter.Content content, int payloadBytes, int[] units)
-      throws IOException {
-    SizeClasses classes = objects.classes();
-    int nameLength = content.name().length;
-    int ordinal = changes.stored.size();
-    int[] places = new int[2 * units.length];
-    long done = 0;
-    for (int piece = 0; piece < units.length; piece++) {
-      int length = classes.first(nameLength + (long) payloadBytes - done);
-      SlotHeader header =
-          new SlotHeader(length, number, ordinal, piece, units.length, kind.code(), nameLength);
-      places[2 * piece] = units[piece];
-      places[2 * piece + 1] = writer.write(units[piece], header, content, done);
-      done += length;
-      bytesStored += classes.bytes(classes.ofPiece(length));
-    }
-    return new StoredObject(
-        kind, content.name(), payloadBytes, number, places, StoredObject.State.PENDING);
+  /// Adds an object of a synced [HeapLoad], which this batch may then also free.
+  public void adopt(StoredObject loaded) {
+    require(stage == Stage.OPEN && loaded.state() == StoredObject.State.PENDING);
+    changes.adopted.add(loaded);
   }
 
   /// Frees an object of an earlier batch. It can be read until the next batch begins, and by
@@ -151,6 +114,10 @@ public final class HeapBatch implements AutoCloseable {
   /// @throws InvariantError when it is not a live object of this heap
   public void free(StoredObject old) {
     require(stage == Stage.OPEN);
+    if (changes.adopted.remove(old)) {
+      changes.dropped.add(old);
+      return;
+    }
     stage = Stage.VOID;
     objects.free(old);
     changes.freed.add(old);
@@ -183,6 +150,7 @@ public final class HeapBatch implements AutoCloseable {
   }
 
   private void moveObjects(double target) throws IOException {
+    long bytesStored = output.slotBytes();
     if (!objects.isFragmented(target, bytesStored)) {
       return;
     }
@@ -275,6 +243,7 @@ public final class HeapBatch implements AutoCloseable {
   }
 
   private void makeDurable(long cut, byte[] note) throws IOException {
+    changes.stored.addAll(changes.adopted);
     objects.checkNames(changes);
     objects.finishMoves(changes);
     writer.flush();

@@ -17,11 +17,13 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The heap file: its head, its handles and its length.
 ///
-/// @threads reads: any; all else: one at a time
+/// @threads safe, except for [#create]
 /// @lifetime until [#close]
 final class HeapFile implements AutoCloseable {
   private static final int SLAB_BYTES = Envelope.SIZE;
@@ -36,7 +38,9 @@ final class HeapFile implements AutoCloseable {
   private volatile @Nullable StoreFile reader;
 
   private @Nullable StoreFile writer;
-  private long size;
+  private volatile long size;
+  private final AtomicInteger failedSyncs = new AtomicInteger();
+  private boolean closed;
   private boolean written;
 
   private HeapFile(FileSystem fileSystem, Path path) {
@@ -209,6 +213,9 @@ final class HeapFile implements AutoCloseable {
   }
 
   private StoreFile writer() throws IOException {
+    if (closed) {
+      throw new FileSystemException(path.toString(), null, "it is closed");
+    }
     StoreFile file = writer;
     if (file == null) {
       file = fileSystem.open(path, OpenMode.READ_WRITE);
@@ -220,34 +227,52 @@ final class HeapFile implements AutoCloseable {
   /// Writes bytes, not synced.
   ///
   /// @throws IOException when the device refuses
-  void write(long offset, MemorySegment bytes) throws IOException {
+  synchronized void write(long offset, MemorySegment bytes) throws IOException {
     written = true;
     writer().write(offset, bytes);
     size = Math.max(size, offset + bytes.byteSize());
   }
 
-  /// Cuts off what is behind `end`.
+  /// Cuts off what follows the last slab.
   ///
   /// @throws IOException when the device refuses
-  void truncate(long end) throws IOException {
+  synchronized void truncate(LongSupplier slabsEnd) throws IOException {
+    // A slot that is taken after this line is written after the truncation.
+    long end = slabsEnd.getAsLong();
     if (end < size) {
       writer().truncate(end);
       size = end;
     }
   }
 
+  /// Returns the number that a writer passes to [#sync], to be taken before its first write.
+  int failedSyncs() {
+    return failedSyncs.get();
+  }
+
   /// Makes all that was written durable.
   ///
+  /// @throws NoSpaceException also if another writer's failed sync may have lost the caller's
+  ///   writes
   /// @throws IOException when the device refuses
-  void sync() throws IOException {
+  synchronized void sync(int failedBefore) throws IOException {
+    if (failedSyncs.get() != failedBefore) {
+      throw new NoSpaceException(path);
+    }
     if (written) {
-      writer().sync(SyncMode.DATA);
+      try {
+        writer().sync(SyncMode.DATA);
+      } catch (IOException e) {
+        failedSyncs.incrementAndGet();
+        throw e;
+      }
       written = false;
     }
   }
 
   @Override
-  public void close() throws IOException {
+  public synchronized void close() throws IOException {
+    closed = true;
     StoreFile first = reader;
     StoreFile second = writer;
     try {

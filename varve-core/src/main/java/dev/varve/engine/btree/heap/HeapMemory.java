@@ -10,6 +10,7 @@ import java.util.function.LongConsumer;
 final class HeapMemory implements LongConsumer {
   private final MemoryBudget budget;
   private final AtomicLong used = new AtomicLong();
+  private volatile boolean released;
 
   HeapMemory(MemoryBudget budget) {
     this.budget = budget;
@@ -20,6 +21,10 @@ final class HeapMemory implements LongConsumer {
   public void accept(long bytes) {
     var _ = used.addAndGet(bytes);
     budget.use(bytes);
+    if (released) {
+      // A load may end after its heap.
+      release();
+    }
   }
 
   long used() {
@@ -28,6 +33,7 @@ final class HeapMemory implements LongConsumer {
 
   /// Gives all of it back.
   void release() {
+    released = true;
     budget.use(-used.getAndSet(0));
   }
 }

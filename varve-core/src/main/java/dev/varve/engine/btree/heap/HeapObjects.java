@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +29,15 @@ final class HeapObjects {
     final List<StoredObject> stored = new ArrayList<>();
 
     final List<StoredObject> freed = new ArrayList<>();
+
+    /// Objects of loads that it adds to the map. They keep their slots if the batch is void.
+    final Set<StoredObject> adopted = new LinkedHashSet<>();
+
+    /// Objects of loads that it frees before the map has named them.
+    final List<StoredObject> dropped = new ArrayList<>();
+
+    /// See [HeapFile#failedSyncs].
+    int failedSyncs;
 
     /** Objects of which a piece is moved, with unit and checksum of each piece as it will be. */
     final Map<StoredObject, int[]> moving = new LinkedHashMap<>();
@@ -161,6 +171,56 @@ final class HeapObjects {
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Releases the slots of an object that no map has named.
+  void discard(StoredObject object) {
+    lock.lock();
+    try {
+      for (int piece = 0; piece < object.pieces(); piece++) {
+        table.untake(object.unit(piece));
+      }
+      object.enter(State.GONE);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Returns a generation that no batch has.
+  long newGeneration() {
+    lock.lock();
+    try {
+      return ++lastBegun;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Takes the slots and the generation of an object. Returns what prevents that, or null.
+  @Nullable String claim(StoredObject object, long fileBytes) {
+    lock.lock();
+    try {
+      int[] sizeClasses = classes().ofPieces(object.objectBytes());
+      String problem = sizeClasses.length == object.pieces() ? null : object.pieces() + " pieces";
+      for (int piece = 0; problem == null && piece < sizeClasses.length; piece++) {
+        problem =
+            object.offset(piece) + classes().bytes(sizeClasses[piece]) > fileBytes
+                ? "the file's end"
+                : table.claim(object.unit(piece), sizeClasses[piece]);
+      }
+      lastBegun = Math.max(lastBegun, object.generation());
+      return problem;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Records the length of the file between two batches.
+  void resized(long heapBytes) {
+    Committed last = committed;
+    committed =
+        new Committed(
+            last.batch(), last.cut(), last.note(), last.map(), last.mapBytes(), heapBytes);
   }
 
   /// Takes a slot for what leaves a slab; 0 when there is none.
@@ -345,6 +405,14 @@ final class HeapObjects {
         object.enter(State.GONE);
         count(object, -1);
       }
+      for (StoredObject object : changes.dropped) {
+        for (int piece = 0; piece < object.pieces(); piece++) {
+          table.settle(object.unit(piece), object);
+          table.retire(object.unit(piece));
+          released.add(object.unit(piece));
+        }
+        object.enter(State.GONE);
+      }
       changes.moved.forEach((from, to) -> applyMove(known, from, to, released));
       for (StoredObject object : changes.stored) {
         settle(object);
@@ -409,12 +477,9 @@ final class HeapObjects {
   void abandon(Changes changes) {
     lock.lock();
     try {
-      for (StoredObject object : changes.stored) {
-        for (int piece = 0; piece < object.pieces(); piece++) {
-          table.untake(object.unit(piece));
-        }
-        object.enter(State.GONE);
-      }
+      changes.stored.stream()
+          .filter(each -> !changes.adopted.contains(each))
+          .forEach(this::discard);
       changes.moves.forEach(move -> table.untake(move.to()));
       changes.moving.keySet().forEach(object -> object.enter(State.LIVE));
       changes.freed.forEach(object -> object.enter(State.LIVE));

@@ -7,12 +7,15 @@ import dev.varve.format.EditFile.Pointer;
 import dev.varve.format.StoreFileName;
 import dev.varve.format.StoreId;
 import dev.varve.fs.FileSystem;
+import dev.varve.fs.OpenMode;
+import dev.varve.fs.StoreFile;
 import dev.varve.kv.CorruptionException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -48,7 +51,14 @@ public final class HeapSalvage {
   ///   greater number is newer. A batch that a crash made void may have had the same number as the
   ///   one that came instead
   /// @param offset where its first piece is in the heap file
-  public record Found(ObjectKind kind, byte[] name, byte[] payload, long generation, long offset) {}
+  /// @param uncertain whether a load stored it, and nothing tells if that was committed
+  public record Found(
+      ObjectKind kind,
+      byte[] name,
+      byte[] payload,
+      long generation,
+      long offset,
+      boolean uncertain) {}
 
   /// What a map says beside its objects.
   ///
@@ -89,17 +99,47 @@ public final class HeapSalvage {
       SlotHeader.Place place =
           SlotHeader.Place.of(source.store, source.keyspace, reading.heapNumber());
       SlotReader reader = new SlotReader(file, place, reading.table().classes(), buffers);
-      for (StoredObject object : objects) {
-        try {
-          byte[] payload = reader.read(object);
-          found.accept(
-              new Found(
-                  object.kind(), object.name(), payload, object.generation(), object.offset(0)));
-        } catch (CorruptionException e) {
-          losses.accept(String.valueOf(e.getMessage()));
-        }
-      }
+      read(reader, List.of(objects), found, losses);
       return new MapContent(reading.cut(), reading.note());
+    }
+  }
+
+  /// Reads objects that only the log names.
+  ///
+  /// @throws CorruptionException if the heap file is missing, or its head is corrupt
+  /// @throws IOException if an I/O error occurs
+  public static void loaded(
+      Source source, List<StoredObject> objects, Consumer<Found> found, Consumer<String> losses)
+      throws IOException {
+    HeapEnvironment environment = source.environment();
+    try (HeapFile file = HeapFile.open(environment, Heap.NUMBER);
+        StoreFile head = source.fileSystem.open(file.path(), OpenMode.READ);
+        ReadBuffers buffers = new ReadBuffers(environment.budget())) {
+      SlotHeader.Place place = SlotHeader.Place.of(source.store, source.keyspace, Heap.NUMBER);
+      SizeClasses classes =
+          new SizeClasses(
+              HeapFile.slabBytes(file.path(), HeapFile.readHead(head)), place.overhead());
+      read(new SlotReader(file, place, classes, buffers), objects, found, losses);
+    }
+  }
+
+  private static void read(
+      SlotReader reader, List<StoredObject> objects, Consumer<Found> found, Consumer<String> losses)
+      throws IOException {
+    for (StoredObject object : objects) {
+      try {
+        byte[] payload = reader.read(object);
+        found.accept(
+            new Found(
+                object.kind(),
+                object.name(),
+                payload,
+                object.generation(),
+                object.offset(0),
+                false));
+      } catch (CorruptionException e) {
+        losses.accept(String.valueOf(e.getMessage()));
+      }
     }
   }
 
@@ -179,6 +219,7 @@ public final class HeapSalvage {
         Arrays.copyOf(content, header.nameLength()),
         Arrays.copyOfRange(content, header.nameLength(), content.length),
         header.generation(),
-        offset);
+        offset,
+        header.ordinal() >= HeapLoad.FIRST_ORDINAL);
   }
 }

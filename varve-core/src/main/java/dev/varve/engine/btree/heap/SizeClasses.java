@@ -93,6 +93,18 @@ final class SizeClasses {
     return count;
   }
 
+  /// Returns the class of each piece of an object.
+  int[] ofPieces(long objectBytes) {
+    int[] sizeClasses = new int[pieces(objectBytes)];
+    long rest = objectBytes;
+    for (int piece = 0; piece < sizeClasses.length; piece++) {
+      int next = first(rest);
+      sizeClasses[piece] = ofPiece(next);
+      rest -= next;
+    }
+    return sizeClasses;
+  }
+
   /// How many bytes of the object the first piece of it has, or of what is left of it.
   int first(long rest) {
     long needed = extraBytes + rest;

@@ -96,11 +96,10 @@ final class Slab {
     live++;
   }
 
-  /// A free slot has an owner: as a map says.
-  void place(int slot, StoredObject owner) {
+  /// Takes a free slot.
+  void claim(int slot) {
     set(slot);
-    owners[slot] = owner;
-    live++;
+    pending++;
   }
 
   /// Another object stands for the one that has a slot.

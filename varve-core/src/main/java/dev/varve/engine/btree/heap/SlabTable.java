@@ -262,6 +262,15 @@ final class SlabTable {
   /// An object has a slot of this class here, as a map says. Answers what is wrong with that, or
   /// null.
   @Nullable String place(int unit, int sizeClass, StoredObject owner) {
+    String problem = claim(unit, sizeClass);
+    if (problem == null) {
+      settle(unit, owner);
+    }
+    return problem;
+  }
+
+  /// Takes the slot of a class at this place. Returns what prevents that, or null.
+  @Nullable String claim(int unit, int sizeClass) {
     long inSlabs = Integer.toUnsignedLong(unit) - HEAD_UNITS;
     int slotUnits = classes.bytes(sizeClass) / SizeClasses.UNIT_BYTES;
     if (inSlabs < 0 || inSlabs % slabUnits % slotUnits != 0) {
@@ -282,12 +291,11 @@ final class SlabTable {
     if (slab.isTaken(slot)) {
       return "another object has it";
     }
-    slab.place(slot, owner);
+    slab.claim(slot);
     if (slab.free() == 0) {
       open[sizeClass].remove(index);
     }
-    liveBytes += classes.bytes(sizeClass);
-    livePieces++;
+    pendingBytes += classes.bytes(sizeClass);
     return null;
   }
 

@@ -315,6 +315,9 @@ final class SlotWriter implements AutoCloseable {
   @Override
   public void close() {
     account(-memoryBytes);
+    gathered = new byte[0];
+    run = gathered;
+    borrowed = gathered;
     count = 0;
   }
 }

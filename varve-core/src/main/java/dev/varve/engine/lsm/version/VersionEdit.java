@@ -48,10 +48,11 @@ public record VersionEdit(
     return new VersionEdit(at(0, sstables), List.of(), flushedThrough, 0, List.of());
   }
 
-  /// An ingest: sstables for `level` that came with the commit `flushedThrough`, all commits before
-  /// which the sstables of the version hold.
-  public static VersionEdit ingest(List<SstableMeta> sstables, int level, long flushedThrough) {
-    return new VersionEdit(at(level, sstables), List.of(), flushedThrough, 0, List.of());
+  /// Returns this edit with the sstables that the commit `flushedThrough` has ingested.
+  public VersionEdit withIngested(List<SstableMeta> sstables, int level) {
+    List<Added> all = new ArrayList<>(added);
+    all.addAll(at(level, sstables));
+    return new VersionEdit(all, removed, flushedThrough, nextNumber, blobs);
   }
 
   /// A compaction: `inputs` become `outputs`, at `level`.

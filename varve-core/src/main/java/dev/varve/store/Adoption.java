@@ -1,0 +1,168 @@
+package dev.varve.store;
+
+import dev.varve.base.Bytes;
+import dev.varve.kv.ByteSize;
+import dev.varve.kv.Durability;
+import dev.varve.kv.IngestedFile;
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.LimitException;
+import dev.varve.kv.MutationReader;
+import dev.varve.kv.MutationWriter;
+import dev.varve.kv.SortedRun;
+import dev.varve.kv.UsageException;
+import dev.varve.store.commit.StoreCore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+
+/// Commits a batch together with its sorted runs, in one log record that starts with their ingests.
+///
+/// @threads one at a time
+final class Adoption {
+  private static final int MEMORY_SHARE = 4;
+
+  /// The memory of a logged entry in the record and the engine, besides two copies of its bytes.
+  private static final int ENTRY_BYTES = 32;
+
+  /// @param changed the keys within the span that the batch puts or deletes
+  private record Part(StoreRun run, KeyRange span, List<byte[]> changed) {}
+
+  private final StoreCore store;
+  private final MutationWriter others;
+  private final List<Part> parts = new ArrayList<>();
+
+  /// The parts by keyspace and first key.
+  private final Map<Integer, NavigableMap<byte[], Part>> keyspaces = new TreeMap<>();
+
+  /// Validates and syncs the runs. The caller holds no lane.
+  Adoption(StoreCore store, List<SortedRun> runs, MutationWriter others) {
+    this.store = store;
+    this.others = others;
+    for (SortedRun each : runs) {
+      if (!(each instanceof StoreRun run)) {
+        throw invalid("a run is not from Keyspace.newRun");
+      }
+      run.requireAdoptable();
+      Part part = new Part(run, run.span(), new ArrayList<>());
+      NavigableMap<byte[], Part> known =
+          keyspaces.computeIfAbsent(run.keyspace().id(), _ -> new TreeMap<>(Bytes::compare));
+      if (overlaps(known, part.span)) {
+        throw invalid("two of its runs overlap");
+      }
+      known.put(run.first(), part);
+      parts.add(part);
+    }
+    MutationReader mutation =
+        new MutationReader().reset(others.array(), MutationWriter.HEADROOM_BYTES, others.end());
+    while (mutation.next()) {
+      NavigableMap<byte[], Part> known = keyspaces.get(mutation.keyspace());
+      if (known != null) {
+        check(known, mutation);
+      }
+    }
+    runs.forEach(SortedRun::sync);
+  }
+
+  private static boolean overlaps(NavigableMap<byte[], Part> known, KeyRange range) {
+    Map.Entry<byte[], Part> nearest =
+        range.to() == null ? known.lastEntry() : known.lowerEntry(range.to());
+    return nearest != null && !nearest.getValue().span.intersect(range).isEmpty();
+  }
+
+  private static void check(NavigableMap<byte[], Part> known, MutationReader mutation) {
+    MutationReader.Kind kind = mutation.kind();
+    if (kind == MutationReader.Kind.DELETE_RANGE && overlaps(known, mutation.range())) {
+      throw invalid("a range delete overlaps one of its runs");
+    }
+    if (kind == MutationReader.Kind.PUT || kind == MutationReader.Kind.DELETE) {
+      byte[] key = mutation.key();
+      Map.Entry<byte[], Part> nearest = known.floorEntry(key);
+      if (nearest != null && nearest.getValue().span.contains(key)) {
+        if (nearest.getValue().run.get(key) != null) {
+          throw invalid("it also changes a key of one of its runs");
+        }
+        nearest.getValue().changed.add(key);
+      }
+    }
+  }
+
+  private static UsageException invalid(String problem) {
+    return new UsageException("invalid batch, nothing was written: " + problem);
+  }
+
+  /// Commits, and returns the sequence number. The caller holds all lanes.
+  long commit(Durability durability) {
+    parts.forEach(part -> part.run.requireAdoptable());
+    boolean logged =
+        store.log().history().isRetained()
+            || parts.stream().anyMatch(part -> part.run.isSwitching());
+    long sequence =
+        logged ? store.pipeline().commit(0, asPuts(), durability, false) : ingest(durability);
+    parts.forEach(part -> part.run.markAdopted());
+    return sequence;
+  }
+
+  private MutationWriter asPuts() {
+    requireMemory(
+        part -> 2 * part.run.bytes() + ENTRY_BYTES * part.run.entries(),
+        "must be logged, for the store's history or a switch of engines");
+    MutationWriter record = new MutationWriter(others.byteSize());
+    for (Part part : parts) {
+      try (SortedRun.Scan scan = part.run.scan(KeyRange.all(), false)) {
+        while (scan.next()) {
+          record.put(part.run.keyspace().id(), scan.key().toArray(), scan.value().toArray());
+        }
+      }
+    }
+    record.addAll(others);
+    return record;
+  }
+
+  private long ingest(Durability durability) {
+    requireMemory(
+        part -> part.run.data.ingestBytes(part.changed, memoryLimit()),
+        "must be merged with existing keys");
+    MutationWriter record = new MutationWriter(0);
+    keyspaces.forEach(
+        (keyspace, known) -> {
+          List<IngestedFile> files = new ArrayList<>();
+          known.values().forEach(part -> part.run.data.describe(keyspace, record, files));
+          if (!files.isEmpty()) {
+            record.ingest(keyspace, files);
+          }
+        });
+    record.addAll(others);
+    parts.forEach(part -> part.run.data.handOver());
+    try {
+      return store.pipeline().commit(0, record, durability, false);
+    } catch (RuntimeException e) {
+      // A commit that fails after it has reached the log fails the store.
+      if (!store.failure().isFailed()) {
+        parts.forEach(part -> part.run.data.takeBack());
+      }
+      throw e;
+    }
+  }
+
+  private long memoryLimit() {
+    return store.budget().bytesMax() / MEMORY_SHARE;
+  }
+
+  private void requireMemory(ToLongFunction<Part> size, String reason) {
+    long bytes = 0;
+    for (Part part : parts) {
+      bytes += size.applyAsLong(part);
+      if (bytes > memoryLimit()) {
+        throw new LimitException(
+            "the sorted runs of this batch "
+                + reason
+                + ", which needs more than "
+                + ByteSize.ofBytes(memoryLimit()).rounded()
+                + " of memory; nothing was written. Write their entries in several batches");
+      }
+    }
+  }
+}
