@@ -59,7 +59,7 @@ public record OnlineIndexBuild(SqlStore store, FunctionRegistry functions, Inter
   }
 
   private void backfill(Table table, Index index) {
-    try (IndexBackfill backfill = new IndexBackfill(store, table, index)) {
+    try (IndexBackfill backfill = new IndexBackfill(store, table, index, interrupts)) {
       boolean more = true;
       while (more) {
         more =

@@ -69,8 +69,11 @@ final class ChangeLoop {
     long count = 0;
     rows.open(Operator.ALL_ROWS);
     for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
+      if (command.change() instanceof Command.Insert) {
+        environment.statement().transaction().expectWrites(batch.size);
+      }
       count +=
-          vectors != null && returned == null && vectors.insert(batch)
+          vectors != null && returned == null && vectors.insert(batch, copy)
               ? batch.size
               : applyEach(batch, returned, toCaller);
       if (copy != null) {

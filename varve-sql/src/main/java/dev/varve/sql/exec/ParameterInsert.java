@@ -89,7 +89,7 @@ final class ParameterInsert implements Prepared.RowInserter {
 
   @Override
   public boolean prefersColumns(int rows) {
-    if (TableRows.isBulk(context.tuning(), rows)) {
+    if (writer.table.space().columnar() && TableRows.isBulk(context.tuning(), rows)) {
       target = VectorInsert.of(context, insert.target().table(), insert.ordinals());
     }
     return target != null;

@@ -2,14 +2,20 @@ package dev.varve.sql.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.MemoryReservation;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.row.EntrySorter;
+import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.RowCodec;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.txn.InsertScan;
+import dev.varve.sql.txn.SortedInserts;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -17,25 +23,41 @@ import org.jspecify.annotations.Nullable;
 /// Adds the existing rows to an index that writers already maintain.
 ///
 /// The entries of one snapshot are sorted and then committed in chunks, so the index is written
-/// sequentially. A row is read again only if a writer may have changed it since.
+/// sequentially. A row is read again only if a writer may have changed it since. Until a writer
+/// appears, a chunk locks the table instead of its rows, and goes to the transaction's sink.
 public final class IndexBackfill implements AutoCloseable {
   private static final int FILTER_BITS = 1 << 22;
+  private static final long SORT_BYTES_MAX = 512 << 20;
+
+  /// A writer that arrives waits for a chunk of at most this size.
+  private static final int LOCKED_CHUNK_BYTES = 4 << 20;
+
+  private record Item(byte[] key, byte[] rowKey) {}
 
   private final int tableId;
   private final Index index;
   private final @Nullable SpaceState watched;
-  private final EntrySorter sorter;
+  private final SqlStore store;
+  private final long budget;
+  private final MemoryReservation memory;
+
+  /// The keys of a unique index end in their row's key here, so that duplicates are distinct.
+  private final SortedInserts sorter;
 
   /// Hashes of the row keys written since the build began.
   private final BitSet written = new BitSet();
 
-  private boolean scanned;
+  private @Nullable InsertScan sorted;
+  private @Nullable Item next;
 
   /// Prepares to fill a committed index that is not ready yet.
-  public IndexBackfill(SqlStore store, Table table, Index index) {
+  public IndexBackfill(SqlStore store, Table table, Index index, Interrupts session) {
+    this.store = store;
     tableId = table.id();
     this.index = index;
-    sorter = new EntrySorter(store.storage.store(), store.tuning);
+    budget = store.storage.store().options().memory().bytes();
+    memory = store.storage.store().memoryReservation();
+    sorter = new SortedInserts(session, budget);
     watched = store.find(table.space());
     if (watched != null) {
       watched.backfills.add(this);
@@ -69,12 +91,17 @@ public final class IndexBackfill implements AutoCloseable {
       // The table was rewritten or truncated, which filled all its indexes.
       return false;
     }
-    if (scanned) {
-      writeChunk(context, context.transaction.rows(table, context.schema()), current);
+    if (sorted != null) {
+      TableRows rows = context.transaction.rows(table, context.schema());
+      if (lockUnchanged(rows)) {
+        writeLockedChunk(context, rows, current);
+      } else {
+        writeChunk(context, rows, current);
+      }
     } else {
       scan(context, table, current);
     }
-    return sorter.peek() != null;
+    return next != null;
   }
 
   private void scan(StatementContext context, Table table, Index current) {
@@ -92,22 +119,69 @@ public final class IndexBackfill implements AutoCloseable {
           row[columns[i]] = values[i];
         }
         byte[] rowKey = cursor.key();
-        keys.entries(context, row, rowKey).forEach(key -> sorter.add(key, rowKey));
+        keys.entries(context, row, rowKey).forEach(key -> sort(key, rowKey));
       }
     }
-    sorter.finish();
-    scanned = true;
+    sorted = sorter.scan(KeyRange.all(), false);
+    advance();
+  }
+
+  private void sort(byte[] key, byte[] rowKey) {
+    var _ = sorter.add(index.unique() ? Keys.concat(key, rowKey) : key, rowKey, 0);
+    long bytes = sorter.memoryBytes();
+    if (bytes > Math.min(SORT_BYTES_MAX, budget / 4)
+        || store.tuning.reaches(Threshold.INDEX_SORT_BYTES, bytes)) {
+      sorter.flush(store.staged.keyspace(), false);
+    } else if (bytes > memory.bytes()) {
+      memory.reserve(64 << 10);
+    }
+  }
+
+  private void advance() {
+    InsertScan scan = requireNonNull(sorted);
+    next = null;
+    if (scan.next()) {
+      int from = scan.key.offset();
+      int length = scan.key.length() - (index.unique() ? scan.value.length() : 0);
+      next =
+          new Item(Arrays.copyOfRange(scan.key.array(), from, from + length), scan.value.toArray());
+    }
+  }
+
+  private synchronized boolean isUnchanged() {
+    return written.isEmpty();
+  }
+
+  /// Locks the table without waiting, and returns whether all sorted entries are still current.
+  private boolean lockUnchanged(TableRows rows) {
+    return isUnchanged()
+        && store.tuning.allows(Shortcut.LOCKED_BACKFILL)
+        && rows.writes.space.tryLockExclusive(rows.writes)
+        && isUnchanged();
+  }
+
+  private void writeLockedChunk(StatementContext context, TableRows rows, Index current) {
+    WriteSet entries = rows.writes(current);
+    context.transaction.expectWrites(context.rowCount(rows.table));
+    long bytes = Math.min(LOCKED_CHUNK_BYTES, budget / (store.staged.mayBypassLog() ? 24 : 96));
+    for (Item entry = next; entry != null && bytes > 0; entry = next) {
+      if (!rows.pack(context, entries, entry.key(), entry.rowKey(), current.unique())) {
+        write(context, rows, current, entry);
+      }
+      bytes -= entry.key().length + entry.rowKey().length;
+      advance();
+    }
   }
 
   private void writeChunk(StatementContext context, TableRows rows, Index current) {
     try {
       for (int i = 0;
-          sorter.peek() != null
+          next != null
               && !context.tuning().reaches(Threshold.BACKFILL_ENTRIES, i)
               && !context.transaction.isLarge();
           i++) {
-        write(context, rows, current, requireNonNull(sorter.peek()));
-        sorter.take();
+        write(context, rows, current, requireNonNull(next));
+        advance();
         // Waiting only for the first row keeps a chunk from blocking writers behind a slow one.
         context.transaction.waits = false;
       }
@@ -118,8 +192,7 @@ public final class IndexBackfill implements AutoCloseable {
     }
   }
 
-  private void write(
-      StatementContext context, TableRows rows, Index current, EntrySorter.Item entry) {
+  private void write(StatementContext context, TableRows rows, Index current, Item entry) {
     WriteSet.Node row = rows.lock(context, rows.writes, entry.rowKey());
     if (mayHaveChanged(row.key) || !rows.addEntry(context, current, entry.key(), row.key)) {
       byte[] stored = rows.writes.latest(row);
@@ -135,6 +208,10 @@ public final class IndexBackfill implements AutoCloseable {
     if (watched != null) {
       watched.backfills.remove(this);
     }
+    if (sorted != null) {
+      sorted.close();
+    }
     sorter.close();
+    memory.close();
   }
 }

@@ -26,12 +26,13 @@ final class Removals {
 
   /// Returns whether a transaction may use the store's reserve. It may if it deletes rows and
   /// inserts none, or if it changes only the schema and adds no table.
-  static boolean mayUseReserve(List<WriteSet.Node> written, List<Catalog.Change> changes) {
+  static boolean mayUseReserve(SqlTransaction transaction, List<Catalog.Change> changes) {
+    List<WriteSet.Node> written = transaction.written();
     int tables = 0;
     for (Catalog.Change change : changes) {
       tables += stored(change.after()) - stored(change.before());
     }
-    if (tables > 0) {
+    if (tables > 0 || transaction.hasBulkRows()) {
       return false;
     }
     boolean deletes = false;
@@ -44,7 +45,7 @@ final class Removals {
       }
       deletes |= rows < 0;
     }
-    return deletes || written.isEmpty();
+    return deletes || !transaction.hasWrites();
   }
 
   private static int stored(@Nullable Entry entry) {
@@ -58,7 +59,7 @@ final class Removals {
     try {
       return storage.commit(batch, alone);
     } catch (DiskFullException full) {
-      WriteBatch shorter = batch.freesSpace() ? withRanges(batch) : batch;
+      WriteBatch shorter = batch.freesSpace() && batch.runs().isEmpty() ? withRanges(batch) : batch;
       if (shorter.byteSize() >= batch.byteSize()) {
         throw full;
       }

@@ -563,14 +563,16 @@ public final class SqlStore {
     if (transaction.usesReserve
         || (decision != null
             ? transaction.onlyRemoves()
-            : !transaction.tables.hasAppended()
-                && Removals.mayUseReserve(transaction.written(), changes))) {
+            : !transaction.tables.hasAppended() && Removals.mayUseReserve(transaction, changes))) {
       batch.markFreesSpace();
     }
     unsynced.starting(
         number,
         transaction.written(),
-        changed != null || decision != null || transaction.tables.hasAppended());
+        changed != null
+            || decision != null
+            || transaction.tables.hasAppended()
+            || transaction.bulkWrites() > 0);
     lastWrites.clear();
     transaction.submit();
     changingSchema = changed != null || decision != null;

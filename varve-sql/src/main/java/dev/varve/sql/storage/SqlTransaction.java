@@ -13,6 +13,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.LargeObjects;
 import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.txn.BulkSink;
 import dev.varve.sql.txn.Channels;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.Signals;
@@ -41,6 +42,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   public record Mark(
       int statement,
       long writes,
+      long[] inserts,
       long locks,
       TransactionLocks.Mark others,
       @Nullable Schema schema,
@@ -447,9 +449,11 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   private Mark point(Participant.Point point) {
     requireOpen();
+
     return new Mark(
         statement,
         writeCount(),
+        sink == null ? Participant.NO_MARK : sink.mark(),
         lockCount(),
         locks.mark(),
         changedSchema,
@@ -469,6 +473,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   public void undo(Mark mark, boolean releasesLocks) {
     undoAfter(mark.writes());
+    if (sink != null) {
+      sink.rollBack(mark.inserts());
+    }
     if (signals != null) {
       signals.undoAfter(mark.statement());
     }
@@ -525,6 +532,11 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   }
 
   @Override
+  protected BulkSink.Host newSinkHost() {
+    return new SinkHost(this, store);
+  }
+
+  @Override
   protected void startedWriting() {
     store.writers.incrementAndGet();
   }
@@ -548,7 +560,10 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   /// Returns whether a bulk operation should commit now to stay well within the memory limit.
   public boolean isLarge() {
-    return spilled() != null || reserves(1.0 / 16) || participants.any(Participant::isLarge);
+    long bytes = reserved() + (sink != null ? sink.flushedBytes() : 0);
+    return spilled() != null
+        || bytes > store.storage.store().options().memory().bytes() / 16
+        || participants.any(Participant::isLarge);
   }
 
   private boolean reserves(double share) {
@@ -657,22 +672,54 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     if (reads == null) {
       releaseView();
     }
-    if (!isStaged()) {
-      try {
-        WriteBatch batch = participants.newBatch();
-        return store.commit(this, batch, addWrites(batch), changedSchema, null);
-      } catch (LimitException e) {
-        // Several batches may pass where one is too large, or changes too many leaves.
-        if (written().stream().filter(node -> node.set.space != store.catalog()).count() < 2
-            || !store.staged.isAvailable()) {
-          throw e;
-        }
-        submitted = false;
+
+    boolean stages = (sink != null && sink.prepare(this::drops)) || isStaged();
+    try {
+      if (stages) {
+        return commitStaged(false);
       }
+      WriteBatch batch = participants.newBatch();
+      return store.commit(this, batch, addWrites(batch), changedSchema, null);
+    } catch (LimitException e) {
+      // Several batches may pass where one is too large, or changes too many leaves.
+      long divisible =
+          stages
+              ? 0
+              : bulkWrites()
+                  + written().stream().filter(node -> node.set.space != store.catalog()).count();
+      if ((divisible < 2 && !adoptsRuns()) || !store.staged.isAvailable()) {
+        throw e;
+      }
+      submitted = false;
+      return commitStaged(true);
     }
-    Spill spill = keptForReaders(spill());
+  }
+
+  /// @param all whether even the runs that could be adopted are staged
+  private CompletableFuture<Void> commitStaged(boolean all) {
+    Spill spill = spill();
+    if (sink != null) {
+      sink.stage(spill, all, readers > 0);
+    }
     WriteBatch batch = participants.newBatch();
-    return store.staged.decide(this, spill, batch, addWrites(batch));
+    return store.staged.decide(this, keptForReaders(spill), batch, addWrites(batch));
+  }
+
+  private boolean adoptsRuns() {
+    return sink != null && sink.adopts();
+  }
+
+  private boolean drops(Space space) {
+    return changedSchema != null
+        && changedSchema.catalog().onto(store.schema().catalog()).entries().stream()
+            .noneMatch(entry -> entry.definition().spaces().contains(space));
+  }
+
+  /// Open results read the sink's runs after the transaction has ended.
+  private void closeSink() {
+    if (ended && readers == 0 && sink != null) {
+      sink.close();
+    }
   }
 
   /// Lets open results read the staged writes, which others may delete once the commit is decided.
@@ -686,7 +733,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   /// Hands the transaction's memory to the engines, which may need as much again for its batch.
   void submit() {
-    if (readers == 0 && reserves(3.0 / 8)) {
+    if (readers == 0 && reserves(3.0 / 8) && !adoptsRuns()) {
       discardWrites();
     }
     if (reserved() > 0) {
@@ -702,6 +749,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
       stagedWrites.close();
     }
     tables.noteReaders(readers);
+    closeSink();
   }
 
   boolean hasReaders() {
@@ -741,6 +789,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     // Table locks go first, because leaving also forgets the waits for this transaction.
     locks.release();
     leave();
+    closeSink();
     releaseView();
     spillFiles.forEach(SpillFile::close);
     Spill spill = spilled();

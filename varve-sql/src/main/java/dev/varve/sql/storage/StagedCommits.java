@@ -116,6 +116,10 @@ public final class StagedCommits {
     return store.gate.isOpen() && !store.isReadOnly();
   }
 
+  Keyspace keyspace() {
+    return store.keyspace(KEYSPACE);
+  }
+
   Spill newSpill() {
     return new Spill(
         lastId.incrementAndGet(),
@@ -127,7 +131,7 @@ public final class StagedCommits {
 
   /// Replicas and feeds get only batches, and a backup of every commit cannot restore a bulk load
   /// whose files are gone.
-  private boolean mayBypassLog() {
+  boolean mayBypassLog() {
     return store.storage.isLocal() && !store.storage.store().retainsHistory();
   }
 

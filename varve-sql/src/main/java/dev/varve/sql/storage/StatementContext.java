@@ -234,6 +234,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
 
   /// Announces a number of inserts that are about to follow.
   public void expectInserts(int rows) {
+    transaction.expectWrites(rows);
     transaction.tables.expectsBulk |= TableRows.isBulk(tuning(), rows);
   }
 

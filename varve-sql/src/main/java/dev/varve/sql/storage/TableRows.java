@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /// One transaction's access to a table: locks keys, and writes rows with their index entries.
 public final class TableRows {
+  private static final int ID_BLOCK_MIN = 1 << 10;
+  private static final int ID_BLOCK_MAX = 1 << 20;
+
   public final Table table;
   private final @Nullable SeriesChanges times;
   public final WriteSet writes;
@@ -45,6 +48,12 @@ public final class TableRows {
 
   private @Nullable AppendedRows appended;
   private int inserts;
+
+  /// The number of row ids that were drawn, and the unused ones from `nextId` through `lastId`.
+  private long drawnIds;
+
+  private long nextId = 1;
+  private long lastId;
 
   /// The last key that got a new row id in the column store.
   private byte @Nullable [] newKey;
@@ -91,16 +100,26 @@ public final class TableRows {
       newKey = oldKey == null ? key : null;
       return key;
     }
-    return oldKey != null
-        ? oldKey
-        : Keys.start(table.space())
-            .writeLong(writes.space.lastRowId.incrementAndGet())
-            .toByteArray();
+    return oldKey != null ? oldKey : Keys.start(table.space()).writeLong(nextRowId()).toByteArray();
   }
 
   private long newRowId() {
     AppendedRows appending = timeColumn < 0 ? appending() : null;
     return appending == null ? writes.space.lastRowId.incrementAndGet() : appending.newId();
+  }
+
+  /// A load draws ids in blocks, so that the rows of concurrent loads fill separate leaves.
+  private long nextRowId() {
+    if (nextId > lastId) {
+      long block =
+          watcher != null || drawnIds < ID_BLOCK_MIN || transaction.store.writers.get() == 1
+              ? 1
+              : Math.min(drawnIds, ID_BLOCK_MAX);
+      lastId = writes.space.lastRowId.addAndGet(block);
+      nextId = lastId - block + 1;
+      drawnIds += block;
+    }
+    return nextId++;
   }
 
   /// A synced table numbers its rows without gaps, unless it is a time series.
@@ -252,11 +271,10 @@ public final class TableRows {
     }
   }
 
-  /// Writes a new row or index entry in packed form, if that is possible.
-  private boolean pack(
-      StatementContext context, WriteSet set, byte[] key, byte[] value, boolean unique) {
+  /// Hands a new row or index entry to the transaction's sink, if that is possible.
+  boolean pack(StatementContext context, WriteSet set, byte[] key, byte[] value, boolean unique) {
     long lastSeen = transaction.hasFixedSnapshot() ? context.view.commit : Long.MAX_VALUE;
-    boolean packed = transaction.pack(set, key, value, unique, set == writes ? 1 : 0, lastSeen);
+    boolean packed = transaction.insert(set, key, value, unique, set == writes ? 1 : 0, lastSeen);
     if (packed && unique) {
       transaction.interrupts.observe(set.space.lastCommit);
     }

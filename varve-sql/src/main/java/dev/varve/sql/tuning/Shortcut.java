@@ -42,6 +42,8 @@ public enum Shortcut {
   SEGMENT_HEADERS,
   /// A scan skips the partitions that its conditions exclude.
   PARTITION_PRUNING,
+  /// An online index build locks a table that nobody writes, instead of each row.
+  LOCKED_BACKFILL,
   /// A lookup by key, or an insert of one row, runs without operators.
   DIRECT_EXECUTION,
   /// An expression of a routine runs without a query.

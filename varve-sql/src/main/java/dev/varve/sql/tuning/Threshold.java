@@ -54,9 +54,11 @@ public enum Threshold {
   BACKLOG_BYTES(32 << 20, 1),
   /// The memory at which the entries of a new index spill, if the budget allows that much.
   INDEX_SORT_BYTES(Integer.MAX_VALUE, 1),
-  /// The writes of a transaction after which new keys are packed, and its commit counts as having
-  /// written every key.
+  /// The writes of a transaction after which new keys go to its sink, and its commit counts as
+  /// having written every key.
   BULK_WRITES(256, 0),
+  /// The size of a space's new keys and values that are written as a sorted run, outside the log.
+  RUN_BYTES(2 << 20, 1),
   /// The size of a transaction's writes and locks at which they are staged, whatever the budget.
   STAGED_BYTES(768 << 20, 1),
   /// The size of the writes and locks in memory that are staged as a sorted file, outside the log.

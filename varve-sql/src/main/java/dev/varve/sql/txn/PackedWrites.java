@@ -1,8 +1,6 @@
 package dev.varve.sql.txn;
 
-import dev.varve.kv.ByteSlice;
-import dev.varve.kv.Keyspace;
-import dev.varve.kv.WriteBatch;
+import dev.varve.kv.KeyRange;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -10,23 +8,20 @@ import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/// The new keys that a bulk insert has written to one space, packed in arrays in order of arrival.
+/// Entries packed in arrays in order of arrival: the part of [SortedInserts] that is in memory.
+/// They need no search in a skip list, and give the garbage collector nothing to trace.
 ///
-/// Compared with the nodes of a [WriteSet], they need no search in a skip list and give the garbage
-/// collector nothing to trace. They can only be added, undone, staged and committed; the owner
-/// turns them into nodes before it reads or locks anything in the space.
-///
-/// @threads the owner's, under the monitor of the space for changes; others call [#locks] there
+/// @threads as [SortedInserts]
 final class PackedWrites {
   /// The largest key and value, together, that are packed.
-  static final int ENTRY_BYTES_MAX = 16 << 10;
+  static final int ENTRY_BYTES_MAX = 256 << 10;
 
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-  /// An entry starts with two lengths, its statement and its place among the locks.
+  /// An entry starts with two lengths and its statement.
   private static final int HEADER_BYTES = 12;
 
   /// Chunks double up to 4 MiB, a size that the collector does not copy.
@@ -41,30 +36,29 @@ final class PackedWrites {
   private static final int NUMBER_MASK = (1 << NUMBER_BITS) - 1;
   private static final int SORTED_BYTES = (Long.SIZE - NUMBER_BITS) / Byte.SIZE;
 
-  /// Stands for each entry in the transaction's lists of writes and locks.
-  final WriteSet.Node marker;
+  /// Whether duplicate keys must be found.
+  private final boolean unique;
 
-  /// Whether the keys are locked, and so must be found.
-  final boolean unique;
-
-  final int rowDelta;
   private final long seed = ThreadLocalRandom.current().nextLong();
-  private byte[][] chunks = {new byte[HEADER_BYTES + ENTRY_BYTES_MAX]};
+  private byte[][] chunks = {new byte[256]};
   private int chunk;
   private int end;
-  private int[] addresses = new int[256];
+  private int[] addresses = new int[8];
   private int count;
   private long bytes;
   private boolean ascending = true;
 
+  /// The number of times that the statement has changed from one entry to the next, or more.
+  private int statements;
+
+  /// The entries in key order, if they do not ascend. It is outdated if its length differs.
+  private int[] order = {};
+
   /// A hash and an entry's number plus one in each used slot. Ascending keys need no table.
   private long @Nullable [] table;
 
-  PackedWrites(WriteSet set, boolean unique, int rowDelta) {
+  PackedWrites(boolean unique) {
     this.unique = unique;
-    this.rowDelta = rowDelta;
-    marker = new WriteSet.Node(set, new byte[0], 0);
-    marker.version = new WriteSet.Version(null, 0, rowDelta, 0, null);
   }
 
   /// Returns the memory of an entry, including its copy in the batch of the commit.
@@ -81,21 +75,38 @@ final class PackedWrites {
     return bytes;
   }
 
-  /// Adds an entry, unless its key is a duplicate or there is no address left.
-  boolean add(byte[] key, byte[] value, int statement, int lock) {
-    if (count == NUMBER_MASK || chunk == CHUNKS_MAX - 1) {
-      return false;
-    }
-    ascending = ascending && (count == 0 || compare(count - 1, key) < 0);
+  /// Returns the sum of the entries' costs.
+  long memoryBytes() {
+    return cost(0) * count + 2 * bytes;
+  }
+
+  boolean isAscending() {
+    return ascending;
+  }
+
+  int statements() {
+    return statements;
+  }
+
+  /// Returns whether there is no address left.
+  boolean isFull() {
+    return count == NUMBER_MASK || chunk == CHUNKS_MAX - 1;
+  }
+
+  /// Adds an entry, unless its key is a duplicate.
+  boolean add(byte[] key, byte[] value, int statement) {
+    boolean rises = ascending && (count == 0 || compare(count - 1, key) < 0);
     int size = HEADER_BYTES + key.length + value.length;
     makeSpace(size);
-    if (unique && !ascending && !enter(key)) {
+    if (unique && !rises && ((ascending && find(key) >= 0) || !enter(key))) {
       return false;
     }
+    ascending = rises;
+    statements += count > 0 && statement(count - 1) == statement ? 0 : 1;
     byte[] target = chunks[chunk];
-    INT.set(target, end, key.length << 16 | value.length);
+    INT.set(target, end, key.length);
     INT.set(target, end + 4, statement);
-    INT.set(target, end + 8, lock);
+    INT.set(target, end + 8, value.length);
     System.arraycopy(key, 0, target, end + HEADER_BYTES, key.length);
     System.arraycopy(value, 0, target, end + HEADER_BYTES + key.length, value.length);
     addresses[count++] = chunk << CHUNK_BITS | end;
@@ -112,7 +123,7 @@ final class PackedWrites {
       if (chunk + 1 == chunks.length) {
         chunks = Arrays.copyOf(chunks, 2 * chunks.length);
       }
-      chunks[chunk + 1] = new byte[Math.min(CHUNK_BYTES_MAX, 2 * chunks[chunk].length)];
+      chunks[chunk + 1] = new byte[Math.clamp(2L * chunks[chunk].length, size, CHUNK_BYTES_MAX)];
       chunk++;
       end = 0;
     }
@@ -176,28 +187,35 @@ final class PackedWrites {
     return word;
   }
 
-  /// Returns the locks on a key.
-  int locks(byte[] key) {
-    if (!unique) {
-      return 0;
-    }
+  /// Returns the entry with a key, or -1. For unique keys it changes nothing.
+  int find(byte[] key) {
     if (table != null) {
-      return table[slot(table, hash(key, 0, key.length), key)] == 0 ? 0 : WriteSet.WRITE;
+      return (int) table[slot(table, hash(key, 0, key.length), key)] - 1;
     }
-    for (int low = 0, high = count; low < high; ) {
-      int middle = (low + high) >>> 1;
-      int order = compare(middle, key);
-      if (order == 0) {
-        return WriteSet.WRITE;
-      }
-      low = order < 0 ? middle + 1 : low;
-      high = order < 0 ? high : middle;
-    }
-    return 0;
+    int[] sorted = sorted();
+    int rank = rankOf(sorted, key);
+    return rank < count && compare(at(sorted, rank), key) == 0 ? at(sorted, rank) : -1;
   }
 
-  /// Removes the last entry, and returns its cost.
-  long removeLast() {
+  private static int at(int @Nullable [] sorted, int rank) {
+    return sorted == null ? rank : sorted[rank];
+  }
+
+  private int rankOf(int @Nullable [] sorted, byte[] key) {
+    int low = 0;
+    for (int high = count; low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (compare(at(sorted, middle), key) < 0) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  void removeLast() {
+    order = order.length < count ? order : new int[0];
     int last = count - 1;
     if (table != null) {
       byte[] key = key(last);
@@ -210,7 +228,6 @@ final class PackedWrites {
     end = offset(last);
     count = last;
     bytes -= size;
-    return cost(size);
   }
 
   private byte[] chunk(int entry) {
@@ -222,11 +239,11 @@ final class PackedWrites {
   }
 
   private int keyLength(int entry) {
-    return (int) INT.get(chunk(entry), offset(entry)) >>> 16;
+    return (int) INT.get(chunk(entry), offset(entry));
   }
 
   private int valueLength(int entry) {
-    return (int) INT.get(chunk(entry), offset(entry)) & 0xffff;
+    return (int) INT.get(chunk(entry), offset(entry) + 8);
   }
 
   private int compare(int entry, byte[] key) {
@@ -248,40 +265,45 @@ final class PackedWrites {
     return (int) INT.get(chunk(entry), offset(entry) + 4);
   }
 
-  /// Returns the place of the entry's marker in the transaction's list of locks.
-  int lock(int entry) {
-    return (int) INT.get(chunk(entry), offset(entry) + 8);
+  /// Scans the present entries in a range. Entries may be added meanwhile, but not removed.
+  ///
+  /// @param firstNumber the number of the first entry among all inserts
+  InsertScan scan(KeyRange range, boolean reverse, long firstNumber) {
+    int[] sorted = sorted();
+    return new InsertScan() {
+      private int low = range.from() == null ? 0 : rankOf(sorted, range.from());
+      private int high = range.to() == null ? count : rankOf(sorted, range.to());
+
+      @Override
+      public boolean next() {
+        if (low >= high) {
+          return false;
+        }
+        int entry = at(sorted, reverse ? --high : low++);
+        key.wrap(chunk(entry), offset(entry) + HEADER_BYTES, keyLength(entry));
+        value.wrap(key.array(), key.offset() + key.length(), valueLength(entry));
+        statement = statement(entry);
+        number = firstNumber + entry;
+        return true;
+      }
+    };
   }
 
-  /// Returns an entry as the write at a position.
-  WriteSet.Version version(int entry, long position) {
-    return new WriteSet.Version(value(entry), statement(entry), rowDelta, position, null);
+  /// Returns whether a scan would sort all entries again for the sake of a few new ones.
+  boolean wastesSort() {
+    return !ascending && order.length < count && order.length > count / 2;
   }
 
-  /// Adds the entries to a batch in the order of their keys, and returns the greatest key.
-  byte[] addTo(WriteBatch batch, Keyspace keyspace) {
-    ByteSlice key = new ByteSlice();
-    ByteSlice value = new ByteSlice();
-    for (int entry : order()) {
-      key.wrap(chunk(entry), offset(entry) + HEADER_BYTES, keyLength(entry));
-      value.wrap(key.array(), key.offset() + key.length(), valueLength(entry));
-      batch.putSlices(keyspace, key, value);
-    }
-    return key.toArray();
-  }
-
-  /// Returns the numbers of the entries in the order of their keys.
-  int[] order() {
-    int[] order = new int[count];
-    if (ascending) {
-      Arrays.setAll(order, entry -> entry);
-    } else {
+  /// Returns the entries in key order, or null if that is their order of arrival.
+  private int @Nullable [] sorted() {
+    if (!ascending && order.length != count) {
       long[] items = new long[count];
       Arrays.setAll(items, entry -> entry);
       sort(items, 0, count, 0);
+      order = new int[count];
       Arrays.setAll(order, rank -> (int) items[rank] & NUMBER_MASK);
     }
-    return order;
+    return ascending ? null : order;
   }
 
   /// Sorts items whose keys are equal up to `depth`, by a few bytes at a time. The largest group of

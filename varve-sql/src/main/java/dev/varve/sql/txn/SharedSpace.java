@@ -109,9 +109,15 @@ public abstract class SharedSpace {
     return own;
   }
 
+  /// Blocks new writers and returns true if the set's transaction is the only one.
+  public synchronized boolean tryLockExclusive(WriteSet own) {
+    exclusive = writers.size() == 1 ? own.owner : exclusive;
+    return writers.size() == 1;
+  }
+
   /// Takes a combination of the locks defined in [WriteSet].
   public WriteSet.Node lock(WriteSet own, byte[] key, int locks) {
-    own.unpackBefore(Integer.MAX_VALUE);
+
     own.owner.makeSpace(0); // Pays for the previous node, outside the monitor.
     WriteSet.Node node;
     LockQueues.Ticket ticket;
@@ -122,7 +128,7 @@ public abstract class SharedSpace {
           || node.locks != 0
           || writers.size() == 1
           || !own.owner.waits
-          || (own.staged != null && own.locks(key) != 0)) {
+          || ((own.staged != null || own.bulk != null) && own.locks(key) != 0)) {
         return acquire(node, locks, 0);
       }
       if (!queues.has(key) && holders(own, key, locks).isEmpty()) {
@@ -146,7 +152,7 @@ public abstract class SharedSpace {
 
   /// Like [#lock], but returns null instead of waiting.
   public WriteSet.@Nullable Node tryLock(WriteSet own, byte[] key, int locks) {
-    own.unpackBefore(Integer.MAX_VALUE);
+
     own.owner.makeSpace(0);
     synchronized (this) {
       if (!holders(own, key, locks).isEmpty()) {
@@ -157,29 +163,16 @@ public abstract class SharedSpace {
     }
   }
 
-  /// Adds a packed write, and with it the lock of a unique key. Returns false if this or another
+  /// Adds a bulk insert, and with it the lock of a unique key. Returns false if this or another
   /// transaction has anything to do with the key.
-  synchronized boolean pack(
-      WriteSet own, PackedWrites packed, byte[] key, byte[] value, int statement, int lock) {
-    if (own.find(key) != null
-        || (own.staged != null && own.staged.entry(key) != null)
-        || (packed.unique
+  synchronized boolean insert(BulkWrites bulk, byte[] key, byte[] value, boolean unique) {
+    WriteSet own = bulk.set;
+    return (own.first() == null || own.find(key) == null)
+        && (own.staged == null || own.staged.entry(key) == null)
+        && !(unique
             && writers.size() > 1
             && (queues.has(key) || !holders(own, key, WriteSet.WRITE).isEmpty()))
-        || !packed.add(key, value, statement, lock)) {
-      return false;
-    }
-    own.packed = packed;
-    return true;
-  }
-
-  /// Removes the last packed write with its lock, and returns its cost.
-  synchronized long dropPacked(WriteSet own, PackedWrites packed) {
-    long cost = packed.removeLast();
-    if (packed.count() == 0) {
-      own.packed = null;
-    }
-    return cost;
+        && bulk.entries.add(key, value, own.owner.statement);
   }
 
   /// Returns whether another transaction may be about to commit the deletion of a key.

@@ -96,26 +96,17 @@ public final class Spill {
       batch.deleteRange(keyspace, KeyRange.of(writes.counts(first), writes.counts(Long.MAX_VALUE)));
     }
     byte[] counts = new byte[written.size()];
-    // Only batches can use the reserve of a full disk.
-    try (BulkLoad files =
-        large && !onlyRemoves && mayLoad.getAsBoolean() ? keyspace.bulkLoad() : null) {
-      load = files;
-      for (WriteSet set : sets) {
-        for (WriteSet.Node node = set.first(); node != null; node = node.next) {
-          if (node.locks != 0 || node.version != null || again) {
-            stage(node, first, counts, again);
+    stageEntries(
+        large,
+        () -> {
+          for (WriteSet set : sets) {
+            for (WriteSet.Node node = set.first(); node != null; node = node.next) {
+              if (node.locks != 0 || node.version != null || again) {
+                stage(node, first, counts, again);
+              }
+            }
           }
-        }
-        if (set.packed != null) {
-          stage(set.packed, written, first, counts);
-        }
-      }
-      if (files != null) {
-        files.commit();
-      }
-    } finally {
-      load = null;
-    }
+        });
     stageCounts(written, first, counts);
     flush();
     incomplete = false;
@@ -139,25 +130,47 @@ public final class Spill {
     }
   }
 
-  private void stage(PackedWrites packed, List<WriteSet.Node> written, long first, byte[] counts) {
-    int[] places = new int[packed.count()];
-    for (int i = 0, entry = 0; entry < places.length; i++) {
-      if (written.get(i) == packed.marker) {
-        places[entry++] = i;
-        counts[i] = (byte) packed.rowDelta;
-      }
-    }
-    int locks = packed.unique ? WriteSet.WRITE : 0;
-    for (int entry : packed.order()) {
-      putEntry(
-          packed.key(entry),
-          StagedWrites.encode(locks, packed.version(entry, first + places[entry])));
+  /// Stages the bulk inserts of a committing transaction. None can be undone, so they share a
+  /// position.
+  void stage(BulkWrites bulk, long position, boolean onlyRemoves, boolean large) {
+    removes = onlyRemoves;
+    WriteSet set = bulk.set;
+    byte[] first = bulk.edge(false);
+    byte[] last = bulk.edge(true);
+    StagedPart part = set.staged == null ? new StagedPart(this, first) : set.staged;
+    stageEntries(
+        large,
+        () ->
+            bulk.forEachCurrent(
+                entry -> {
+                  var version =
+                      new WriteSet.Version(
+                          entry.value.toArray(), entry.statement, 0, position, null);
+                  putEntry(entry.key.toArray(), StagedWrites.encode(WriteSet.WRITE, version));
+                  part.writes++;
+                  part.bytes += entry.key.length() + entry.value.length();
+                }));
+    flush();
+    live++;
+    synchronized (set.space) {
+      part.add(first, last);
+      part.lockedAfter(0);
+      set.staged = part;
     }
   }
 
-  /// Returns whether a failed attempt may have staged writes that are still in memory.
-  boolean isIncomplete() {
-    return incomplete;
+  private void stageEntries(boolean large, Runnable entries) {
+    // Only batches can use the reserve of a full disk.
+    try (BulkLoad files =
+        large && !removes && mayLoad.getAsBoolean() ? keyspace.bulkLoad() : null) {
+      load = files;
+      entries.run();
+      if (files != null) {
+        files.commit();
+      }
+    } finally {
+      load = null;
+    }
   }
 
   /// Records how the writes changed the numbers of rows, for a rollback to a savepoint. A record

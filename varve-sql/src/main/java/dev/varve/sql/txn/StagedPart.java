@@ -37,17 +37,6 @@ final class StagedPart {
     greatest = Arrays.compareUnsigned(last, greatest) > 0 ? last : greatest;
   }
 
-  /// Notes that packed writes were staged.
-  void add(PackedWrites packed) {
-    for (int entry = 0; entry < packed.count(); entry++) {
-      byte[] key = packed.key(entry);
-      add(key, key);
-    }
-    firstStatement = Math.min(firstStatement, packed.statement(0));
-    writes += packed.count();
-    bytes += packed.bytes();
-  }
-
   /// Notes that a lock was staged which the transaction took after `count` others.
   void lockedAfter(long count) {
     firstLock = firstLock < 0 ? count : firstLock;

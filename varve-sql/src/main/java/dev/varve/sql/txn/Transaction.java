@@ -25,9 +25,6 @@ public abstract class Transaction {
 
   private static final int VERSION_BYTES = 64;
 
-  /// How much more memory a write takes as a node than packed.
-  private static final long UNPACKED_BYTES = 80;
-
   /// False while the transaction gives up on a lock instead of waiting for it.
   public boolean waits = true;
 
@@ -38,8 +35,8 @@ public abstract class Transaction {
   final LockWaits lockWaits;
   private Map<Space, WriteSet> sets = Map.of();
   private final List<WriteSet> counted = new ArrayList<>();
-  private final RepeatingList<WriteSet.Node> written = new RepeatingList<>();
-  private final RepeatingList<WriteSet.Node> locked = new RepeatingList<>();
+  private final ArrayList<WriteSet.Node> written = new ArrayList<>();
+  private final ArrayList<WriteSet.Node> locked = new ArrayList<>();
   private long credit = RESERVATION_STEP;
   private long reserved;
   private boolean left;
@@ -61,6 +58,9 @@ public abstract class Transaction {
 
   private long firstLock;
   private @Nullable Spill spill;
+
+  /// Null until the transaction has written much.
+  protected @Nullable BulkSink sink;
 
   /// The writes and locks before those, in sets that stay in memory.
   private List<WriteSet.Node> keptWrites = List.of();
@@ -86,6 +86,9 @@ public abstract class Transaction {
 
   /// Creates the transaction's spill.
   protected abstract Spill newSpill();
+
+  /// Creates what the sink knows of the store.
+  protected abstract BulkSink.Host newSinkHost();
 
   /// Called when the transaction gets its first write set.
   protected abstract void startedWriting();
@@ -140,106 +143,62 @@ public abstract class Transaction {
     written.add(node);
     node.version = version;
     set.rowDelta += rowDelta;
+    if (value == null && set.bulk != null) {
+      set.bulk.stopped = true;
+    }
     if (rowDelta != 0) {
       saveCounters(set);
     }
   }
 
-  /// Locks and writes a new key without a node, if this is a bulk insert. Returns false if the key
-  /// needs the general path, for example because it is taken.
+  /// Locks and writes a new key through the [sink][BulkSink], if the transaction writes many.
+  /// Returns false if the key needs a node, for example because it is taken.
   ///
   /// @param unique whether another row could have the key; the same for all keys of a set
   /// @param lastSeen the last commit to the space that cannot be a conflict
-  public final boolean pack(
+  public final boolean insert(
       WriteSet set, byte[] key, byte[] value, boolean unique, int rowDelta, long lastSeen) {
-    if (written.size() < tuning.get(Threshold.BULK_WRITES)
-        || set.wasUnpacked
-        || key.length + value.length > PackedWrites.ENTRY_BYTES_MAX
-        || (unique && set.space.lastCommit > lastSeen)) {
-      return false;
-    }
-    long cost = PackedWrites.cost(key.length + value.length);
-    makeSpace(cost);
-    charge(cost);
-    written.prepareAdd();
-    locked.prepareAdd();
-    PackedWrites packed = set.packed != null ? set.packed : new PackedWrites(set, unique, rowDelta);
-    if (!set.space.pack(set, packed, key, value, statement, locked.size())) {
-      credit += cost;
-      return false;
-    }
-    assert tuning.marks.hit(Threshold.BULK_WRITES);
-    held += cost;
-    written.add(packed.marker);
-    if (unique) {
-      locked.add(packed.marker);
-    }
-    set.rowDelta += rowDelta;
-    if (rowDelta != 0 && packed.count() == 1) {
-      saveCounters(set);
-    }
-    if (unique && (set.space.lastCommit > lastSeen || set.space.committed(key) != null)) {
-      undoAfter(writeCount() - 1);
-      return false;
-    }
-    return true;
+    expectWrites(0);
+    return sink != null && sink.add(set, key, value, unique, rowDelta, lastSeen);
   }
 
-  /// Turns a set's packed writes into nodes, or spills if those would be too many.
-  final void unpack(WriteSet set) {
-    set.wasUnpacked = true;
-    PackedWrites packed = requireNonNull(set.packed);
-    long more = UNPACKED_BYTES * packed.count();
-    if (!left && isSpillDue(held + more)) {
-      spill();
-      return;
-    }
-    if (!left) {
-      charge(more);
-      credit += more;
-    }
-    for (int place = written.size() - 1; packed.count() > 0; place--) {
-      if (written.get(place) == packed.marker) {
-        unpackLast(set, packed, place);
-      }
+  /// Announces writes, so that even the first of many goes to the sink.
+  public final void expectWrites(long count) {
+    if (sink == null && tuning.reaches(Threshold.BULK_WRITES, writeCount() + count)) {
+      sink = new BulkSink(this, newSinkHost(), tuning);
     }
   }
 
-  private void unpackLast(WriteSet set, PackedWrites packed, int place) {
-    int entry = packed.count() - 1;
-    WriteSet.Version version = packed.version(entry, firstWrite + place);
-    synchronized (set.space) {
-      WriteSet.Node node = set.node(packed.key(entry));
-      var _ = node.version();
-      node.version = version;
-      written.set(place, node);
-      if (packed.unique) {
-        node.locks = WriteSet.WRITE;
-        locked.set(packed.lock(entry), node);
-      }
-      hold(cost(node, version.value()) - set.space.dropPacked(set, packed));
-    }
+  /// Returns whether the sink has rows.
+  public final boolean hasBulkRows() {
+    return sink != null && sink.hasRows();
   }
 
-  /// The lock goes with the write. Its marker stays in the list of locks, without any effect.
-  private void undoPacked(WriteSet set, PackedWrites packed) {
-    if (spill != null && spill.isIncomplete()) {
-      // The node makes the next spill replace what the failed one has staged.
-      synchronized (set.space) {
-        var _ = set.node(packed.key(packed.count() - 1));
-      }
-    }
-    set.rowDelta -= packed.rowDelta;
-    hold(-set.space.dropPacked(set, packed));
+  /// Returns the number of entries in the sink.
+  public final long bulkWrites() {
+    return sink == null ? 0 : sink.count();
+  }
+
+  /// Returns a position for writes that are staged without nodes.
+  final long takePosition() {
+    assert written.isEmpty() : "nodes must be staged first";
+    return firstWrite++;
   }
 
   /// Pays for the nodes so far, and spills them if they and `more` bytes are too many. One large
   /// value alone is no reason, because staging it would only copy it.
   final void makeSpace(long more) {
-    if (held + more > nextCheck) {
-      nextCheck = held + checkStep;
-      if (isSpillDue(held + more - Math.max(largest, more))) {
-        spill();
+    long bulk = sink == null ? 0 : sink.memoryBytes();
+    nextCheck = Math.min(nextCheck, held + bulk + checkStep);
+    if (held + bulk + more > nextCheck) {
+      nextCheck = held + bulk + checkStep;
+      if (isSpillDue(held + bulk + more - Math.max(largest, more))) {
+        if (sink != null && bulk > held) {
+          sink.relieve();
+          trimMemory();
+        } else {
+          spill();
+        }
       }
     }
     charge(0);
@@ -303,7 +262,7 @@ public abstract class Transaction {
 
   /// Returns whether a commit would write a key.
   public final boolean hasWrites() {
-    return !written.isEmpty() || (spill != null && spill.hasWrites());
+    return !written.isEmpty() || (spill != null && spill.hasWrites()) || bulkWrites() > 0;
   }
 
   /// Returns the position of the next write.
@@ -325,11 +284,7 @@ public abstract class Transaction {
   protected final void undoAfter(long count) {
     while (!written.isEmpty() && writeCount() > count) {
       WriteSet.Node node = written.removeLast();
-      PackedWrites packed = node.set.packed;
-      if (packed != null && node == packed.marker) {
-        undoPacked(node.set, packed);
-        continue;
-      }
+
       WriteSet.Version version = requireNonNull(node.version);
       assert version.position() == writeCount() : "undid writes out of order";
       node.set.rowDelta -= version.rowDelta();
@@ -453,8 +408,8 @@ public abstract class Transaction {
   /// Returns the greatest key written in each space.
   protected final List<WriteSet.Node> addWrites(WriteBatch batch) {
     List<WriteSet.Node> lastWrites = new ArrayList<>();
-    if (written.size() > tuning.get(Threshold.BULK_WRITES)) {
-      batch.reserve(batchBytes());
+    if (sink != null) {
+      sink.addTo(batch, Math.min(held, sink.memoryBytes()) / 2 + 4096, lastWrites);
     }
     for (WriteSet writes : sets.values()) {
       assert writes.isValid();
@@ -468,26 +423,8 @@ public abstract class Transaction {
       if (last != null) {
         lastWrites.add(last);
       }
-      PackedWrites packed = writes.packed;
-      if (packed != null) {
-        byte[] greatest = packed.addTo(batch, writes.space.keyspace);
-        lastWrites.add(new WriteSet.Node(writes, greatest, 0));
-      }
     }
     return lastWrites;
-  }
-
-  /// Estimates the size of the batch, if most writes are packed.
-  private long batchBytes() {
-    long bytes = 0;
-    long packedCost = 0;
-    for (WriteSet writes : sets.values()) {
-      if (writes.packed != null) {
-        bytes += writes.packed.bytes() + 6L * writes.packed.count();
-        packedCost += 2 * writes.packed.bytes() + PackedWrites.cost(0) * writes.packed.count();
-      }
-    }
-    return bytes == 0 ? 0 : bytes + (held - packedCost) / 2 + 4096;
   }
 
   private static void add(
@@ -506,11 +443,16 @@ public abstract class Transaction {
   protected final void discardWrites() {
     forgetNodes();
     sets.values().forEach(writes -> writes.space.discard(writes));
+    if (sink != null) {
+      sink.close();
+    }
   }
 
   private void forgetNodes() {
     written.clear();
+    written.trimToSize();
     locked.clear();
+    locked.trimToSize();
   }
 
   /// Releases all key locks and the memory.

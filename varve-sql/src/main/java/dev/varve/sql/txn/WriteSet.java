@@ -116,17 +116,14 @@ public final class WriteSet {
   public final SharedSpace space;
   public long rowDelta;
 
-  /// The new rows of a columnar space that are not in this set, if there have been any.
+  /// The new keys that are not in this set, if there have been any.
   public @Nullable Appended appended;
 
   @Nullable StagedPart staged;
   int spills;
 
-  /// The writes that have no nodes yet. It is null instead of empty.
-  @Nullable PackedWrites packed;
-
-  /// Whether packed writes had to be turned into nodes, so that packing more would be a waste.
-  boolean wasUnpacked;
+  /// The same as [#appended], unless the space is columnar.
+  @Nullable BulkWrites bulk;
 
   /// The number of keys that were written, once the nodes are [discarded][#discard]; -1 before.
   private int discardedChanges = -1;
@@ -144,7 +141,6 @@ public final class WriteSet {
   /// Frees the nodes of a committing transaction. Every key of the space then counts as locked.
   void discard() {
     discardedChanges = changes();
-    packed = null;
     unlink();
   }
 
@@ -160,12 +156,7 @@ public final class WriteSet {
   ///
   /// @param firstWrite the position of the first write that was not staged before
   void spilled(Spill spill, long firstWrite) {
-    if (packed != null) {
-      staged = staged == null ? new StagedPart(spill, packed.key(0)) : staged;
-      staged.add(packed);
-      packed = null;
-      spills++;
-    }
+
     Node node = first();
     if (node == null) {
       return;
@@ -227,7 +218,7 @@ public final class WriteSet {
 
   /// Returns the last write to a key before a statement, or null.
   public @Nullable Version version(byte[] key, int statement) {
-    unpackBefore(statement);
+
     Node node = find(key);
     if (node != null) {
       return node.before(statement);
@@ -239,24 +230,20 @@ public final class WriteSet {
 
   /// Scans the keys in a bounded range, with their last writes before a statement.
   public WriteScan scan(KeyRange range, boolean reverse, int statement) {
-    unpackBefore(statement);
+
     return new WriteSetScan(this, range, reverse, statement);
   }
 
-  /// Makes the writes that a statement sees readable. The caller must hold no monitor.
-  void unpackBefore(int statement) {
-    if (packed != null && statement > packed.statement(0)) {
-      owner.unpack(this);
-    }
-  }
-
-  /// Passes each key with a write in memory to an action, in any order.
+  /// Passes each key with a write in memory to an action, in any order. Bulk inserts count only if
+  /// the commit puts them in its batch.
   public void forEachWritten(Consumer<byte[]> action) {
     for (Node node = first(); node != null; node = node.next) {
       if (node.version() != null) {
         action.accept(node.key);
       }
     }
+    PackedWrites packed =
+        bulk == null || bulk.staged || bulk.adopted != null ? null : bulk.entries.packed;
     for (int entry = 0; packed != null && entry < packed.count(); entry++) {
       action.accept(packed.key(entry));
     }
@@ -270,12 +257,14 @@ public final class WriteSet {
     Node node = find(key);
     return (node == null ? 0 : node.locks)
         | (staged == null ? 0 : staged.locks(key))
-        | (packed == null ? 0 : packed.locks(key));
+        | (bulk == null ? 0 : bulk.locks(key));
   }
 
   /// Returns whether the set has no keys, in memory or staged.
   public boolean isEmpty() {
-    return first() == null && staged == null && packed == null && appended == null;
+    return first() == null
+        && staged == null
+        && (bulk == null ? appended == null : bulk.entries.count() == 0);
   }
 
   /// Returns whether some writes are staged, so that the nodes are not all of them.
@@ -301,7 +290,7 @@ public final class WriteSet {
     for (Node node = first(); node != null; node = node.next) {
       changes += node.version == null ? 0 : 1;
     }
-    return changes + (packed == null ? 0 : packed.count());
+    return changes + (bulk == null ? 0 : (int) Math.min(bulk.entries.count(), 1 << 29));
   }
 
   /// Asserts the order of the keys and of each key's versions. It takes linear time.
@@ -320,7 +309,7 @@ public final class WriteSet {
       before = node;
     }
     assert tails[0] == before : "the last node is not the tail";
-    assert packed == null || packed.count() > 0 : "packed writes are empty";
+
     return true;
   }
 

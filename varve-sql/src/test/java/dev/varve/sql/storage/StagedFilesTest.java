@@ -56,7 +56,15 @@ class StagedFilesTest {
   private final Store store = open(new FaultFileSystem(disk, _ -> onFileOperation.run()), "db");
   private final AtomicLong logged = new AtomicLong();
   private final Tuning tuning =
-      new Tuning(Map.of(Threshold.STAGED_BYTES, 200_000, Threshold.STAGED_FILE_BYTES, 1), Set.of());
+      new Tuning(
+          Map.of(
+              Threshold.STAGED_BYTES,
+              200_000,
+              Threshold.STAGED_FILE_BYTES,
+              1,
+              Threshold.BULK_WRITES,
+              Integer.MAX_VALUE),
+          Set.of());
   private final Database database = Database.through(new Counted(store, tuning, logged));
   private final Session session = database.session();
 

@@ -3,6 +3,7 @@ package dev.varve.sql.txn;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.varve.kv.KeyRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,7 +16,7 @@ class PackedWritesTest {
   void agrees_with_a_sorted_map() {
     for (int seed = 0; seed < 12; seed++) {
       Random random = new Random(seed);
-      PackedWrites packed = new PackedWrites(null, true, 1);
+      PackedWrites packed = new PackedWrites(true);
       TreeMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
       List<byte[]> added = new ArrayList<>();
       for (int step = 0; step < 2000; step++) {
@@ -23,13 +24,14 @@ class PackedWritesTest {
             step < 100 * seed ? new byte[] {0, (byte) (step >> 8), (byte) step} : key(random);
         byte[] value = new byte[random.nextInt(random.nextInt(50) == 0 ? 16_000 : 9)];
         random.nextBytes(value);
-        assertEquals(model.containsKey(key) ? WriteSet.WRITE : 0, packed.locks(key));
+        assertEquals(model.containsKey(key), packed.find(key) >= 0);
         boolean isNew = model.putIfAbsent(key, value) == null;
-        assertEquals(isNew, packed.add(key, value, step, step));
+        assertEquals(isNew, packed.add(key, value, step));
         if (isNew) {
           added.add(key);
         }
-        assertEquals(WriteSet.WRITE, packed.locks(added.get(random.nextInt(added.size()))));
+        int entry = random.nextInt(added.size());
+        assertEquals(entry, packed.find(added.get(entry)));
         for (int undone = random.nextInt(100) == 0 ? 40 : 0;
             undone > 0 && added.size() > 1;
             undone--) {
@@ -38,11 +40,12 @@ class PackedWritesTest {
         }
       }
       assertEquals(model.size(), packed.count());
-      for (int entry : packed.order()) {
+      for (InsertScan scan = packed.scan(KeyRange.all(), false, 0); scan.next(); ) {
         var expected = model.pollFirstEntry();
-        assertArrayEquals(expected.getKey(), packed.key(entry));
-        assertArrayEquals(expected.getValue(), packed.value(entry));
+        assertArrayEquals(expected.getKey(), scan.key.toArray());
+        assertArrayEquals(expected.getValue(), scan.value.toArray());
       }
+      assertEquals(0, model.size());
     }
   }
 

@@ -4,6 +4,8 @@ import dev.varve.kv.ByteSlice;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.Dictionary;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -63,11 +65,51 @@ public final class RowCodec {
       } else if (column.type().layout() == SqlType.Layout.LONG) {
         long number = column.type().toLong(value);
         putBits(number, length(number));
-      } else if (!(value instanceof String text && putShortAscii(text))) {
-        putBytes(ValueCodec.toBytes(value), column);
+      } else {
+        putObject(value, column);
       }
     }
     return finish();
+  }
+
+  /// Encodes one row of vectors that have the stored forms of the columns, none of which is
+  /// virtual.
+  public byte[] encode(Column[] columns, ColumnVector[] vectors, int row) {
+    start();
+    int slot = 0;
+    for (int i = 0; i < columns.length; i++) {
+      while (slot++ < columns[i].slot()) {
+        appendNull();
+      }
+      ColumnVector vector = vectors[i];
+      if (vector.nulls[row]) {
+        appendNull();
+      } else if (vector.layout == SqlType.Layout.LONG) {
+        appendNumber(vector.longs[row], false);
+      } else if (vector.layout == SqlType.Layout.DOUBLE) {
+        appendNumber(Double.doubleToLongBits(vector.doubles[row]), true);
+      } else {
+        appendObject(vector, row, columns[i]);
+      }
+    }
+    return finish();
+  }
+
+  private void appendObject(ColumnVector vector, int row, Column column) {
+    Dictionary texts = vector.dictionary;
+    byte[] utf8 = texts == null ? null : texts.utf8();
+    if (texts != null && utf8 != null) {
+      putBytes(utf8, texts.offset(vector.codes[row]), texts.offset(vector.codes[row] + 1), column);
+    } else {
+      putObject(vector.object(row), column);
+    }
+  }
+
+  private void putObject(Object value, Column column) {
+    if (!(value instanceof String text && putShortAscii(text))) {
+      byte[] bytes = ValueCodec.toBytes(value);
+      putBytes(bytes, 0, bytes.length, column);
+    }
   }
 
   private static int length(long number) {
@@ -160,16 +202,15 @@ public final class RowCodec {
     return true;
   }
 
-  private void putBytes(byte[] bytes, Column column) {
-    if (bytes.length > SqlType.VALUE_BYTES_MAX
-        || size + largeBytes + bytes.length > ROW_BYTES_MAX) {
+  private void putBytes(byte[] bytes, int from, int to, Column column) {
+    if (to - from > SqlType.VALUE_BYTES_MAX || size + largeBytes + (to - from) > ROW_BYTES_MAX) {
       throw new SqlException(
           SqlState.PROGRAM_LIMIT_EXCEEDED,
           "column "
               + Names.quote(column.name())
               + " exceeds the limit of 64 MiB per value or 256 MiB per row");
     }
-    appendValue(bytes, 0, bytes.length);
+    appendValue(bytes, from, to);
   }
 
   private void reserve(int bytes) {

@@ -219,6 +219,7 @@ public final class SchemaEditor {
   /// run as the caller; checks, generated columns and indexes run as the table's owner.
   public void copy(Table from, Table to, UnaryOperator<@Nullable Object[]> convert) {
     TableRows rows = transaction.rows(to, schema());
+    transaction.expectWrites(context.rowCount(from));
     String owner = schema().entry(from.id()).grants().owner();
     boolean foreign = owner != null && !owner.equals(context.caller().user());
     RemoteRows remote = RemoteRows.of(context, to);
@@ -285,6 +286,7 @@ public final class SchemaEditor {
   /// possible they are copied as they are stored, and only the columns of indexes are decoded.
   public void rekey(Table from, Table to) {
     TableRows rows = transaction.rows(to, schema());
+    transaction.expectWrites(context.rowCount(from));
     if (rows.watcher != null
         || to.space().columnar()
         || to.indexes().stream().anyMatch(index -> index.isComputed() || !index.isOrdered())
@@ -322,6 +324,7 @@ public final class SchemaEditor {
     repeat(RowOperation.FILL_INDEX, table, out -> out.number(index.id()));
     TableRows rows = transaction.rows(table, schema());
     IndexKeys keys = rows.rules.keys(index);
+    transaction.expectWrites(context.rowCount(table));
     runAs(
         schema().entry(table.id()).grants().owner(),
         () -> forEach(table, (key, row) -> rows.addEntries(context, keys, key, row, true)));

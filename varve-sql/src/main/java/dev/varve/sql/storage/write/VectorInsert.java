@@ -6,6 +6,7 @@ import dev.varve.sql.storage.LiveState;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableRows;
 import dev.varve.sql.storage.ZoneLags;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.txn.RowCounts;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
@@ -17,8 +18,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Appends whole vectors to a column table or time series, without forming rows. It applies only if
-/// types and `NOT NULL` are all that must be checked.
+/// Inserts whole vectors, and checks types and `NOT NULL` by column. The column store appends them
+/// as they are, and other tables box only the columns of their indexes. Tables with other rules
+/// than these and unique keys need a [TableWriter].
 ///
 /// @threads one at a time
 public final class VectorInsert {
@@ -30,6 +32,14 @@ public final class VectorInsert {
   private final int[] sources;
 
   private final @Nullable ColumnVector[] converted;
+  private final Column[] definitions;
+  private final int[] indexed;
+  private final RowCodec codec = new RowCodec();
+
+  /// Whether a vector of its column's type is known to obey that type's modifiers.
+  private boolean typed;
+
+  private int position;
 
   private VectorInsert(StatementContext context, TableRows rows, int[] sources) {
     this.context = context;
@@ -37,6 +47,13 @@ public final class VectorInsert {
     this.sources = sources;
     table = rows.table;
     converted = new ColumnVector[sources.length];
+    definitions = table.columns().toArray(Column[]::new);
+    indexed =
+        table.indexes().stream()
+            .flatMap(index -> index.columns().stream())
+            .mapToInt(i -> i)
+            .distinct()
+            .toArray();
   }
 
   /// Returns null if the table needs its rows one by one.
@@ -44,10 +61,12 @@ public final class VectorInsert {
   /// @param ordinals the column that each of the given vectors fills
   public static @Nullable VectorInsert of(
       StatementContext context, Table table, List<Integer> ordinals) {
-    if (!table.space().columnar()
-        || table.isPartitioned()
+    if (table.isPartitioned()
         || table.bound() != null
-        || !table.indexes().isEmpty()
+        || table.indexes().stream()
+            .anyMatch(
+                index -> table.space().columnar() || index.isComputed() || index.isExclusion())
+        || (!table.space().columnar() && table.series() != null)
         || !table.checks().isEmpty()
         || !table.foreignKeys().isEmpty()
         || context.reportsRows()) {
@@ -82,6 +101,9 @@ public final class VectorInsert {
     ColumnVector[] columns = new ColumnVector[sources.length];
     try {
       for (int i = 0; i < columns.length; i++) {
+        if (sources[i] >= 0 && hasDefault(given[sources[i]], count)) {
+          return false;
+        }
         columns[i] = sources[i] < 0 ? nulls(i, count) : conform(i, given[sources[i]], count);
         if (table.columns().get(i).rejectsNull() && hasNull(columns[i], count)) {
           return false;
@@ -93,14 +115,49 @@ public final class VectorInsert {
     if (ZoneLags.apply(table)) {
       context.transaction().session().zoneLags.note(table, context.zone());
     }
-    boolean appended = rows.append(columns, count, following);
+    boolean appended = true;
+    if (table.space().columnar()) {
+      appended = rows.append(columns, count, following);
+    } else {
+      addRows(columns, count);
+    }
     new LiveState(context).count(rows, RowCounts.Kind.INSERTED, appended ? count : 0);
     return appended;
+  }
+
+  private void addRows(ColumnVector[] columns, int count) {
+    @Nullable Object[] row = new Object[columns.length];
+    for (position = 0; position < count; position++) {
+      for (int column : indexed) {
+        row[column] = columns[column].get(position);
+      }
+      rows.add(
+          context, rows.key(row, null), codec.encode(definitions, columns, position), row, false);
+    }
+  }
+
+  /// Returns the row at which [#insert] has thrown, for example because its key is taken.
+  public int failedRow() {
+    return position;
+  }
+
+  /// Declares that the vectors were parsed as their types, with the modifiers of those.
+  public void trustTypes() {
+    typed = true;
   }
 
   private static boolean hasNull(ColumnVector vector, int count) {
     for (int row = 0; vector.hasNulls && row < count; row++) {
       if (vector.nulls[row]) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean hasDefault(ColumnVector vector, int count) {
+    for (int row = 0; vector.type.kind() == SqlType.Kind.NULL && row < count; row++) {
+      if (vector.get(row) == Column.DEFAULT) {
         return true;
       }
     }
@@ -126,7 +183,7 @@ public final class VectorInsert {
 
   private ColumnVector conform(int column, ColumnVector given, int count) {
     SqlType type = table.columns().get(column).type();
-    if (fits(given, count, type)) {
+    if ((typed && given.type.equals(type)) || fits(given, count, type)) {
       return given;
     }
     ColumnVector vector = scratch(column, count);

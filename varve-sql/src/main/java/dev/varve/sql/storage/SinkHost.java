@@ -1,0 +1,37 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.Keyspace;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.shard.ShardRole;
+import dev.varve.sql.txn.BulkSink;
+
+/// Tells a transaction's [BulkSink] where its runs may go.
+record SinkHost(SqlTransaction transaction, SqlStore store) implements BulkSink.Host {
+  @Override
+  public long budget() {
+    return store.storage.store().options().memory().bytes();
+  }
+
+  @Override
+  public Keyspace scratch() {
+    return store.staged.keyspace();
+  }
+
+  /// A vote stores its batch as puts, a staged commit's deletes would hide the new keys, and a run
+  /// cannot use the reserve of a full disk.
+  @Override
+  public boolean mayAdopt(Space space) {
+    return !space.engine().isResident()
+        && store.staged.mayBypassLog()
+        && transaction.vote == null
+        && store.staged.of(space) == null
+        && !transaction.onlyRemoves()
+        && !transaction.usesReserve;
+  }
+
+  @Override
+  public boolean keepsOthersWaiting() {
+    Participant shards = transaction.participant(Participant.Role.SHARDS);
+    return store.storage.role() == ShardRole.DATA_SHARD || (shards != null && shards.hasChanges());
+  }
+}

@@ -1,0 +1,294 @@
+package dev.varve.sql.txn;
+
+import dev.varve.kv.Cursor;
+import dev.varve.kv.EngineKind;
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.tuning.Tuning;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/// Takes the new rows and index entries of a transaction that inserts many. They collect in memory,
+/// leave it as sorted runs, and reach their tables in one of three ways: the commit adopts the
+/// runs, or puts few entries in its batch, or else [stages][Spill] them.
+///
+/// @threads the transaction's
+public final class BulkSink {
+  /// What the sink needs to know of the store.
+  public interface Host {
+    /// Returns the store's memory budget.
+    long budget();
+
+    /// Returns the keyspace for scratch runs.
+    Keyspace scratch();
+
+    /// Returns whether the commit could now adopt runs into a space.
+    boolean mayAdopt(Space space);
+
+    /// Returns whether other shards hold their commit locks while this transaction commits.
+    boolean keepsOthersWaiting();
+  }
+
+  /// Final runs grow with a load up to this size.
+  private static final long RUN_BYTES_MAX = 32 << 20;
+
+  /// An LSM run keeps its values inline, where compactions would copy larger ones again and again.
+  private static final int LSM_ENTRY_BYTES_MAX = 16 << 10;
+
+  /// An existing key among the new ones can make a commit hold a leaf and its copies in memory.
+  private static final long BUDGET_PER_EXISTING_KEY = 256 << 10;
+
+  private final Transaction owner;
+  private final Host host;
+  private final Tuning tuning;
+  private final List<BulkWrites> spaces = new ArrayList<>();
+
+  /// The memory of the entries that are in no run, and what the others took.
+  private long memoryBytes;
+
+  private long flushedBytes;
+  private boolean stopped;
+
+  BulkSink(Transaction owner, Host host, Tuning tuning) {
+    this.owner = owner;
+    this.host = host;
+    this.tuning = tuning;
+  }
+
+  /// See [Transaction#insert].
+  boolean add(WriteSet set, byte[] key, byte[] value, boolean unique, int rowDelta, long lastSeen) {
+    BulkWrites bulk = set.bulk != null ? set.bulk : start(set, unique, rowDelta);
+    int size = key.length + value.length;
+    if (stopped
+        || bulk.stopped
+        || bulk.entries.packed.isFull()
+        || size
+            > (set.space.space.engine() == EngineKind.LSM
+                ? LSM_ENTRY_BYTES_MAX
+                : PackedWrites.ENTRY_BYTES_MAX)
+        || (unique && set.space.lastCommit > lastSeen)) {
+      return false;
+    }
+    if (bulk.entries.packed.bytes() >= bulk.nextRunBytes) {
+      flushIfFinal(bulk);
+    }
+    long cost = PackedWrites.cost(size);
+    owner.makeSpace(cost);
+    owner.charge(cost);
+    if (!set.space.insert(bulk, key, value, unique)) {
+      owner.charge(-cost);
+      return false;
+    }
+    memoryBytes += cost;
+    bulk.bytes += size;
+    set.rowDelta += rowDelta;
+    // Now that the key is locked, no other commit can add it.
+    if (unique && (set.space.lastCommit > lastSeen || set.space.committed(key) != null)) {
+      truncate(bulk, bulk.entries.count() - 1);
+      return false;
+    }
+    return true;
+  }
+
+  private BulkWrites start(WriteSet set, boolean unique, int rowDelta) {
+    BulkWrites bulk = new BulkWrites(set, unique, rowDelta, host.budget());
+    bulk.nextRunBytes = tuning.get(Threshold.RUN_BYTES);
+    spaces.add(bulk);
+    synchronized (set.space) {
+      set.bulk = bulk;
+    }
+    set.appended = bulk;
+    if (rowDelta != 0) {
+      owner.saveCounters(set);
+    }
+    return bulk;
+  }
+
+  /// Entries that arrive in order gain nothing from waiting in memory.
+  private void flushIfFinal(BulkWrites bulk) {
+    if (mayBeFinal(bulk)) {
+      flush(bulk, true);
+    }
+    long step = Math.max(tuning.get(Threshold.RUN_BYTES), Math.min(RUN_BYTES_MAX, bulk.bytes / 16));
+    bulk.nextRunBytes = 2 * bulk.entries.packed.bytes() + step;
+  }
+
+  private boolean mayBeFinal(BulkWrites bulk) {
+    PackedWrites packed = bulk.entries.packed;
+    return bulk.entries.mayBeFinal()
+        && host.mayAdopt(bulk.set.space.space)
+        && !isCrowded(bulk.set.space, packed.key(0), packed.key(packed.count() - 1));
+  }
+
+  /// Returns whether a B+Tree has so many keys in a range that it could not merge a run with them.
+  private boolean isCrowded(SharedSpace space, byte[] first, byte[] last) {
+    if (space.space.engine() != EngineKind.BTREE) {
+      return false;
+    }
+    long allowed = host.budget() / BUDGET_PER_EXISTING_KEY;
+    try (Cursor existing = space.keyspace.cursor(KeyRange.closed(first, last))) {
+      for (boolean valid = existing.seekToFirst(); valid && allowed >= 0; valid = existing.next()) {
+        allowed--;
+      }
+    }
+    return allowed < 0;
+  }
+
+  private void flush(BulkWrites bulk, boolean isFinal) {
+    long bytes = bulk.entries.memoryBytes();
+    bulk.entries.flush(isFinal ? bulk.set.space.keyspace : host.scratch(), isFinal);
+    flushedBytes += bytes;
+    release(bytes);
+  }
+
+  private void release(long bytes) {
+    memoryBytes -= bytes;
+    owner.charge(-bytes);
+  }
+
+  long memoryBytes() {
+    return memoryBytes;
+  }
+
+  /// Returns the memory that the entries in runs would take.
+  public long flushedBytes() {
+    return flushedBytes;
+  }
+
+  /// Frees at least half of the memory, largest spaces first.
+  void relieve() {
+    for (long goal = memoryBytes / 2; memoryBytes > goal; ) {
+      BulkWrites largest =
+          Collections.max(spaces, Comparator.comparingLong(each -> each.entries.memoryBytes()));
+      flush(largest, mayBeFinal(largest));
+    }
+    // Nodes are staged as they come, and runs only by the commit.
+    stopped = host.keepsOthersWaiting();
+  }
+
+  /// Returns the number of entries.
+  long count() {
+    return spaces.stream().mapToLong(each -> each.entries.count()).sum();
+  }
+
+  /// Returns whether some entries are rows, and not those of indexes.
+  boolean hasRows() {
+    return spaces.stream().anyMatch(each -> each.rowDelta > 0 && each.entries.count() > 0);
+  }
+
+  /// Returns what [#rollBack] needs to return to the present state.
+  public long[] mark() {
+    long[] counts = new long[spaces.size()];
+    for (int i = 0; i < counts.length; i++) {
+      counts[i] = spaces.get(i).entries.count();
+    }
+    return counts;
+  }
+
+  /// Undoes the inserts after a mark, and releases their locks.
+  public void rollBack(long[] mark) {
+    for (int i = 0; i < spaces.size(); i++) {
+      truncate(spaces.get(i), i < mark.length ? mark[i] : 0);
+    }
+  }
+
+  private void truncate(BulkWrites bulk, long kept) {
+    long undone = bulk.entries.count() - kept;
+    if (undone > 0) {
+      long before = bulk.entries.memoryBytes();
+      synchronized (bulk.set.space) {
+        bulk.entries.truncate(kept);
+        bulk.set.space.notifyAll();
+      }
+      bulk.set.rowDelta -= undone * bulk.rowDelta;
+      release(before - bulk.entries.memoryBytes());
+    }
+  }
+
+  private List<BulkWrites> uncommitted() {
+    return spaces.stream().filter(each -> !each.staged && each.entries.count() > 0).toList();
+  }
+
+  /// Writes the runs that the commit will adopt, and returns whether other entries must be staged.
+  ///
+  /// @param dropped whether the commit deletes a space
+  public boolean prepare(Predicate<Space> dropped) {
+    boolean stages = false;
+    for (BulkWrites bulk : uncommitted()) {
+      SharedSpace space = bulk.set.space;
+      if (bulk.adopted != null
+          || !(bulk.entries.hasRuns()
+              || tuning.reaches(Threshold.RUN_BYTES, bulk.entries.packed.bytes()))) {
+        continue;
+      }
+      if (dropped.test(space.space)) {
+        bulk.adopted = List.of();
+      } else if (host.mayAdopt(space.space)
+          && (bulk.entries.isOrdered() || !isCrowded(space, bulk.edge(false), bulk.edge(true)))) {
+        bulk.adopted = FinalRuns.of(bulk);
+      } else {
+        stages |= bulk.entries.hasRuns();
+      }
+    }
+    return stages;
+  }
+
+  /// Returns whether the commit adopts runs.
+  public boolean adopts() {
+    return spaces.stream()
+        .anyMatch(each -> !each.staged && each.adopted != null && !each.adopted.isEmpty());
+  }
+
+  /// Copies entries to the staging keyspace, after the transaction's last spill.
+  ///
+  /// @param all whether to include those whose runs the store has refused to adopt
+  /// @param keep whether an open result may still read the runs
+  public void stage(Spill spill, boolean all, boolean keep) {
+    for (BulkWrites bulk : uncommitted()) {
+      if (bulk.adopted == null || (all && !bulk.adopted.isEmpty())) {
+        spill.stage(
+            bulk,
+            owner.takePosition(),
+            owner.onlyRemoves(),
+            tuning.reaches(Threshold.STAGED_FILE_BYTES, bulk.bytes));
+        bulk.staged = true;
+        if (!keep) {
+          release(bulk.entries.memoryBytes());
+          bulk.close();
+        }
+      }
+    }
+    owner.trimMemory();
+  }
+
+  /// Adds the entries that are not staged to a batch, and the greatest key of each space to a list.
+  void addTo(WriteBatch batch, long otherBytes, List<WriteSet.Node> lastWrites) {
+    List<BulkWrites> rest = uncommitted();
+    batch.reserve(
+        otherBytes
+            + rest.stream()
+                .filter(each -> each.adopted == null)
+                .mapToLong(each -> each.entries.packed.bytes() + 6 * each.entries.count())
+                .sum());
+    for (BulkWrites bulk : rest) {
+      if (bulk.adopted != null) {
+        bulk.adopted.forEach(batch::adopt);
+      } else {
+        bulk.forEachCurrent(
+            entry -> batch.putSlices(bulk.set.space.keyspace, entry.key, entry.value));
+      }
+      lastWrites.add(new WriteSet.Node(bulk.set, bulk.edge(true), 0));
+    }
+  }
+
+  /// Drops all entries, and deletes the runs that no commit has adopted.
+  public void close() {
+    spaces.forEach(BulkWrites::close);
+  }
+}
