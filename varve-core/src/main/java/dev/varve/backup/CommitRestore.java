@@ -106,6 +106,9 @@ record CommitRestore(BackupManifest before, BackupManifest after, long sequence)
       reader.reset(array, offset, offset + length);
       while (kind == RecordKind.COMMIT && reader.next()) {
         if (reader.kind() == MutationReader.Kind.INGEST) {
+          if (reader.ingestedLeaves() != null) {
+            found.accept(null, number);
+          }
           for (IngestedFile file : reader.ingestedFiles()) {
             String name = StoreFileName.sstable(filesOf(reader.keyspace()), file.number());
             found.accept(known.get(name), number);

@@ -77,7 +77,8 @@ final class StagedStore {
       uncommitted.execute("BEGIN").toList();
       uncommitted
           .execute(
-              "INSERT INTO logged SELECT -g, g, repeat('y', 400) FROM generate_series(1, 4000) g ON CONFLICT DO NOTHING")
+              "INSERT INTO logged SELECT -g, g, repeat('y', 400) FROM generate_series(1, 4000) g ON"
+                  + " CONFLICT DO NOTHING")
           .toList();
       if (committed == 0 || stagedEntries(store) <= committed) {
         throw new IllegalStateException("a transaction has no staged writes");

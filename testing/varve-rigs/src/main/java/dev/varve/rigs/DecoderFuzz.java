@@ -120,7 +120,8 @@ final class DecoderFuzz {
     writer.delete(1, bytes("rome"));
     writer.deleteRange(1, KeyRange.of(bytes("a"), bytes("b")));
     writer.ingest(1, List.of(new IngestedFile(9, 1000, 10, 42), new IngestedFile(10, 50, 1, 7)));
-    writer.ingestLeaves(1, 3, bytes("leaves")); writer.dropKeyspace(1);
+    writer.ingestLeaves(1, 3, bytes("leaves"));
+    writer.dropKeyspace(1);
     return Arrays.copyOfRange(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end());
   }
 
@@ -134,7 +135,8 @@ final class DecoderFuzz {
         case DELETE_RANGE -> Objects.requireNonNull(reader.range());
         case CREATE_KEYSPACE -> require(!reader.name().isEmpty() || reader.optionsText() != null);
         case DROP_KEYSPACE -> require(reader.keyspace() >= 0);
-        case INGEST -> require(reader.ingestedFiles().isEmpty() == (reader.ingestedLeaves() != null));
+        case INGEST ->
+            require(reader.ingestedFiles().isEmpty() == (reader.ingestedLeaves() != null));
       }
     }
   }

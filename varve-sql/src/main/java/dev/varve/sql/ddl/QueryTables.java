@@ -11,8 +11,11 @@ import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.exec.Result;
+import dev.varve.sql.exec.VectorRows;
+import dev.varve.sql.storage.TableRows;
 import dev.varve.sql.storage.series.RollUps;
 import dev.varve.sql.storage.write.TableWriter;
+import dev.varve.sql.storage.write.VectorInsert;
 import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
@@ -22,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Stores a query's rows in a new table or in a materialized view, which is a table whose entry
@@ -166,12 +170,34 @@ record QueryTables(DdlContext ddl) {
   private long fill(Table table, Prepared query, @Nullable Object[] values) {
     Privileges.requireExecute(ddl.statement(), query.routines());
     TableWriter writer = TableWriter.of(ddl.statement(), table);
+    int width = table.columns().size();
+    VectorInsert vectors =
+        VectorInsert.of(ddl.statement(), table, IntStream.range(0, width).boxed().toList());
     long count = 0;
     try (Result rows = query.execute(ddl.statement(), values)) {
-      for (Object[] row = rows.next(); row != null; row = rows.next(), count++) {
-        writer.insert(Arrays.copyOf(row, table.columns().size()));
+      for (Object[] first = rows.next(); first != null; first = rows.next()) {
+        // The vectors also hold the first row, since each batch is taken whole.
+        VectorRows batch = rows.takeComputed();
+        int size = batch == null ? 1 : batch.end();
+        ddl.statement().expectInserts(size);
+        if (batch == null
+            || vectors == null
+            || !TableRows.isBulk(ddl.statement().tuning(), size)
+            || !vectors.insert(batch.columns(), size, 0)) {
+          writer.insert(Arrays.copyOf(first, width));
+          for (int row = 1; batch != null && row < size; row++) {
+            writer.insert(valuesOf(batch, row, width));
+          }
+        }
+        count += size;
       }
     }
     return count;
+  }
+
+  private static @Nullable Object[] valuesOf(VectorRows batch, int row, int width) {
+    @Nullable Object[] values = new Object[width];
+    Arrays.setAll(values, column -> batch.columns()[column].get(row));
+    return values;
   }
 }

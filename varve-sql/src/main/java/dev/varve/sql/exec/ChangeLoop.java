@@ -70,7 +70,11 @@ final class ChangeLoop {
     rows.open(Operator.ALL_ROWS);
     for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
       if (command.change() instanceof Command.Insert) {
-        environment.statement().transaction().expectWrites(batch.size);
+        // The first batch of a COPY is small, however many follow.
+        environment
+            .statement()
+            .transaction()
+            .expectWrites(copy == null ? batch.size : Batch.MAX_ROWS);
       }
       count +=
           vectors != null && returned == null && vectors.insert(batch, copy)

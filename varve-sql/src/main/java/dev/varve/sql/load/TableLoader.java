@@ -245,7 +245,7 @@ public final class TableLoader {
     session.begin();
     try {
       while (loaded < limit && insertNext(insert, rows)) {
-        if (session.isTransactionLarge() || loaded - committed == CHUNK_ROWS) {
+        if (session.isTransactionLarge() || loaded - committed == chunkRows()) {
           commit(rows);
           session.begin();
         }
@@ -263,6 +263,11 @@ public final class TableLoader {
       session.commit();
     }
     committed = loaded;
+  }
+
+  /// Chunks grow with a load, until they are large enough to bypass the log.
+  private long chunkRows() {
+    return committed < 5 * CHUNK_ROWS ? CHUNK_ROWS : committed;
   }
 
   private String qualified(Table stored) {

@@ -153,7 +153,7 @@ final class Appends implements Participant {
     SeriesView view = table.view;
     return () ->
         store.columns.uploads.upload(
-            upload.space, SegmentEncoder.encode(writer, view, upload.number));
+            upload.space, SegmentEncoder.encode(writer, view, upload.number), writer.table);
   }
 
   /// Completes the pending upload. It throws a failure once, and then tries again.

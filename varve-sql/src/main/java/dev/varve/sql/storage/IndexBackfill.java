@@ -32,6 +32,9 @@ public final class IndexBackfill implements AutoCloseable {
   /// A writer that arrives waits for a chunk of at most this size.
   private static final int LOCKED_CHUNK_BYTES = 4 << 20;
 
+  /// A chunk without row locks has up to this many times the entries.
+  private static final int LOCKED_CHUNK_FACTOR = 32;
+
   private record Item(byte[] key, byte[] rowKey) {}
 
   private final int tableId;
@@ -164,7 +167,12 @@ public final class IndexBackfill implements AutoCloseable {
     WriteSet entries = rows.writes(current);
     context.transaction.expectWrites(context.rowCount(rows.table));
     long bytes = Math.min(LOCKED_CHUNK_BYTES, budget / (store.staged.mayBypassLog() ? 24 : 96));
-    for (Item entry = next; entry != null && bytes > 0; entry = next) {
+    for (int i = 0;
+        next != null
+            && bytes > 0
+            && !store.tuning.reaches(Threshold.BACKFILL_ENTRIES, i / LOCKED_CHUNK_FACTOR);
+        i++) {
+      Item entry = next;
       if (!rows.pack(context, entries, entry.key(), entry.rowKey(), current.unique())) {
         write(context, rows, current, entry);
       }

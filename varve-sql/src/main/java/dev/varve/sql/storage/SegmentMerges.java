@@ -214,7 +214,7 @@ final class SegmentMerges {
           rows,
           segment -> {
             uploads.add(segment.number());
-            merged.add(store.columns.uploads.upload(view.space, segment));
+            merged.add(store.columns.uploads.upload(view.space, segment, table));
           });
       synchronized (store) {
         WriteBatch batch =

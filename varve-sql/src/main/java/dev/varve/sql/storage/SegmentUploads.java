@@ -5,14 +5,19 @@ import dev.varve.kv.Entry;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceView;
+import dev.varve.kv.LimitException;
+import dev.varve.kv.SortedRun;
 import dev.varve.kv.VarveException;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.column.SegmentEncoder.Encoded;
 import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
@@ -24,6 +29,9 @@ import java.util.Map;
 final class SegmentUploads {
   private static final byte KIND = 'u';
   private static final byte FORMAT = 1;
+
+  /// An upload syncs in the background, so a run pays at a fraction of the usual size.
+  private static final int RUN_WEIGHT = 4;
 
   private final SqlStore store;
 
@@ -37,15 +45,23 @@ final class SegmentUploads {
 
   /// Stores all but a segment's header, and returns what remains to be committed. After a failure
   /// the caller must [#abandon] it.
-  Encoded upload(Space space, Encoded segment) {
+  Encoded upload(Space space, Encoded segment, Table table) {
     if (segment.outside().isEmpty()) {
       return segment;
     }
     Keyspace keyspace = store.keyspace(space.engine());
     byte[] record = {FORMAT, (byte) space.engine().code()};
     WriteBatch batch = new WriteBatch();
-    batch.reserve(Math.min(segment.outsideBytes() + 1024, StagedCommits.batchBytes(store)));
     batch.put(store.catalog().keyspace, key(space, segment.number()), record);
+    // Retention releases space by how much it has logged, and an LSM run has no blob files.
+    if ((table.series() == null || !table.series().hasRetention())
+        && space.engine() == EngineKind.BTREE
+        && store.staged.mayBypassLog()
+        && store.tuning.reaches(Threshold.RUN_BYTES, RUN_WEIGHT * segment.outsideBytes())
+        && commitAsRun(keyspace, segment, key(space, segment.number()), record)) {
+      return segment.asUploaded();
+    }
+    batch.reserve(Math.min(segment.outsideBytes() + 1024, StagedCommits.batchBytes(store)));
     for (Map.Entry<byte[], byte[]> entry : segment.outside()) {
       if (batch.byteSize() + entry.getValue().length > StagedCommits.batchBytes(store)) {
         commit(batch);
@@ -59,6 +75,20 @@ final class SegmentUploads {
 
   private void commit(WriteBatch batch) {
     CommitAdditions.without(() -> store.commitAside(batch));
+  }
+
+  /// Returns false if the store wants the entries in its log after all.
+  private boolean commitAsRun(Keyspace keyspace, Encoded segment, byte[] key, byte[] record) {
+    try (SortedRun run = keyspace.newRun()) {
+      segment.outside().stream()
+          .sorted(Map.Entry.comparingByKey(Arrays::compareUnsigned))
+          .forEach(entry -> run.append(entry.getKey(), entry.getValue()));
+      run.sync();
+      commit(new WriteBatch().adopt(run).put(store.catalog().keyspace, key, record));
+      return true;
+    } catch (LimitException _) {
+      return false;
+    }
   }
 
   /// Adds the removal of an upload's record to the batch that stores its header.

@@ -1,5 +1,6 @@
 package dev.varve.sql.type;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Binary forms of values.
 public final class ValueCodec {
+  /// A longer text is not worth the memory of another copy.
+  private static final int COMPARED_BYTES_MAX = 16 << 10;
+
   private static final List<Kind> KINDS = List.of(Kind.values());
 
   /// The types of [Kind#OTHER] that temporary files refer to. A statement's plan keeps them alive.
@@ -119,14 +123,20 @@ public final class ValueCodec {
 
   /// Encodes text, rejecting an unpaired surrogate, which the JDK would replace with `?`.
   public static byte[] utf8(String text) {
-    for (int i = 0; i < text.length(); i++) {
+    byte[] bytes = text.getBytes(UTF_8);
+    // The JDK copies and compares many characters at a time, which a loop over them does not.
+    boolean ascii =
+        bytes.length <= COMPARED_BYTES_MAX
+            && bytes.length == text.length()
+            && text.equals(new String(bytes, ISO_8859_1));
+    for (int i = 0; !ascii && i < text.length(); i++) {
       if (Character.isSurrogate(text.charAt(i))
           && Character.isBmpCodePoint(text.codePointAt(i++))) {
         throw new SqlException(
             SqlState.CHARACTER_NOT_IN_REPERTOIRE, "text contains an unpaired surrogate");
       }
     }
-    return text.getBytes(UTF_8);
+    return bytes;
   }
 
   /// Returns an empty buffer with the byte order of stored values.

@@ -155,6 +155,7 @@ class BulkSinkTest {
             "INSERT INTO h SELECT id, s FROM t",
             "INSERT INTO h SELECT -n, s FROM h",
             "CREATE TABLE c AS TABLE t",
+            "CREATE TABLE w WITH (engine = columnar) AS SELECT md5(u) a, md5(s || id) b, u FROM t",
             "ALTER TABLE h ADD PRIMARY KEY (n)",
             "ALTER TABLE t ALTER n TYPE text",
             "CREATE UNIQUE INDEX ON c (u)")) {

@@ -147,6 +147,12 @@ SELECT id FROM t ORDER BY k, -id LIMIT 3 => 1; 3; 2
 SELECT k, count(*) FROM t GROUP BY k ORDER BY k LIMIT 2 => 0|1; 1|2
 SELECT k FROM t ORDER BY k FETCH FIRST 2 ROWS WITH TIES => 0; 1; 1
 
+## An update is staged as a sorted file
+CREATE TABLE t (id integer PRIMARY KEY, s text) => ok
+INSERT INTO t VALUES (1, 'a'), (2, 'b'), (3, 'c') => ok 3
+UPDATE t SET s = repeat(s, 600) => ok 3
+SELECT sum(length(s)) FROM t => 1800
+
 ## COPY parses its batches on several threads
 CREATE TABLE t (n integer, s text) => ok
 COPY t FROM STDIN CSV <<< 1,a{n}2,b{n}3,{n}4,d{n}5,e{n} => ok 5
