@@ -1,5 +1,6 @@
 package dev.varve.sql.query;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import dev.varve.sql.query.Workload.Query;
@@ -12,9 +13,12 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -42,6 +46,7 @@ public final class AnalyticsBenchmark {
   private final String part;
   private final Workload workload;
   private final int[] chosen;
+  private final Set<String> differences = new LinkedHashSet<>();
   private final List<Product> products = new ArrayList<>();
 
   private AnalyticsBenchmark(String part) throws IOException {
@@ -49,9 +54,19 @@ public final class AnalyticsBenchmark {
     workload =
         switch (part) {
           case "events" -> new EventWorkload(Math.round(10_000_000 * SCALE));
+          case "reports" -> new ReportWorkload(new EventWorkload(Math.round(10_000_000 * SCALE)));
+          case "tpcds" ->
+              new TpcdsWorkload(
+                  SCALE,
+                  Path.of(
+                      requireNonNull(
+                          System.getProperty("tpcds"),
+                          "set -Dtpcds to the directory of the queries")));
           case "tpch" -> new TpchWorkload(SCALE);
           case "series" -> new SeriesWorkload(Math.round(2_000_000 * SCALE));
-          default -> throw new IllegalArgumentException("the parts are events, tpch and series");
+          default ->
+              throw new IllegalArgumentException(
+                  "the parts are events, reports, tpch, tpcds and series");
         };
     String list = System.getProperty("queries");
     chosen =
@@ -64,7 +79,7 @@ public final class AnalyticsBenchmark {
   public static void main(String[] args) throws Exception {
     Path directory = Path.of(System.getProperty("directory", args[0])).toAbsolutePath();
     Path files = Path.of(System.getProperty("files", directory.toString())).toAbsolutePath();
-    for (String part : System.getProperty("parts", "events,tpch,series").split(",", -1)) {
+    for (String part : System.getProperty("parts", "events,reports,tpch,series").split(",", -1)) {
       AnalyticsBenchmark benchmark = new AnalyticsBenchmark(part);
       Path generated = benchmark.generate(files.resolve(part + "-" + SCALE));
       benchmark.load(VARVE, directory, generated);
@@ -75,6 +90,9 @@ public final class AnalyticsBenchmark {
         benchmark.measure();
       }
       benchmark.print();
+      if (!benchmark.differences.isEmpty()) {
+        throw new AssertionError("the results differ: " + benchmark.differences);
+      }
     }
   }
 
@@ -135,6 +153,12 @@ public final class AnalyticsBenchmark {
     List<Connection> connections = new ArrayList<>();
     for (Product product : products) {
       connections.add(open(product.name, product.directory));
+      if (product.name.equals("duckdb")) {
+        // These settings give PostgreSQL's results.
+        Tpch.rows(connections.getLast(), "SET integer_division = true");
+        Tpch.rows(
+            connections.getLast(), "SET default_null_order = 'nulls_last_on_asc_first_on_desc'");
+      }
     }
     for (int round = 0; round < ROUNDS; round++) {
       for (int q : chosen) {
@@ -144,7 +168,11 @@ public final class AnalyticsBenchmark {
           results.add(Tpch.rows(connections.get(p), products.get(p).queries.get(q).sql()));
           products.get(p).millis[q][round] = (System.nanoTime() - start) / 1e6;
         }
-        Tpch.assertSame(results.getLast(), results.getFirst(), part + ", query " + (q + 1));
+        try {
+          Tpch.assertSame(results.getLast(), results.getFirst(), part + ", query " + (q + 1));
+        } catch (AssertionError e) {
+          differences.add(e.getMessage());
+        }
       }
     }
     for (int q : Boolean.getBoolean("explain") ? chosen : new int[0]) {
@@ -167,19 +195,18 @@ public final class AnalyticsBenchmark {
       for (int q : chosen) {
         line(products.getFirst().queries.get(q).label(), p -> p.later(q), p -> p.millis[q][0]);
       }
-      line(
-          part.equals("tpch") ? "**total**" : "**geometric mean**",
-          p -> summary(Arrays.stream(chosen).mapToDouble(p::later).toArray()),
-          p -> summary(Arrays.stream(chosen).mapToDouble(q -> p.millis[q][0]).toArray()));
+      summary("**total**", DoubleStream::sum);
+      summary("**geometric mean**", all -> Math.exp(all.map(Math::log).average().orElseThrow()));
     }
     line("**loading**", Product::loadMillis, null);
     line("**disk, MiB**", p -> bytes(p.directory) / 1048576.0, null);
   }
 
-  private double summary(double[] millis) {
-    return part.equals("tpch")
-        ? Arrays.stream(millis).sum()
-        : Math.exp(Arrays.stream(millis).map(Math::log).average().orElseThrow());
+  private void summary(String label, ToDoubleFunction<DoubleStream> function) {
+    line(
+        label,
+        p -> function.applyAsDouble(Arrays.stream(chosen).mapToDouble(p::later)),
+        p -> function.applyAsDouble(Arrays.stream(chosen).mapToDouble(q -> p.millis[q][0])));
   }
 
   /// The ratio of times is Varve's speed, and that of sizes its size, as a multiple of the peer's.

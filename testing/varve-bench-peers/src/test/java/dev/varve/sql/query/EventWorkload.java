@@ -8,7 +8,7 @@ import java.util.List;
 
 /// Thirty days of generated page views, with skewed values, and the queries of a dashboard.
 record EventWorkload(long rows) implements Workload {
-  private static final String COLUMNS =
+  static final String COLUMNS =
       """
       id BIGINT NOT NULL, ts TIMESTAMP NOT NULL, site INTEGER NOT NULL, visitor BIGINT NOT NULL,
       address INTEGER NOT NULL, region SMALLINT NOT NULL, device TEXT NOT NULL,
@@ -101,16 +101,12 @@ record EventWorkload(long rows) implements Workload {
     Tpch.rows(db, "INSERT INTO events SELECT * FROM read_parquet(" + file(files) + ")");
   }
 
-  private static String file(Path files) {
+  static String file(Path files) {
     return Workload.literal(files.resolve("events.parquet"));
   }
 
   @Override
   public List<Query> queries(boolean varve) {
-    return QUERIES
-        .lines()
-        .map(line -> line.split(": ", 2))
-        .map(q -> new Query(q[0], q[1]))
-        .toList();
+    return Workload.labelled(QUERIES);
   }
 }

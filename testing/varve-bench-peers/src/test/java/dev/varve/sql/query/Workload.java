@@ -27,4 +27,9 @@ interface Workload {
   static String literal(Path file) {
     return "'" + file.toString().replace("'", "''") + "'";
   }
+
+  /// Reads a label, a colon and a query from each line.
+  static List<Query> labelled(String lines) {
+    return lines.lines().map(line -> line.split(": ", 2)).map(q -> new Query(q[0], q[1])).toList();
+  }
 }
