@@ -115,6 +115,12 @@ public record AggregateFunction(Form form, Method method) implements ScalarFunct
     }
   }
 
+  /// The rows of a [Group] whose source can pass over some without reading them.
+  public interface Skipping {
+    /// Passes over at least one of the remaining rows.
+    void skip(long rows);
+  }
+
   /// The direction of one key of an aggregate's `ORDER BY`.
   public record Order(boolean descending, boolean nullsFirst) {}
 

@@ -59,6 +59,16 @@ public final class BoundFunction {
     return routine;
   }
 
+  /// Returns whether this is a built-in function of a name, and not one that the application added.
+  public boolean isBuiltIn(String name) {
+    for (ScalarFunction each : BuiltinIndex.overloads(name)) {
+      if (each.body() == function.body()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /// Returns the overload that was chosen.
   public ScalarFunction overload() {
     return function;

@@ -74,6 +74,11 @@ final class OrderedSets {
             .boxed()
             .sorted(Comparator.comparingDouble(i -> positions[i]))
             .toList()) {
+      long unread = (long) Math.ceil(positions[i]) - 2 - at;
+      if (unread > 0 && rows instanceof AggregateFunction.Skipping source) {
+        source.skip(unread);
+        at += unread;
+      }
       for (; at < (long) Math.ceil(positions[i]); at++) {
         previous = row;
         row = rows.next();

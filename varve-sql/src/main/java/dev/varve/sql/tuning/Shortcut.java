@@ -8,6 +8,8 @@ public enum Shortcut {
   INDEX_JOIN,
   /// A correlated subquery builds a temporary index.
   HASH_LOOKUP,
+  /// A correlated subquery remembers its result for each combination of outer values.
+  SUBQUERY_MEMO,
   /// `IN` and `EXISTS` become joins.
   UNNESTING,
   /// A condition loses the branches that constants decide.
@@ -24,6 +26,8 @@ public enum Shortcut {
   FINEST_GROUPING,
   /// A grouping looks up only the first of adjacent rows with identical keys.
   KEY_RUNS,
+  /// A common function or cast runs as a loop over unboxed values.
+  BATCH_FUNCTIONS,
   /// `min` and `max` read one end of an index.
   INDEXED_EXTREMES,
   /// A window of which only the first rows are wanted skips the others.

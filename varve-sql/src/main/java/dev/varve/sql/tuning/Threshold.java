@@ -13,7 +13,7 @@ public enum Threshold {
   /// The numbers of an `IN` list that is searched. Comparing all of a shorter one is faster.
   SEARCHED_LIST_NUMBERS(9, 1),
   /// The rows of a radix sort.
-  RADIX_SORT_ROWS(128, 2),
+  RADIX_SORT_ROWS(32, 2),
   /// The rows after which a grouping finds groups in an array, without hashing.
   GROUP_ARRAY_ROWS(2048, 0),
   /// The average length of the runs of one group that are found and added as a whole.
@@ -30,6 +30,10 @@ public enum Threshold {
   ABANDONED_INDEX_ROWS(4096, 1),
   /// The rows of a scan's last run from which its range is sized for several threads.
   DIVIDED_RANGE_ROWS(4096, 0),
+  /// The rows in memory that several threads sort, index or read.
+  DIVIDED_MEMORY_ROWS(32 << 10, 2),
+  /// The rows that a hash join returns for each stored one before it gives their texts codes.
+  CODED_JOIN_MATCHES(1, 0),
   /// The input of a `COPY` after which several threads parse the rest.
   PARALLEL_COPY_BYTES(1 << 20, 0),
   /// The rows at which a batch of a scan, a `VALUES` list or a sort ends, if it has not before.

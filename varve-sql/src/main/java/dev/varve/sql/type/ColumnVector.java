@@ -9,11 +9,13 @@ import org.jspecify.annotations.Nullable;
 /// The values of one column for a batch of rows. Only the array of the type's layout is allocated.
 ///
 /// A vector with the layout `OBJECT` can instead hold its values encoded, as codes of a
-/// [Dictionary] or as unscaled decimals. [#get] and [#object] read every form. The vector stays
-/// encoded until [#clear], and [#set] must not be called before then.
+/// [Dictionary] or as unscaled decimals. [#get] and [#object] read every form. A vector of codes
+/// stays encoded until [#clear], and [#set] must not be called before then. Unscaled decimals take
+/// any value: the vector raises its scale, or else boxes all rows.
 public final class ColumnVector {
   private static final long[] NO_LONGS = {};
   private static final int[] NO_CODES = {};
+  private static final byte[] NO_SCALES = {};
   private static final double[] NO_DOUBLES = {};
   private static final Object[] NO_OBJECTS = {};
 
@@ -33,6 +35,12 @@ public final class ColumnVector {
 
   /// If not negative, the values are finite decimals of this scale with their digits in [#longs].
   public int unboxedScale = -1;
+
+  /// Whether some unboxed decimals are shown with another scale, as 0 is next to 1.50. Their digits
+  /// still have [#unboxedScale], so only a reader that needs [#scaleAt] sees a difference.
+  public boolean mixedScales;
+
+  private byte[] scales = NO_SCALES;
 
   /// Marks the null rows, in every layout.
   public final boolean[] nulls;
@@ -74,7 +82,82 @@ public final class ColumnVector {
     }
     return unboxedScale < 0
         ? requireNonNull(objects[row])
-        : BigDecimal.valueOf(longs[row], unboxedScale);
+        : ScaledLongs.box(longs[row], unboxedScale, scaleAt(row));
+  }
+
+  /// Returns the scale of [#longs] for integers and decimals, or -1 if the values are not there.
+  public int scale() {
+    return layout == SqlType.Layout.LONG ? type.scale() : unboxedScale;
+  }
+
+  /// Returns the scale with which a number in [#longs] is shown.
+  public int scaleAt(int row) {
+    return mixedScales ? scales[row] : scale();
+  }
+
+  /// Lets each unboxed decimal be shown with its own scale, and returns those scales.
+  public byte[] mixScales() {
+    if (!mixedScales) {
+      scales = scales.length < nulls.length ? new byte[nulls.length] : scales;
+      Arrays.fill(scales, (byte) unboxedScale);
+      mixedScales = true;
+    }
+    return scales;
+  }
+
+  /// Stores a finite decimal with the scale `shown` in a vector with the layout `OBJECT`.
+  public void setDecimal(int row, long digits, int scale, int shown) {
+    nulls[row] = false;
+    if (unboxedScale < 0
+        || !raiseScale(scale)
+        || !ScaledLongs.canShift(digits, unboxedScale - scale)) {
+      box();
+      objects[row] = ScaledLongs.box(digits, scale, shown);
+      return;
+    }
+    longs[row] = digits * ScaledLongs.power(unboxedScale - scale);
+    if (mixedScales || shown != unboxedScale) {
+      mixScales()[row] = (byte) shown;
+    }
+  }
+
+  /// Pads the unboxed decimals to at least a scale, or returns false if one would overflow.
+  public boolean raiseScale(int scale) {
+    return scale <= unboxedScale || pad(scale - unboxedScale);
+  }
+
+  private boolean pad(int zeros) {
+    for (long digits : longs) {
+      if (!ScaledLongs.canShift(digits, zeros)) {
+        return false;
+      }
+    }
+    var _ = mixScales();
+    for (int row = 0; row < longs.length; row++) {
+      longs[row] *= ScaledLongs.power(zeros);
+    }
+    unboxedScale += zeros;
+    return true;
+  }
+
+  private void box() {
+    for (int row = 0; unboxedScale >= 0 && row < objects.length; row++) {
+      objects[row] = get(row);
+    }
+    unboxedScale = -1;
+    mixedScales = false;
+  }
+
+  /// Returns false, with all rows boxed, if the value has no unboxed form.
+  private boolean setUnboxed(int row, @Nullable Object value) {
+    if (value == null) {
+      longs[row] = 0;
+    } else if (value instanceof BigDecimal number && ScaledLongs.fits(number)) {
+      setDecimal(row, ScaledLongs.digits(number), number.scale(), number.scale());
+    } else {
+      box();
+    }
+    return unboxedScale >= 0;
   }
 
   /// Returns whether [#objects] is out of use.
@@ -85,6 +168,7 @@ public final class ColumnVector {
   /// Makes all rows codes of one dictionary, and returns [#codes] for the caller to fill.
   public int[] encode(Dictionary entries) {
     dictionary = entries;
+    mixedScales = false;
     unboxedScale = -1;
     if (codes.length < nulls.length) {
       codes = new int[nulls.length];
@@ -97,6 +181,7 @@ public final class ColumnVector {
   public long[] unbox(int scale) {
     dictionary = null;
     unboxedScale = scale;
+    mixedScales = false;
     if (longs.length < nulls.length) {
       longs = new long[nulls.length];
     }
@@ -106,19 +191,24 @@ public final class ColumnVector {
   /// Ends any encoding, and marks every row as not null.
   public void clear() {
     dictionary = null;
+    mixedScales = false;
     unboxedScale = -1;
     clearNulls();
   }
 
   /// Stores a value of this vector's type.
   public void set(int row, @Nullable Object value) {
-    assert !isEncoded() : "stored a value in an encoded vector";
+    assert dictionary == null : "stored a value in a vector of codes";
     nulls[row] = value == null;
     hasNulls |= value == null;
     switch (layout) {
       case LONG -> longs[row] = value == null ? 0 : type.toLong(value);
       case DOUBLE -> doubles[row] = value == null ? 0 : (Double) value;
-      case OBJECT -> objects[row] = value;
+      case OBJECT -> {
+        if (unboxedScale < 0 || !setUnboxed(row, value)) {
+          objects[row] = value;
+        }
+      }
     }
   }
 
@@ -148,6 +238,7 @@ public final class ColumnVector {
     }
     return unboxedScale >= 0
         ? longs[row] != Decimals.UNBOXED_NAN
+            && longs[row] % ScaledLongs.power(Math.max(0, unboxedScale - scaleAt(row))) == 0
         : layout != SqlType.Layout.OBJECT || objects[row] != null;
   }
 

@@ -102,4 +102,20 @@ public final class Dictionary {
   public int offset(int code) {
     return offsets[code];
   }
+
+  /// Returns whether an entry equals a text. ASCII text needs no string for that.
+  public boolean isText(int code, String text) {
+    @Nullable Object[] known = values;
+    byte[] bytes = utf8;
+    if (bytes == null
+        || (known != null && known[code] != null)
+        || offsets[code + 1] - offsets[code] != text.length()) {
+      return text.equals(get(code));
+    }
+    int differs = 0;
+    for (int i = 0, start = offsets[code]; i < text.length(); i++) {
+      differs |= bytes[start + i] ^ text.charAt(i);
+    }
+    return differs == 0;
+  }
 }

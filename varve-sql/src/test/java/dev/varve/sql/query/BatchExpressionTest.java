@@ -2,6 +2,8 @@ package dev.varve.sql.query;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.varve.sql.function.ScalarFunction;
+import dev.varve.sql.type.SqlType;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,9 +48,9 @@ final class BatchExpressionTest {
     db.close();
   }
 
-  /// `COALESCE` evaluates its arguments row by row.
+  /// A `CASE` that compares two columns evaluates its results row by row.
   private static String rowWise(String expression) {
-    return "coalesce(" + expression + ", NULL)";
+    return "CASE id WHEN id THEN " + expression + " END";
   }
 
   @ParameterizedTest
@@ -142,6 +144,16 @@ final class BatchExpressionTest {
           db.rows(query.formatted(keys, key, "ORDER BY id * 7919 % 5003 LIMIT 9999")),
           db.rows(query.formatted(keys, key, "")));
     }
+  }
+
+  @Test
+  void an_added_overload_does_not_take_the_loop_of_a_built_in_function() {
+    db.database
+        .functions()
+        .register(
+            "abs",
+            ScalarFunction.of(SqlType.BIGINT, List.of(SqlType.INTEGER, SqlType.INTEGER), _ -> 7L));
+    assertEquals("7", db.text("SELECT max(abs(id, id)) FROM c"));
   }
 
   @Test

@@ -42,6 +42,33 @@ class PlanCostTest {
   }
 
   @Test
+  void a_correlated_subquery_runs_once_for_each_outer_value() {
+    assertReads(
+        "5500",
+        1100,
+        "SELECT sum((SELECT id FROM t b WHERE b.id > a.g ORDER BY id LIMIT 1)) FROM t a WHERE id <="
+            + " 1000");
+  }
+
+  @Test
+  void the_filtered_rows_of_a_wide_key_are_expected_to_have_matches() {
+    db.run(
+        "CREATE TABLE days AS SELECT i AS day, i / 100 AS season FROM generate_series(1, 8000) i");
+    db.run("CREATE TABLE sales AS SELECT 4000 + i % 400 AS day FROM generate_series(1, 4000) i");
+    for (String sales : List.of("sales", "(SELECT day FROM sales UNION ALL SELECT 0) s")) {
+      String plan =
+          db.text(
+              "EXPLAIN ANALYZE SELECT day FROM "
+                  + sales
+                  + " JOIN days USING (day) WHERE season = 41");
+      assertTrue(
+          plan.matches(".*Hash Join[^|]*[(]rows=([5-9]|1[0-9])[0-9]{2}, actual rows=1000 .*"),
+          plan);
+      assertTrue(plan.contains("dropped by joins=3000"), plan);
+    }
+  }
+
+  @Test
   void an_optional_filter_uses_its_index() {
     for (String filter :
         List.of(

@@ -5,6 +5,7 @@ import static dev.varve.sql.tuning.Threshold.BACKLOG_BYTES;
 import static dev.varve.sql.tuning.Threshold.BATCH_ROWS;
 import static dev.varve.sql.tuning.Threshold.BULK_WRITES;
 import static dev.varve.sql.tuning.Threshold.DICTIONARY_MEMO_ROWS;
+import static dev.varve.sql.tuning.Threshold.DIVIDED_MEMORY_ROWS;
 import static dev.varve.sql.tuning.Threshold.DIVIDED_RANGE_ROWS;
 import static dev.varve.sql.tuning.Threshold.GATHERED_ROWS;
 import static dev.varve.sql.tuning.Threshold.INDEX_SORT_BYTES;
@@ -35,7 +36,8 @@ enum Configuration {
   /// An operator has memory for one or two rows.
   SPILLS(Map.of(SPILL_BYTES, 64, BATCH_ROWS, 1, BACKLOG_BYTES, 1, INDEX_SORT_BYTES, 200)),
   STAGING(Map.of(STAGED_BYTES, 1, STAGED_FILE_BYTES, 500, STAGED_STEP_KEYS, 2, BULK_WRITES, 1)),
-  PARALLEL(with(fastPaths(), Map.of(DIVIDED_RANGE_ROWS, 0, SHARED_GROUPS, 4))),
+  PARALLEL(
+      with(fastPaths(), Map.of(DIVIDED_RANGE_ROWS, 0, DIVIDED_MEMORY_ROWS, 2, SHARED_GROUPS, 4))),
   /// Tables are column tables, and each insert writes a segment.
   COLUMNS(with(fastPaths(), Map.of(APPENDED_ROWS, 1, GATHERED_ROWS, 1, DICTIONARY_MEMO_ROWS, 1))),
   /// Tables are column tables with tiny segments between single rows, and threads read them.
@@ -74,6 +76,7 @@ enum Configuration {
             STAGED_FILE_BYTES,
             STAGED_STEP_KEYS,
             DIVIDED_RANGE_ROWS,
+            DIVIDED_MEMORY_ROWS,
             SHARED_GROUPS,
             APPENDED_ROWS,
             GATHERED_ROWS,

@@ -166,6 +166,12 @@ SELECT count(*) FROM (SELECT 1 AS side UNION ALL SELECT 2) u WHERE side = 2 => 1
 WITH s AS (SELECT i FROM generate_series(1, 6) i) SELECT a.i + b.i FROM s a, s b WHERE a.i = 1 AND b.i = 2 => 3
 SELECT k, sum(n) FROM t GROUP BY ROLLUP (k) ORDER BY k => 0|12; 1|9; NULL|21
 
+## Functions run on unboxed values, and decimals keep their own scales
+CREATE TABLE t (k integer, n numeric(5, 2)) => ok
+INSERT INTO t SELECT i % 2, nullif(i % 2, 0) * i / 4.0 FROM generate_series(1, 40) i => ok 40
+SELECT k, sum(abs(coalesce(-n, 1))) FROM t GROUP BY k ORDER BY k => 0|20; 1|100.00
+SELECT sum(r) FROM (SELECT rank() OVER (PARTITION BY k ORDER BY n) AS r FROM t) q => 230
+
 ## A scan skips partitions
 CREATE TABLE t (k integer) PARTITION BY LIST (k) => ok
 CREATE TABLE t1 PARTITION OF t FOR VALUES IN (1) => ok

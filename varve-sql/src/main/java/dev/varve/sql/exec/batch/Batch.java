@@ -80,9 +80,7 @@ public final class Batch {
     if (size + more > capacity) {
       capacity = Math.max(size + more, capacity + capacity / 2);
       for (int i = 0; i < columns.length; i++) {
-        ColumnVector larger = new ColumnVector(columns[i].type, capacity);
-        Vectors.copy(columns[i], 0, larger, 0, size);
-        columns[i] = larger;
+        columns[i] = Vectors.resized(columns[i], size, capacity);
       }
     }
   }
@@ -91,6 +89,7 @@ public final class Batch {
   public Batch append(Batch from, int start, int count) {
     reserve(count);
     for (int i = 0; i < columns.length; i++) {
+      Vectors.adopt(from.columns[i], columns[i], size);
       Vectors.copy(from.columns[i], start, columns[i], size, count);
     }
     size += count;
@@ -101,6 +100,7 @@ public final class Batch {
   public Batch gather(Batch from, int[] rows, int start, int count) {
     reserve(count);
     for (int i = 0; i < columns.length; i++) {
+      Vectors.adopt(from.columns[i], columns[i], size);
       Vectors.gather(from.columns[i], rows, start, count, columns[i], size);
     }
     size += count;
@@ -110,10 +110,15 @@ public final class Batch {
   /// Replaces the rows by some of another batch. Encoded columns stay encoded, so nothing may be
   /// appended before [#clear].
   public Batch select(Batch from, int[] rows, int count) {
+    return select(from, rows, 0, count);
+  }
+
+  /// Likewise for the row numbers from index `start` on.
+  public Batch select(Batch from, int[] rows, int start, int count) {
     size = 0;
     reserve(count);
     for (int i = 0; i < columns.length; i++) {
-      Vectors.select(from.columns[i], rows, count, columns[i]);
+      Vectors.select(from.columns[i], rows, start, count, columns[i]);
     }
     size = count;
     return this;
@@ -138,6 +143,16 @@ public final class Batch {
     return this;
   }
 
+  /// Returns a view of some columns, which is valid until this batch changes.
+  public Batch view(int[] positions) {
+    Batch view = new Batch(positions.length);
+    for (int i = 0; i < positions.length; i++) {
+      view.columns[i] = columns[positions[i]];
+    }
+    view.size = size;
+    return view;
+  }
+
   /// Returns whether any value of a row is null.
   public boolean hasNull(int row) {
     for (ColumnVector column : columns) {
@@ -159,13 +174,18 @@ public final class Batch {
 
   /// Returns a stream of copies of the rows.
   public Source read() {
+    return read(0, Integer.MAX_VALUE);
+  }
+
+  /// Returns a stream of copies of the rows from `start` up to `end`, or to the last.
+  public Source read(int start, int end) {
     Batch out = new Batch(Arrays.stream(columns).map(column -> column.type).toList());
     return new Source() {
-      private int at;
+      private int at = start;
 
       @Override
       public @Nullable Batch next() {
-        int count = Math.min(MAX_ROWS, size - at);
+        int count = Math.min(MAX_ROWS, Math.min(size, end) - at);
         at += count;
         return count == 0 ? null : out.clear().append(Batch.this, at - count, count);
       }

@@ -23,6 +23,9 @@ public final class GroupFinder {
   private final List<SqlType> types;
   private @Nullable Dictionary[] dictionaries = {};
 
+  /// The scale of each column of unboxed decimals, or -1.
+  private int[] scales = {};
+
   /// The value of each column's first position, or that of its latest run.
   private long[] bases = {};
 
@@ -37,7 +40,7 @@ public final class GroupFinder {
 
   private boolean ready;
 
-  /// The rows seen, less the cost of earlier setups.
+  /// The rows seen, less the cost of earlier setups and of batches with hardly any known cell.
   private long credit;
 
   private @Nullable Batch missing;
@@ -144,6 +147,7 @@ public final class GroupFinder {
     missing = missing != null ? missing : new Batch(types);
     table.find(missing.select(batch, missingRows, count), missingNumbers, true);
     remember(count);
+    credit = Math.max(-CELLS_MAX, credit - (count > batch.size - batch.size / 16 ? 8L * count : 0));
   }
 
   private int findMissing(int size) {
@@ -169,7 +173,7 @@ public final class GroupFinder {
     Arrays.fill(positions, 0, batch.size, 0);
     for (int c = 0; c < spans.length; c++) {
       ColumnVector column = batch.columns[c];
-      if (column.dictionary != dictionaries[c]) {
+      if (column.dictionary != dictionaries[c] || column.unboxedScale != scales[c]) {
         return false;
       }
       if (column.dictionary != null) {
@@ -257,15 +261,19 @@ public final class GroupFinder {
       bases = new long[types.size()];
       spans = new int[types.size()];
       runs = new int[types.size()];
+      scales = new int[types.size()];
     }
     long total = 1;
     for (int c = 0; c < spans.length && total <= CELLS_MAX; c++) {
       ColumnVector column = batch.columns[c];
       dictionaries[c] = column.dictionary;
+      scales[c] = column.unboxedScale;
       spans[c] =
           column.dictionary != null
               ? column.dictionary.size() + 1
-              : column.layout == SqlType.Layout.LONG ? cover(column, batch.size, c) : CELLS_MAX + 1;
+              : column.layout == SqlType.Layout.LONG || scales[c] >= 0
+                  ? cover(column, batch.size, c)
+                  : CELLS_MAX + 1;
       total *= spans[c];
     }
     if (total > CELLS_MAX) {

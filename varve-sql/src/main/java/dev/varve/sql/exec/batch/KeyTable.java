@@ -38,7 +38,7 @@ public final class KeyTable {
     packed = new PackedTexts[types.size()];
   }
 
-  /// Creates a table that keeps a column as UTF-8 if its first values arrive so. Its keys must be
+  /// Creates a table that keeps a column as UTF-8 if some early values arrive so. Its keys must be
   /// fetched with [#read].
   public static KeyTable packing(List<SqlType> types) {
     return new KeyTable(types, true);
@@ -64,6 +64,7 @@ public final class KeyTable {
       if (texts != null) {
         texts.read(first, count, out.columns[c]);
       } else {
+        Vectors.adopt(keys.columns[c], out.columns[c], 0);
         Vectors.copy(keys.columns[c], first, out.columns[c], 0, count);
       }
     }
@@ -89,8 +90,13 @@ public final class KeyTable {
   /// Like [#find], where `numbers` holds the rows' hashes for the seed 0.
   public void findHashed(Batch batch, int[] numbers, boolean add) {
     int before = keys.size;
-    for (int c = 0; packs && add && before == 0 && c < packed.length; c++) {
-      packed[c] = PackedTexts.suits(batch.columns[c]) ? new PackedTexts() : null;
+    for (int c = 0; packs && add && before <= Batch.MAX_ROWS && c < packed.length; c++) {
+      if (packed[c] == null && PackedTexts.suits(batch.columns[c])) {
+        pack(c);
+      }
+    }
+    for (int c = 0; add && c < packed.length; c++) {
+      Vectors.adopt(batch.columns[c], keys.columns[c], before);
     }
     if (add && slots.length >= CACHED_SLOTS && batch.size > 0) {
       prefetch(numbers, batch.size);
@@ -100,6 +106,8 @@ public final class KeyTable {
         && !keys.columns[0].hasNulls
         && !batch.columns[0].hasNulls) {
       findLongs(batch.columns[0].longs, batch.size, numbers, add);
+    } else if (add && before > 0) {
+      findByColumn(batch, numbers);
     } else {
       for (int row = 0; row < batch.size; row++) {
         numbers[row] = findRow(batch, row, numbers[row], add);
@@ -111,6 +119,15 @@ public final class KeyTable {
         bytes += packed[c] != null ? 0 : Vectors.bytes(keys.columns[c], before, keys.size);
       }
     }
+  }
+
+  private void pack(int c) {
+    PackedTexts texts = new PackedTexts();
+    for (int key = 0; key < keys.size; key++) {
+      texts.add(keys.columns[c], key);
+    }
+    packed[c] = texts;
+    keys.columns[c] = new ColumnVector(keys.columns[c].type, 0);
   }
 
   /// Loads the slots and keys that the hashes lead to. These loops have no unpredictable branch, so
@@ -130,17 +147,62 @@ public final class KeyTable {
       PackedTexts texts = packed[c];
       if (texts != null) {
         sum += texts.touch(firsts, count, scratch);
-      } else if (column.layout == SqlType.Layout.LONG) {
+      } else if (column.scale() >= 0) {
         for (int i = 0; i < count; i++) {
           sum += column.longs[firsts[i]];
-        }
-      } else if (column.layout == SqlType.Layout.OBJECT) {
-        for (int i = 0; i < count; i++) {
-          sum += column.objects[firsts[i]] instanceof String text ? text.length() : 0;
         }
       }
     }
     scratch[0] = (int) sum; // Keeps the compiler from dropping the loads.
+  }
+
+  /// Takes the first key with each row's hash, and compares one column at a time. Only the rows
+  /// that differ from that key need a full search.
+  private void findByColumn(Batch batch, int[] numbers) {
+    firsts = Batch.fit(firsts, batch.size);
+    findCandidates(numbers, batch.size);
+    for (int c = 0; c < packed.length; c++) {
+      ColumnVector column = batch.columns[c];
+      if (column.layout == SqlType.Layout.LONG) {
+        checkLongs(column, keys.columns[c], batch.size);
+      } else {
+        checkOthers(column, c, batch.size);
+      }
+    }
+    for (int row = 0; row < batch.size; row++) {
+      numbers[row] = firsts[row] >= 0 ? firsts[row] : findRow(batch, row, numbers[row], true);
+    }
+  }
+
+  private void findCandidates(int[] hashes, int count) {
+    int mask = slots.length - 1;
+    for (int row = 0; row < count; row++) {
+      int at = hashes[row] & mask;
+      while (slots[at] != 0 && (int) (slots[at] >>> 32) != hashes[row]) {
+        at = (at + 1) & mask;
+      }
+      firsts[row] = (int) slots[at] - 1;
+    }
+  }
+
+  private void checkLongs(ColumnVector column, ColumnVector stored, int count) {
+    boolean nullable = column.hasNulls || stored.hasNulls;
+    for (int row = 0; row < count; row++) {
+      int key = firsts[row];
+      if (key >= 0
+          && (column.longs[row] != stored.longs[key]
+              || (nullable && column.nulls[row] != stored.nulls[key]))) {
+        firsts[row] = -1;
+      }
+    }
+  }
+
+  private void checkOthers(ColumnVector column, int c, int count) {
+    for (int row = 0; row < count; row++) {
+      if (firsts[row] >= 0 && !matches(column, row, c, firsts[row])) {
+        firsts[row] = -1;
+      }
+    }
   }
 
   private void findLongs(long[] values, int count, int[] numbers, boolean add) {
@@ -191,14 +253,18 @@ public final class KeyTable {
 
   private boolean matches(Batch batch, int row, int number) {
     for (int c = 0; c < packed.length; c++) {
-      PackedTexts texts = packed[c];
-      if (texts != null
-          ? !texts.same(number, batch.columns[c], row)
-          : !Vectors.same(batch.columns[c], row, keys.columns[c], number)) {
+      if (!matches(batch.columns[c], row, c, number)) {
         return false;
       }
     }
     return true;
+  }
+
+  private boolean matches(ColumnVector column, int row, int c, int number) {
+    PackedTexts texts = packed[c];
+    return texts != null
+        ? texts.same(number, column, row)
+        : Vectors.same(column, row, keys.columns[c], number);
   }
 
   private void reserveKey() {
@@ -211,9 +277,7 @@ public final class KeyTable {
     capacity += capacity / 2 + 4;
     for (int c = 0; c < packed.length; c++) {
       if (packed[c] == null) {
-        ColumnVector larger = new ColumnVector(keys.columns[c].type, capacity);
-        Vectors.copy(keys.columns[c], 0, larger, 0, keys.size);
-        keys.columns[c] = larger;
+        keys.columns[c] = Vectors.resized(keys.columns[c], keys.size, capacity);
       }
     }
   }

@@ -36,6 +36,10 @@ public final class PagedRows {
   private final Deque<Page> recent = new ArrayDeque<>();
   private @Nullable BlockFile file;
   private Page last;
+
+  /// The full page that was read last.
+  private @Nullable Page current;
+
   private long lastBytes;
   private long bytes;
 
@@ -53,13 +57,29 @@ public final class PagedRows {
 
   /// Appends a row.
   public void add(Batch batch, int row) {
-    if (lastBytes >= Math.min(BlockFile.BLOCK_BYTES, workspace.tuning.get(Threshold.SPILL_BYTES))) {
+    add(batch, row, 1);
+  }
+
+  /// Appends all rows.
+  public void add(Batch batch) {
+    add(batch, 0, batch.size);
+  }
+
+  private void add(Batch batch, int start, int count) {
+    int limit = Math.min(BlockFile.BLOCK_BYTES, workspace.tuning.get(Threshold.SPILL_BYTES));
+    long more = batch.bytes(start, start + count);
+    if (count > 1 && more > 4L * limit) {
+      add(batch, start, count / 2);
+      add(batch, start + count / 2, count - count / 2);
+      return;
+    }
+    if (lastBytes >= limit) {
       full.put(last.first, store(last));
       last = new Page(size(), new Batch(types));
       lastBytes = 0;
     }
-    last.rows.appendRow(batch, row);
-    lastBytes += batch.bytes(row, row + 1);
+    last.rows.append(batch, start, count);
+    lastBytes += more;
   }
 
   private Stored store(Page page) {
@@ -79,6 +99,13 @@ public final class PagedRows {
     if (row >= last.first) {
       return last;
     }
+    if (current == null || !current.contains(row)) {
+      current = find(row);
+    }
+    return current;
+  }
+
+  private Page find(long row) {
     for (Page page : recent) {
       if (page.contains(row)) {
         return page;

@@ -3,6 +3,7 @@ package dev.varve.sql.exec.batch;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import java.util.Arrays;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the rows of a batch by their leading columns. A key that contains a null matches nothing.
@@ -22,12 +23,12 @@ abstract class RowIndex {
   }
 
   /// Indexes a batch, which must not change afterwards.
-  static RowIndex of(Batch rows, int keyCount) {
+  static RowIndex of(Batch rows, int keyCount, Workers workers) {
     KeyFilter bitmap =
         keyCount == 1 && rows.columns[0].layout == SqlType.Layout.LONG
             ? KeyFilter.dense(rows.columns[0], rows.size)
             : null;
-    return bitmap == null ? new Hashed(rows, keyCount) : new Ranked(rows, bitmap);
+    return bitmap == null ? new Hashed(rows, keyCount, workers) : new Ranked(rows, bitmap);
   }
 
   /// Stores the first match of each row of `probe` in `matches`, or -1.
@@ -38,13 +39,14 @@ abstract class RowIndex {
     return null;
   }
 
-  /// Rows are added from the last to the first, so that matches come in the order of arrival.
-  final void chain(int row, int following) {
+  /// Returns [#next] for the caller to fill. Rows are added from the last to the first, so that
+  /// matches come in the order of arrival.
+  final synchronized int[] chains() {
     if (next == null) {
       next = new int[size];
       Arrays.fill(next, -1);
     }
-    next[row] = following;
+    return next;
   }
 
   private static void dropNulls(ColumnVector key, int size, int[] matches) {
@@ -77,12 +79,14 @@ abstract class RowIndex {
       first = new int[keys + 1];
       Arrays.fill(first, -1);
       ColumnVector key = rows.columns[0];
+      int[] chains = null;
       for (int row = rows.size - 1; row >= 0; row--) {
         if (!key.hasNulls || !key.nulls[row]) {
           int at = (int) (key.longs[row] - bitmap.min);
           int rank = before[at >>> 6] + Long.bitCount(words[at >>> 6] & ~(-1L << at));
           if (first[rank] >= 0) {
-            chain(row, first[rank]);
+            chains = chains != null ? chains : chains();
+            chains[row] = first[rank];
           }
           first[rank] = row;
         }
@@ -118,7 +122,7 @@ abstract class RowIndex {
     private final boolean unboxed;
     private final long[] slots;
 
-    Hashed(Batch rows, int keyCount) {
+    Hashed(Batch rows, int keyCount, Workers workers) {
       super(rows.size);
       this.rows = rows;
       this.keyCount = keyCount;
@@ -130,15 +134,55 @@ abstract class RowIndex {
       slots = new long[keyCount == 0 ? 2 : 4 * Integer.highestOneBit(rows.size | 1)];
       int[] hashes = new int[rows.size];
       Vectors.hash(rows, keyCount, 0, hashes);
-      for (int row = rows.size - 1; row >= 0; row--) {
-        if (!hasNull(rows, row)) {
+      int regions = Math.min(workers.threads(), slots.length);
+      BitSet[] rest = new BitSet[regions];
+      workers.forEach(
+          regions,
+          i ->
+              rest[i] =
+                  fill(
+                      hashes,
+                      (int) ((long) slots.length * i / regions),
+                      (int) (slots.length * (i + 1L) / regions)));
+      for (BitSet some : rest) {
+        for (int row = some.length() - 1; row >= 0; row = some.previousSetBit(row - 1)) {
           int at = slotOf(rows, row, hashes[row]);
           if (slots[at] != 0) {
-            chain(row, (int) slots[at] - 1);
+            chains()[row] = (int) slots[at] - 1;
           }
           slots[at] = (long) hashes[row] << 32 | (row + 1);
         }
       }
+    }
+
+    /// Enters the rows that hash to a region of the slots, which no other thread touches. Returns
+    /// those whose search runs past its end: of each key, all rows or none.
+    private BitSet fill(int[] hashes, int from, int to) {
+      BitSet rest = new BitSet(0);
+      int[] chains = null;
+      for (int row = rows.size - 1; row >= 0; row--) {
+        int at = hashes[row] & (slots.length - 1);
+        if (at < from || at >= to || hasNull(rows, row)) {
+          continue;
+        }
+        while (at < to && !endsSearch(slots[at], rows, row, hashes[row])) {
+          at++;
+        }
+        if (at == to) {
+          rest.set(row);
+          continue;
+        }
+        if (slots[at] != 0) {
+          chains = chains != null ? chains : chains();
+          chains[row] = (int) slots[at] - 1;
+        }
+        slots[at] = (long) hashes[row] << 32 | (row + 1);
+      }
+      return rest;
+    }
+
+    private boolean endsSearch(long slot, Batch batch, int row, int hash) {
+      return slot == 0 || ((int) (slot >>> 32) == hash && matches(batch, row, (int) slot - 1));
     }
 
     private boolean hasNull(Batch batch, int row) {
@@ -154,8 +198,7 @@ abstract class RowIndex {
     private int slotOf(Batch batch, int row, int hash) {
       int mask = slots.length - 1;
       for (int at = hash & mask; ; at = (at + 1) & mask) {
-        long slot = slots[at];
-        if (slot == 0 || ((int) (slot >>> 32) == hash && matches(batch, row, (int) slot - 1))) {
+        if (endsSearch(slots[at], batch, row, hash)) {
           return at;
         }
       }

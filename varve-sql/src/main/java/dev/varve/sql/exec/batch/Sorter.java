@@ -3,6 +3,7 @@ package dev.varve.sql.exec.batch;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A stable external merge sort. With a limit it discards rows that cannot be among the first.
@@ -18,6 +19,7 @@ public final class Sorter {
   private List<BlockFile.Run> runs = new ArrayList<>();
   private @Nullable BlockFile file;
   private Batch rows;
+  private int[] sorted = {};
   private long bytes;
   private long largestRunBytes;
   private long blockBytes = BlockFile.BLOCK_BYTES;
@@ -49,7 +51,7 @@ public final class Sorter {
     }
     count(before);
     if (rows.size / 2 > limit) {
-      rows = new Batch(types).gather(rows, order.sort(rows, workspace.tuning), 0, (int) limit);
+      rows = new Batch(types).gather(rows, RadixSort.of(rows, order, workspace), 0, (int) limit);
       threshold = new Batch(types).append(rows, rows.size - 1, 1);
       bytes = 0;
       count(0);
@@ -72,6 +74,7 @@ public final class Sorter {
     blockBytes = Math.max(blockBytes, bytes / Math.max(1, rows.size));
     rows = new Batch(types);
     bytes = 0;
+    sorted = new int[0];
   }
 
   /// Ends the input and returns the rows in order.
@@ -98,14 +101,47 @@ public final class Sorter {
   }
 
   private Source sortedInMemory() {
-    int[] sorted = order.sort(rows, workspace.tuning);
+    sorted = RadixSort.of(rows, order, workspace);
+    return read(0, sorted.length);
+  }
+
+  /// Returns the result of [#sorted] in pieces for several threads, or none if it is small or on
+  /// disk.
+  ///
+  /// @param together a prefix of the order; rows that are equal in it stay in one piece
+  public List<Supplier<Source>> pieces(RowOrder together) {
+    List<Supplier<Source>> pieces = new ArrayList<>();
+    int step = workspace.pieceRows(sorted.length);
+    for (int at = 0; step > 0 && at < sorted.length; ) {
+      int from = at;
+      int to = endOfEqual(together, Math.min(sorted.length, at + step) - 1);
+      pieces.add(() -> read(from, to));
+      at = to;
+    }
+    return pieces;
+  }
+
+  private int endOfEqual(RowOrder together, int position) {
+    int low = position + 1;
+    for (int high = sorted.length; low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (together.compare(rows, sorted[middle], rows, sorted[position]) == 0) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  private Source read(int from, int to) {
     Batch out = new Batch(types);
     return new Source() {
-      private int at;
+      private int at = from;
 
       @Override
       public @Nullable Batch next() {
-        int count = Batch.limit(workspace.tuning, sorted.length - at);
+        int count = Batch.limit(workspace.tuning, to - at);
         at += count;
         return count == 0 ? null : out.clear().gather(rows, sorted, at - count, count);
       }

@@ -1,7 +1,10 @@
 package dev.varve.sql.exec.batch;
 
 import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Rows that are written once and read any number of times, in memory while they fit.
@@ -72,10 +75,22 @@ public final class Spool {
     return run == null ? rows.read() : run.read();
   }
 
-  /// Reads from the start, and appends the next batch of `more` whenever it reaches the end.
-  /// Several such readers can take turns.
-  public Source readExtending(Source more) {
-    Batch out = new Batch(types);
+  /// Returns some columns in pieces for several threads, or none if the rows are few or on disk.
+  public List<Supplier<Source>> pieces(int[] columns) {
+    List<Supplier<Source>> pieces = new ArrayList<>();
+    Batch view = rows.view(columns);
+    int step = workspace.pieceRows(view.size);
+    for (int at = 0; step > 0 && at < view.size; at += step) {
+      int from = at;
+      pieces.add(() -> view.read(from, from + step));
+    }
+    return pieces;
+  }
+
+  /// Reads some columns from the start, and appends the next batch of `more` whenever it reaches
+  /// the end. Several such readers can take turns.
+  public Source readExtending(Source more, int[] columns) {
+    Batch out = new Batch(Arrays.stream(columns).mapToObj(types::get).toList());
     return new Source() {
       private long at;
       private int block;
@@ -98,7 +113,7 @@ public final class Spool {
         int first = (int) (at - blockStart);
         int count = Math.min(Batch.MAX_ROWS, part.size - first);
         at += count;
-        return out.clear().append(part, first, count);
+        return out.clear().append(part.view(columns), first, count);
       }
     };
   }

@@ -171,6 +171,20 @@ public final class Workspace {
     }
   }
 
+  /// Returns the threads for work on this many rows in memory.
+  public Workers workers(long rows) {
+    return tuning.reaches(Threshold.DIVIDED_MEMORY_ROWS, rows)
+        ? new Workers(context.get().workers(), Workers.limit(context.get()))
+        : Workers.ALONE;
+  }
+
+  /// Returns the size of the pieces in which threads read rows in memory, or 0 if one reads all.
+  public int pieceRows(long rows) {
+    return workers(rows).threads() > 1
+        ? Math.max(1, tuning.get(Threshold.DIVIDED_MEMORY_ROWS) / 4)
+        : 0;
+  }
+
   /// Returns the running statement.
   public FunctionContext functions() {
     return context.get();

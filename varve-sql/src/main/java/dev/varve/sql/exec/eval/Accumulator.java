@@ -147,8 +147,13 @@ public abstract class Accumulator {
   /// Stores the results of consecutive groups at the start of a cleared vector.
   public void results(int first, int count, ColumnVector into) {
     for (int i = 0; i < count; i++) {
-      into.set(i, result(first + i));
+      store(first + i, into, i);
     }
+  }
+
+  /// Stores a group's result in a cleared vector that is filled from its start.
+  public void store(int group, ColumnVector into, int at) {
+    into.set(at, result(group));
   }
 
   /// Releases memory and files.

@@ -9,11 +9,14 @@ import dev.varve.sql.function.AggregateFunction.Intrinsic;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.math.BigDecimal;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// The aggregate functions that take their input in any order.
 final class Accumulators {
+  private static final int DECIMAL_BYTES = (int) Values.memoryBytes(BigDecimal.ONE);
+
   private Accumulators() {}
 
   /// `count`.
@@ -66,24 +69,38 @@ final class Accumulators {
     public void results(int first, int count, ColumnVector into) {
       System.arraycopy(counts, first, into.longs, 0, count);
     }
+
+    @Override
+    public void store(int group, ColumnVector into, int at) {
+      into.longs[at] = counts[group];
+    }
   }
 
   /// `min` and `max`.
   static final class Extreme extends Accumulator {
     private final int sign;
+    private final boolean decimals;
     private ColumnVector best;
 
     Extreme(int[] args, SqlType type, int sign) {
       super(args);
       this.sign = sign;
       best = new ColumnVector(type, 0);
+      decimals = type.equals(SqlType.DECIMAL);
+      if (decimals) {
+        var _ = best.unbox(0);
+      }
+    }
+
+    /// Includes the box that a decimal may come to need.
+    @Override
+    int groupBytes() {
+      return super.groupBytes() + (decimals ? DECIMAL_BYTES : 0);
     }
 
     @Override
     void grow(int groups) {
-      ColumnVector larger = new ColumnVector(best.type, groups);
-      Vectors.copy(best, 0, larger, 0, best.capacity());
-      best = larger;
+      best = Vectors.resized(best, best.capacity(), groups);
     }
 
     /// Rejects most numbers with one comparison, which NaN never passes. Rejected values are not
@@ -184,6 +201,7 @@ final class Accumulators {
 
     @Override
     public void results(int first, int count, ColumnVector into) {
+      Vectors.adopt(best, into, 0);
       Vectors.copy(best, first, into, 0, count);
       for (int i = 0; i < count; i++) {
         if (counts[first + i] == 0) {
@@ -204,7 +222,11 @@ final class Accumulators {
 
     private void offer(ColumnVector column, int row, int group) {
       if (counts[group] == 0 || sign * Vectors.compare(column, row, best, group) > 0) {
-        if (best.layout == SqlType.Layout.OBJECT) {
+        if (decimals) {
+          valueBytes +=
+              (column.unboxedScale < 0 ? Values.memoryBytes(column.object(row)) - DECIMAL_BYTES : 0)
+                  - Math.max(0, Values.memoryBytes(best.objects[group]) - DECIMAL_BYTES);
+        } else if (best.layout == SqlType.Layout.OBJECT) {
           valueBytes +=
               Values.memoryBytes(column.object(row)) - Values.memoryBytes(best.objects[group]);
         }

@@ -1,7 +1,5 @@
 package dev.varve.sql.exec.eval;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.type.Arithmetic;
@@ -70,7 +68,9 @@ class Calculation extends Evaluator {
   /// Computes all rows, selected or not, unless any of them might fail.
   private boolean allIntegers(ColumnVector a, ColumnVector b, ColumnVector out, int size) {
     if (op == '/' || op == '%') {
-      return false;
+      return right.invariant
+          && !b.nulls[size - 1]
+          && Numbers.divide(op, a.longs, b.longs[size - 1], out.longs, size);
     }
     int aBits = Numbers.bits(a.longs, size);
     int bBits = Numbers.bits(b.longs, size);
@@ -112,8 +112,6 @@ class Calculation extends Evaluator {
     if (column.layout == SqlType.Layout.DOUBLE) {
       return column.doubles[row];
     }
-    return column.type.isInteger()
-        ? (double) column.longs[row]
-        : Decimals.toDouble((Number) requireNonNull(column.get(row)));
+    return NumberLoops.toDouble(column, row);
   }
 }

@@ -1,7 +1,6 @@
 package dev.varve.sql.exec.eval;
 
 import dev.varve.sql.exec.batch.Batch;
-import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +10,7 @@ final class Choice extends Evaluator {
   /// An unused operand, pairs of a condition and a result, then the default result.
   private final Evaluator[] args;
 
+  private final Branches branches = new Branches();
   private int[] undecided = {};
   private int[] hits = {};
 
@@ -34,7 +34,7 @@ final class Choice extends Evaluator {
     if (invariant || !isMany(count)) {
       return super.vector(batch, rows, count);
     }
-    ColumnVector out = result(batch);
+    branches.start(count);
     undecided = Batch.fit(undecided, count);
     hits = Batch.fit(hits, count);
     System.arraycopy(rows, 0, undecided, 0, count);
@@ -42,30 +42,14 @@ final class Choice extends Evaluator {
     for (int i = 1; i < args.length - 1 && left > 0; i += 2) {
       int found = args[i].select(batch, undecided, left, hits);
       if (found > 0) {
-        copy(args[i + 1].vector(batch, hits, found), hits, found, out);
+        branches.add(args[i + 1].vector(batch, hits, found), args[i + 1].invariant, hits, found);
         left = Selections.subtract(undecided, left, hits, found, undecided);
       }
     }
     if (left > 0) {
-      copy(args[args.length - 1].vector(batch, undecided, left), undecided, left, out);
+      Evaluator otherwise = args[args.length - 1];
+      branches.add(otherwise.vector(batch, undecided, left), otherwise.invariant, undecided, left);
     }
-    return out;
-  }
-
-  private static void copy(ColumnVector from, int[] rows, int count, ColumnVector to) {
-    boolean alike = from.type.equals(to.type) || (from.type.isInteger() && to.type.isInteger());
-    if (alike && to.layout == SqlType.Layout.LONG && !from.hasNulls) {
-      for (int i = 0; i < count; i++) {
-        to.longs[rows[i]] = from.longs[rows[i]];
-      }
-    } else if (alike) {
-      for (int i = 0; i < count; i++) {
-        Vectors.copyValue(from, rows[i], to, rows[i]);
-      }
-    } else {
-      for (int i = 0; i < count; i++) {
-        to.set(rows[i], from.get(rows[i]));
-      }
-    }
+    return branches.finish(result(batch));
   }
 }

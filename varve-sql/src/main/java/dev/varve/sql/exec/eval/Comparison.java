@@ -3,19 +3,18 @@ package dev.varve.sql.exec.eval;
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.type.ColumnVector;
-import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import org.jspecify.annotations.Nullable;
 
 /// The operators `= <> < <= > >=`.
-final class Comparison extends Evaluator {
+final class Comparison extends Condition {
   private final Evaluator left;
   private final Evaluator right;
   private final Op op;
   private final Selections selections = new Selections();
 
   Comparison(Op op, Evaluator a, Evaluator b) {
-    super(SqlType.BOOLEAN);
+
     left = a.invariant ? b : a;
     right = a.invariant ? a : b;
     this.op = a.invariant ? op.mirrored() : op;
@@ -37,6 +36,18 @@ final class Comparison extends Evaluator {
           ? 0
           : selections.compare(
               left.vector(batch, rows, count), test, constant, rows, count, selected);
+    }
+    if (left.type.isNumeric()
+        && right.type.isNumeric()
+        && !left.type.equals(right.type)
+        && !(left.type.isInteger() && right.type.isInteger())
+        && pure
+        && isMany(count)) {
+      ColumnVector a = left.vector(batch, rows, count);
+      int present = Selections.byNull(a, false, rows, count, selected);
+      return present == 0
+          ? 0
+          : Selections.numbers(a, test, right.vector(batch, selected, present), present, selected);
     }
     if (!left.type.equals(right.type) && !(left.type.isInteger() && right.type.isInteger())) {
       return super.select(wanted, batch, rows, count, selected);

@@ -8,8 +8,6 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
-import dev.varve.sql.type.Arithmetic;
-import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
@@ -17,17 +15,14 @@ import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Compiles expressions for batches with given columns.
 public final class Compiler {
-  private static final Set<String> LENGTH_NAMES =
-      Set.of("length", "len", "char_length", "character_length");
 
   private final Environment environment;
+  private final Calls calls;
   private final List<Var> layout;
   private final Function<Subquery, Evaluator> subqueries;
 
@@ -63,6 +58,7 @@ public final class Compiler {
   public Compiler(
       Environment environment, List<Var> layout, Function<Subquery, Evaluator> subqueries) {
     this.environment = environment;
+    calls = new Calls(environment);
     this.layout = layout;
     this.subqueries = subqueries;
   }
@@ -126,7 +122,7 @@ public final class Compiler {
     }
     Evaluator evaluator =
         switch (scalar) {
-          case Var s -> column(s);
+          case Var s -> column(s, s.type());
           case Scalar.Constant s -> new Once(s.type(), s.value());
           case Scalar.Parameter s ->
               new Evaluator(s.type()) {
@@ -138,12 +134,8 @@ public final class Compiler {
           case Scalar.Apply s when s.op() == Op.ANY -> quantifier(s);
           case Scalar.Apply s when s.op() == Op.PLACEHOLDER -> placeholder(s);
           case Scalar.Apply s when isAlwaysNull(s) -> new Once(s.type(), null);
-          case Scalar.Apply s when s.op() == Op.CASE && s.arg(0).equals(Scalars.TRUE) -> {
-            Evaluator[] args = compileAll(s.args());
-            yield impureParts == impureBefore
-                ? new Choice(s.type(), args)
-                : apply(Op.CASE, s.type(), args);
-          }
+          case Scalar.Apply s when s.op() == Op.CASE -> choice(s);
+          case Scalar.Apply s when keepsText(s) -> column((Var) s.arg(0), s.type());
           case Scalar.Apply s ->
               s.op() == Op.IN && !disposable
                   ? in(s)
@@ -157,11 +149,12 @@ public final class Compiler {
           }
         };
     int varying = varyingParts - varyingBefore;
-    describe(evaluator, scalar, varying == 0);
+    describe(evaluator, scalar, varying == 0).pure = impureParts == impureBefore;
     if (disposable || scalar instanceof Scalar.Constant || scalar instanceof Scalar.Parameter) {
       return evaluator;
     }
-    boolean computed = outerParts == outerBefore && !scalar.args().isEmpty();
+    boolean computed =
+        outerParts == outerBefore && !scalar.args().isEmpty() && evaluator.column() < 0;
     if (varying == 0) {
       evaluator = computed ? describe(once(evaluator), scalar, true) : evaluator;
       fixed = fixed != null ? fixed : new IdentityHashMap<>(4);
@@ -275,7 +268,7 @@ public final class Compiler {
     return Evaluator.of(placeholder.type(), (_, _) -> values[index]);
   }
 
-  private Evaluator column(Var column) {
+  private Evaluator column(Var column, SqlType type) {
     int index = layout.indexOf(column);
     if (index < 0) {
       outerParts++;
@@ -285,7 +278,7 @@ public final class Compiler {
     varyingParts++;
     lastColumnParts = index == lastColumn ? lastColumnParts + 1 : 1;
     lastColumn = index;
-    return new Evaluator(column.type()) {
+    return new Evaluator(type) {
       @Override
       public int column() {
         return index;
@@ -312,56 +305,43 @@ public final class Compiler {
 
   private Evaluator call(Scalar.Call call) {
     Evaluator[] args = compileAll(call.args());
-    Evaluator general = call(call.function(), args);
-    general.owner = environment;
-    if (call.function().routine() != 0) {
-      return general;
-    }
-    if (LENGTH_NAMES.contains(call.name())
-        && args.length == 1
-        && args[0].column() >= 0
-        && args[0].type.kind() == SqlType.Kind.TEXT) {
-      return new TextLength(general, args[0].column());
-    }
-    return TimeBucket.orGeneral(environment, call, general, args);
-  }
-
-  private Evaluator call(BoundFunction function, Evaluator[] args) {
+    BoundFunction function = call.function();
     boolean varies = !function.stable() || environment.orders(Effect.of(function));
     impureParts += varies || function.routine() != 0 ? 1 : 0;
     varyingParts += varies ? 1 : 0;
-    boolean builds = ValueBuilder.applies(function.type(), args);
-    Evaluator.Body body =
-        (batch, row) -> {
-          @Nullable Object[] values = new Object[args.length];
-          for (int i = 0; i < values.length; i++) {
-            values[i] = args[i].value(batch, row);
-          }
-          if (builds) {
-            ValueBuilder.prepare(environment, values);
-          }
-          return function.call(environment.functions(), values);
-        };
-    return builds ? new ValueBuilder(function.type(), body) : Evaluator.of(function.type(), body);
+    return calls.function(call, args);
   }
 
   private Evaluator cast(SqlType type, Evaluator operand) {
     impureParts += type.domain() == null ? 0 : 1;
-    boolean builds = ValueBuilder.applies(type, operand);
-    Evaluator.Body body =
-        (batch, row) -> {
-          Object value = operand.value(batch, row);
-          if (value == null) {
-            return Casts.assign(null, type, environment.functions());
-          }
-          if (builds) {
-            ValueBuilder.prepare(environment, new Object[] {value});
-          }
-          return Casts.convert(value, operand.type, type, true, environment.functions());
-        };
-    return builds
-        ? new ValueBuilder(type, body)
-        : NumberCast.orGeneral(Evaluator.of(type, body), operand);
+    return calls.cast(type, operand);
+  }
+
+  /// Returns whether this casts a column of text to text of any length, which changes no value.
+  private boolean keepsText(Scalar scalar) {
+    SqlType type = scalar.type();
+    return scalar.is(Op.CAST)
+        && (type.equals(SqlType.TEXT) || type.equals(SqlType.VARCHAR))
+        && scalar.arg(0).type().isSame(type)
+        && layout.contains(scalar.arg(0));
+  }
+
+  /// A `CASE` that compares a column with literals becomes one with conditions.
+  private Evaluator choice(Scalar choice) {
+    List<Scalar> parts = new ArrayList<>(choice.args());
+    boolean literals = layout.contains(choice.arg(0));
+    for (int i = 1; literals && i < parts.size() - 1; i += 2) {
+      literals = parts.get(i) instanceof Scalar.Constant;
+    }
+    for (int i = 1; literals && i < parts.size() - 1; i += 2) {
+      parts.set(0, Scalars.TRUE);
+      parts.set(i, Scalars.test(Op.EQ, choice.arg(0), parts.get(i)));
+    }
+    int impureBefore = impureParts;
+    Evaluator[] args = compileAll(parts);
+    return parts.getFirst().equals(Scalars.TRUE) && impureParts == impureBefore
+        ? new Choice(choice.type(), args)
+        : apply(Op.CASE, choice.type(), args);
   }
 
   private Evaluator apply(Op op, SqlType type, Evaluator[] args) {
@@ -369,10 +349,9 @@ public final class Compiler {
     return switch (op) {
       case AND, OR -> new Junction(op, args);
       case EQ, NE, LT, LE, GT, GE -> new Comparison(op, first, args[1]);
-      case ADD, SUBTRACT, MULTIPLY, DIVIDE, REMAINDER ->
-          DecimalCalculation.orGeneral(op, type, first, args[1]);
+      case ADD, SUBTRACT, MULTIPLY, DIVIDE, REMAINDER -> calls.arithmetic(op, type, args);
       case NOT -> new Conditions.Not(first);
-      case NEGATE -> strict(type, first, value -> Arithmetic.negate(value, type));
+      case NEGATE -> calls.negation(type, args);
       case CAST -> cast(type, first);
       case ELEMENTS -> Evaluator.of(type, first::value);
       case ANY, PLACEHOLDER -> throw new IllegalArgumentException(op.name());
@@ -381,7 +360,7 @@ public final class Compiler {
           Evaluator.of(
               type, (batch, row) -> same(first.value(batch, row), args[1].value(batch, row)));
       case CASE -> Evaluator.of(type, (batch, row) -> choose(args, batch, row).value(batch, row));
-      case COALESCE -> Evaluator.of(type, (batch, row) -> coalesce(args, batch, row));
+      case COALESCE -> new Coalesce(type, args);
       case IN -> Evaluator.of(type, (batch, row) -> contains(args, batch, row));
       case PREFIX ->
           Evaluator.of(
@@ -400,15 +379,6 @@ public final class Compiler {
     };
   }
 
-  private static Evaluator strict(SqlType type, Evaluator operand, UnaryOperator<Object> function) {
-    return Evaluator.of(
-        type,
-        (batch, row) -> {
-          Object value = operand.value(batch, row);
-          return value == null ? null : function.apply(value);
-        });
-  }
-
   private static boolean same(@Nullable Object a, @Nullable Object b) {
     return a == b
         || (a != null
@@ -424,14 +394,6 @@ public final class Compiler {
       }
     }
     return args[args.length - 1];
-  }
-
-  private static @Nullable Object coalesce(Evaluator[] args, Batch batch, int row) {
-    Object value = null;
-    for (int i = 0; value == null && i < args.length; i++) {
-      value = args[i].value(batch, row);
-    }
-    return value;
   }
 
   private static @Nullable Object contains(Evaluator[] args, Batch batch, int row) {

@@ -15,11 +15,10 @@ final class Conditions {
   private Conditions() {}
 
   /// `NOT`.
-  static final class Not extends Evaluator {
+  static final class Not extends Condition {
     private final Evaluator operand;
 
     Not(Evaluator operand) {
-      super(SqlType.BOOLEAN);
       this.operand = operand;
     }
 
@@ -35,11 +34,10 @@ final class Conditions {
   }
 
   /// `IS NULL`.
-  static final class IsNull extends Evaluator {
+  static final class IsNull extends Condition {
     private final Evaluator operand;
 
     IsNull(Evaluator operand) {
-      super(SqlType.BOOLEAN);
       this.operand = operand;
     }
 
@@ -57,7 +55,7 @@ final class Conditions {
   }
 
   /// `IN` with a list of fixed values of the operand's own kind.
-  static final class InSet extends Evaluator {
+  static final class InSet extends Condition {
 
     private final Evaluator[] args;
     private final Set<@Nullable Object> set = new HashSet<>();
@@ -68,7 +66,6 @@ final class Conditions {
     private boolean converted;
 
     InSet(Evaluator[] args) {
-      super(SqlType.BOOLEAN);
       this.args = args;
     }
 

@@ -3,11 +3,12 @@ package dev.varve.sql.exec.eval;
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.ScaledLongs;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 
-/// `+`, `-` and `*` on unboxed decimals, with an unboxed result. A batch that could overflow or
-/// holds NaN is computed with `BigDecimal`.
+/// `+`, `-`, `*` and exact `/` on unboxed decimals, with an unboxed result. A batch that could
+/// overflow or holds NaN is computed with `BigDecimal`.
 final class DecimalCalculation extends Calculation {
   /// Two terms of this size cannot overflow, or reach the value that stands for NaN.
   private static final int BITS_MAX = 61;
@@ -20,7 +21,6 @@ final class DecimalCalculation extends Calculation {
   static Calculation orGeneral(Op op, SqlType type, Evaluator left, Evaluator right) {
     boolean applies =
         type.kind() == SqlType.Kind.DECIMAL
-            && op != Op.DIVIDE
             && op != Op.REMAINDER
             && mayBeUnboxed(left)
             && mayBeUnboxed(right);
@@ -30,15 +30,7 @@ final class DecimalCalculation extends Calculation {
   }
 
   private static boolean mayBeUnboxed(Evaluator operand) {
-    return operand instanceof DecimalCalculation
-        || operand instanceof NumberCast
-        || operand.invariant
-        || operand.type.layout() == SqlType.Layout.LONG;
-  }
-
-  /// Returns the scale of a vector's `longs`, or -1 if the values are boxed.
-  static int scaleOf(ColumnVector vector) {
-    return vector.layout == SqlType.Layout.LONG ? vector.type.scale() : vector.unboxedScale;
+    return operand.pure || operand.invariant || operand.type.layout() == SqlType.Layout.LONG;
   }
 
   @Override
@@ -49,7 +41,10 @@ final class DecimalCalculation extends Calculation {
     ColumnVector a = left.vector(batch, rows, count);
     ColumnVector b = right.vector(batch, rows, count);
     ColumnVector out = result(batch);
-    if (!computeUnboxed(a, b, out, rows[count - 1] + 1)) {
+    if (!(op == '/'
+        ? divide(a, b, rows, count, out)
+        : computeUnboxed(a, b, out, rows[count - 1] + 1))) {
+      out.clear();
       long bytes = 0;
       for (int i = 0; i < count; i++) {
         Object value = apply(a.get(rows[i]), b.get(rows[i]));
@@ -62,10 +57,10 @@ final class DecimalCalculation extends Calculation {
   }
 
   private boolean computeUnboxed(ColumnVector a, ColumnVector b, ColumnVector out, int size) {
-    int aScale = scaleOf(a);
-    int bScale = scaleOf(b);
+    int aScale = a.scale();
+    int bScale = b.scale();
     int scale = op == '*' ? aScale + bScale : Math.max(aScale, bScale);
-    if (aScale < 0 || bScale < 0 || scale > UNBOXED_DIGITS) {
+    if (aScale < 0 || bScale < 0 || scale > ScaledLongs.SCALE_MAX) {
       return false;
     }
     int aBits = Numbers.bits(a.longs, size);
@@ -84,8 +79,56 @@ final class DecimalCalculation extends Calculation {
       long bFactor = Math.powExact(10L, scale - bScale) * (op == '-' ? -1 : 1);
       Numbers.addScaled(a.longs, aFactor, b.longs, bFactor, out.unbox(scale), size);
     }
+
     Numbers.addNulls(a, out, size);
     Numbers.addNulls(b, out, size);
-    return true;
+    return !(a.mixedScales || b.mixedScales) || combineScales(a, b, out.mixScales(), size);
+  }
+
+  private boolean combineScales(ColumnVector a, ColumnVector b, byte[] scales, int size) {
+    int all = 0;
+    for (int row = 0; row < size; row++) {
+      scales[row] =
+          (byte)
+              (op == '*'
+                  ? a.scaleAt(row) + b.scaleAt(row)
+                  : Math.max(a.scaleAt(row), b.scaleAt(row)));
+      all |= scales[row];
+    }
+    return all >= 0;
+  }
+
+  /// Multiplies by the reciprocal of a fixed divisor such as 2 or 1000.0, if that has few digits.
+  private boolean divide(ColumnVector a, ColumnVector b, int[] rows, int count, ColumnVector out) {
+    int last = rows[count - 1];
+    if (!right.invariant || a.scale() < 0 || b.scale() < 0 || b.nulls[last] || b.longs[last] <= 0) {
+      return false;
+    }
+    int zeros = b.scale();
+    while (zeros <= ScaledLongs.SCALE_MAX && ScaledLongs.power(zeros) % b.longs[last] != 0) {
+      zeros++;
+    }
+    int scale = a.scale() + zeros - b.scale();
+    if (scale > ScaledLongs.SCALE_MAX || Numbers.bits(a.longs, last + 1) + 4 * zeros > BITS_MAX) {
+      return false;
+    }
+    long factor = ScaledLongs.power(zeros) / b.longs[last];
+    int divisor = ScaledLongs.leadingGroup(b.longs[last], b.scale());
+    long[] digits = out.unbox(scale);
+    byte[] scales = out.mixScales();
+    boolean exact = true;
+    for (int i = 0; i < count; i++) {
+      int row = rows[i];
+      digits[row] = a.longs[row] * factor;
+      scales[row] =
+          (byte)
+              ScaledLongs.quotientScale(
+                  ScaledLongs.leadingGroup(a.longs[row], a.scale()),
+                  divisor,
+                  Math.max(a.scaleAt(row), b.scaleAt(row)));
+      exact &= scales[row] >= scale;
+    }
+    Numbers.addNulls(a, out, last + 1);
+    return exact;
   }
 }

@@ -9,7 +9,7 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.ColumnVector;
-import dev.varve.sql.type.Decimals;
+import dev.varve.sql.type.ScaledLongs;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
@@ -27,9 +27,6 @@ public abstract class Evaluator {
   /// Values are charged in steps of this size.
   static final int LARGE_BYTES = 64 << 10;
 
-  /// The most digits, and the largest scale, of an unboxed decimal.
-  static final int UNBOXED_DIGITS = 18;
-
   /// The classes of errors that depend on values: cardinality, data, and those that routines raise.
   private static final Set<String> DATA_ERRORS = Set.of("21", "22", "23", "P0");
 
@@ -43,6 +40,10 @@ public abstract class Evaluator {
   /// Whether the value is the same for all rows of a batch.
   boolean invariant;
 
+  /// Whether the expression calls no routine, volatile function or subquery, so that its parts may
+  /// run in any order, or twice.
+  boolean pure;
+
   /// Where buffers and large values are charged.
   @Nullable Environment owner;
 
@@ -54,6 +55,7 @@ public abstract class Evaluator {
   private @Nullable Boolean portable;
   private @Nullable ColumnVector result;
   private long held;
+  private boolean many;
 
   protected Evaluator(SqlType type) {
     this.type = type;
@@ -178,12 +180,9 @@ public abstract class Evaluator {
     } else if (out.layout == SqlType.Layout.DOUBLE) {
       Arrays.fill(out.doubles, 0, size, out.doubles[row]);
     } else if (out.objects[row] instanceof BigDecimal number
-        && number.scale() >= 0
-        && number.scale() <= UNBOXED_DIGITS
-        && Decimals.isFinite(number)
-        && number.precision() <= UNBOXED_DIGITS
+        && ScaledLongs.fits(number)
         && isMany(size)) {
-      Arrays.fill(out.unbox(number.scale()), 0, size, number.unscaledValue().longValueExact());
+      Arrays.fill(out.unbox(number.scale()), 0, size, ScaledLongs.digits(number));
     } else {
       Arrays.fill(out.objects, 0, size, out.objects[row]);
     }
@@ -193,9 +192,11 @@ public abstract class Evaluator {
     return owner == null ? Tuning.STANDARD : owner.tuning;
   }
 
-  /// Returns whether a batch repays the setup of the faster loops.
+  /// Returns whether a batch repays the setup of the faster loops. Those after it then take them
+  /// too, so that all have the same encoding.
   final boolean isMany(int rows) {
-    return tuning().reaches(Threshold.UNBOXED_LOOP_ROWS, rows);
+    many = many || tuning().reaches(Threshold.UNBOXED_LOOP_ROWS, rows);
+    return many;
   }
 
   /// Charges the most that this evaluator's results have taken at one time. An instance that has

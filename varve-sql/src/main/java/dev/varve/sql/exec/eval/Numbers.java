@@ -57,6 +57,14 @@ final class Numbers {
     }
   }
 
+  /// Applies `/` or `%`, unless the divisor could make that fail.
+  static boolean divide(char op, long[] a, long divisor, long[] out, int size) {
+    for (int i = 0; divisor > 0 && i < size; i++) {
+      out[i] = op == '/' ? a[i] / divisor : a[i] % divisor;
+    }
+    return divisor > 0;
+  }
+
   static void addScaled(long[] a, long aFactor, long[] b, long bFactor, long[] out, int size) {
     for (int i = 0; i < size; i++) {
       out[i] = a[i] * aFactor + b[i] * bFactor;

@@ -8,12 +8,17 @@ import dev.varve.sql.type.Dictionary;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Evaluates a function of one column once for each dictionary code, or for each date of a range.
 /// Only values that occur in the selected rows are evaluated, so it raises no additional error.
 final class PerValue extends Evaluator {
   private static final int DATES = 1 << 14;
+
+  /// The text results for at most this many codes become a dictionary.
+  private static final int CODED_RESULTS_MAX = 256;
+
   private static final int RESULT_BYTES_MAX = 2 << 20;
 
   // The states of a code. Bit 0 says that it is selected.
@@ -38,6 +43,7 @@ final class PerValue extends Evaluator {
   private byte[] states = {};
   private @Nullable ColumnVector results;
   private long resultBytes;
+  private @Nullable Dictionary resultEntries;
   private int[] codes = {};
   private int[] missing = {};
 
@@ -45,9 +51,16 @@ final class PerValue extends Evaluator {
     super(function.type);
     this.function = function;
     this.input = input;
+    pure = true;
+  }
+
+  /// Returns an evaluator without the memory of its results.
+  static Evaluator inner(Evaluator evaluator) {
+    return evaluator instanceof PerValue memo ? memo.function : evaluator;
   }
 
   void reset() {
+    resultEntries = null;
     purpose = 0;
     dictionary = null;
     results = null;
@@ -90,6 +103,16 @@ final class PerValue extends Evaluator {
 
   @Override
   public ColumnVector vector(Batch batch, int[] rows, int count) {
+    Dictionary entries = batch.columns[input].dictionary;
+    if (entries != null
+        && entries.size() > CODED_RESULTS_MAX
+        && function instanceof TextCall call
+        && !type.isInteger()) {
+      ColumnVector texts = call.unboxed(batch, rows, count);
+      if (texts != null) {
+        return texts;
+      }
+    }
     purpose = resultBytes > RESULT_BYTES_MAX ? 0 : purpose;
     int[] code = codes(batch, rows, count, 1);
     if (code == null) {
@@ -97,6 +120,9 @@ final class PerValue extends Evaluator {
     }
     if (results == null || results.capacity() < size) {
       results = new ColumnVector(type, states.length);
+      if (type.equals(SqlType.DECIMAL)) {
+        var _ = results.unbox(0);
+      }
     }
     ColumnVector known = results;
     int unknown = findMissing(code, rows, count);
@@ -104,6 +130,7 @@ final class PerValue extends Evaluator {
       purpose = 0;
       ColumnVector computed = function.vector(batch, missing, unknown);
       purpose = 1;
+      resultEntries = null;
       for (int i = 0; i < unknown; i++) {
         Vectors.copyValue(computed, missing[i], known, code[missing[i]]);
         if (known.layout == SqlType.Layout.OBJECT) {
@@ -113,7 +140,10 @@ final class PerValue extends Evaluator {
       hold(resultBytes + 10L * known.capacity());
     }
     ColumnVector out = result(batch);
-    if (rows[count - 1] == count - 1) {
+    Vectors.adopt(known, out, 0);
+    if (type.kind() == SqlType.Kind.TEXT && size <= CODED_RESULTS_MAX + 1) {
+      encode(known, code, rows, count, out);
+    } else if (rows[count - 1] == count - 1) {
       Vectors.gather(known, code, 0, count, out, 0);
     } else {
       for (int i = 0; i < count; i++) {
@@ -121,6 +151,19 @@ final class PerValue extends Evaluator {
       }
     }
     return out;
+  }
+
+  private void encode(ColumnVector known, int[] code, int[] rows, int count, ColumnVector out) {
+    if (resultEntries == null) {
+      Object[] texts = new Object[size];
+      Arrays.setAll(texts, i -> Objects.requireNonNullElse(known.objects[i], ""));
+      resultEntries = Dictionary.of(texts);
+    }
+    System.arraycopy(code, 0, out.encode(resultEntries), 0, rows[count - 1] + 1);
+    for (int i = 0; known.hasNulls && i < count; i++) {
+      out.nulls[rows[i]] = known.nulls[code[rows[i]]];
+    }
+    out.hasNulls = known.hasNulls;
   }
 
   /// Lists the first row of each unknown code in [#missing], and marks the code as known.

@@ -12,7 +12,6 @@ import dev.varve.sql.type.Values;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs an aggregate that reads a whole group at once.
@@ -44,8 +43,20 @@ public final class Reductions {
     return values;
   }
 
+  /// Yields the arguments of each row, and then null.
+  public interface Input {
+    @Nullable Object @Nullable [] get();
+
+    /// Passes over some of the remaining rows.
+    default void skip(long rows) {
+      for (long i = 0; i < rows; i++) {
+        var _ = get();
+      }
+    }
+  }
+
   /// Returns the result for the rows that `source` yields before its first null.
-  public @Nullable Object apply(long size, Supplier<@Nullable Object @Nullable []> source) {
+  public @Nullable Object apply(long size, Input source) {
     Rows rows = new Rows(source);
     if (!rows.hasNext()
         && call.function().form() != AggregateFunction.Form.HYPOTHETICAL
@@ -65,13 +76,19 @@ public final class Reductions {
     return result;
   }
 
-  private final class Rows implements Iterator<@Nullable Object[]> {
-    private final Supplier<@Nullable Object @Nullable []> source;
+  private final class Rows implements Iterator<@Nullable Object[]>, AggregateFunction.Skipping {
+    private final Input source;
     private @Nullable Object @Nullable [] ahead;
     private long bytes;
 
-    Rows(Supplier<@Nullable Object @Nullable []> source) {
+    Rows(Input source) {
       this.source = source;
+      ahead = source.get();
+    }
+
+    @Override
+    public void skip(long rows) {
+      source.skip(rows - 1);
       ahead = source.get();
     }
 

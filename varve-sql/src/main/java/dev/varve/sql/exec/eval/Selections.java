@@ -1,6 +1,7 @@
 package dev.varve.sql.exec.eval;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.RowOrder;
@@ -10,9 +11,12 @@ import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.Dictionary;
+import dev.varve.sql.type.ScaledLongs;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +29,10 @@ public final class Selections {
   private @Nullable Object constant;
   private @Nullable SqlType constantType;
   private @Nullable Long unboxed;
+
+  /// The constant rounded down to the column's scale, if it has more digits than that.
+  private @Nullable Long below;
+
   private byte @Nullable [] utf8;
 
   /// Whether the last batch passed or failed as a whole, or nearly failed.
@@ -33,15 +41,22 @@ public final class Selections {
   /// Selects the rows for which `value op constant` is true.
   public int compare(
       ColumnVector column, Op op, Object value, int[] rows, int count, int[] selected) {
-    int present = column.hasNulls ? byNull(column, false, rows, count, selected) : count;
-    int[] from = column.hasNulls ? selected : rows;
-    if (present == 0) {
+    if (count == 0 || column.type.kind() == SqlType.Kind.NULL) {
       return 0;
     }
     prepare(column, value);
-    if (unboxed != null) {
-      return longs(column.longs, Range.of(op, unboxed), from, present, selected);
+    Range range =
+        unboxed != null
+            ? Range.of(op, unboxed)
+            : below != null && op != Op.EQ && op != Op.NE
+                ? Range.of(op.holds(1) ? Op.GT : Op.LE, below)
+                : null;
+    if (range != null) {
+      int found = longs(column.longs, range, rows, count, selected);
+      return column.hasNulls ? byNull(column, false, selected, found, selected) : found;
     }
+    int present = column.hasNulls ? byNull(column, false, rows, count, selected) : count;
+    int[] from = column.hasNulls ? selected : rows;
     if (column.layout == SqlType.Layout.DOUBLE) {
       long bits = RowOrder.orderedBits(Decimals.toDouble((Number) value));
       return doubles(column.doubles, Range.of(op, bits), from, present, selected);
@@ -67,6 +82,13 @@ public final class Selections {
       constant = value;
       constantType = type;
       unboxed = type.layout() == SqlType.Layout.LONG ? unbox(value, type) : null;
+      below =
+          unboxed == null
+                  && type.layout() == SqlType.Layout.LONG
+                  && type.isNumeric()
+                  && value instanceof BigDecimal number
+              ? unbox(Decimals.round(number, type.scale(), RoundingMode.FLOOR), type)
+              : null;
       utf8 = null;
     }
     if (utf8 == null && column.dictionary != null && value instanceof String text) {
@@ -251,6 +273,31 @@ public final class Selections {
       selected[found] = row;
       found +=
           a.nulls[row] || b.nulls[row] ? 0 : accepts(accepted, Vectors.compare(a, row, b, row));
+    }
+    return found;
+  }
+
+  /// Like [#pairs], for numbers of different types. The rows are in `selected`, and not null in
+  /// `a`.
+  static int numbers(ColumnVector a, Op op, ColumnVector b, int count, int[] selected) {
+    int accepted = accepted(op);
+    int aScale = a.scale();
+    int bScale = b.scale();
+    int found = 0;
+    for (int i = 0; i < count; i++) {
+      int row = selected[i];
+      if (!b.nulls[row]) {
+        boolean plain =
+            aScale >= 0
+                && bScale >= 0
+                && Math.max(a.longs[row], b.longs[row]) != Decimals.UNBOXED_NAN;
+        int order =
+            plain
+                ? ScaledLongs.compare(a.longs[row], aScale, b.longs[row], bScale)
+                : Values.compare(requireNonNull(a.get(row)), requireNonNull(b.get(row)));
+        selected[found] = row;
+        found += accepts(accepted, order);
+      }
     }
     return found;
   }

@@ -102,7 +102,7 @@ final class SortingAccumulator extends Accumulator {
         rows[count++] = row;
       }
     }
-    sorter.add(kept.clear().gather(view, rows, 0, count));
+    sorter.add(count == view.size ? view : kept.clear().gather(view, rows, 0, count));
   }
 
   private void advance() {
@@ -120,16 +120,8 @@ final class SortingAccumulator extends Accumulator {
     remaining = counts[group];
     kept.size = 0;
     if (function == null) {
-      Object result =
-          reductions.apply(
-              remaining,
-              () ->
-                  nextOfGroup()
-                      ? Reductions.arguments(current, at, positions, call.firstPassed())
-                      : null);
-      for (; remaining > 0; remaining--) {
-        advance();
-      }
+      Object result = reductions.apply(remaining, new GroupRows());
+      pass(remaining);
       return result;
     }
     function.reserve(1);
@@ -139,6 +131,34 @@ final class SortingAccumulator extends Accumulator {
       memory.require(function.bytes(), "one result of an aggregate");
     }
     return function.result(0);
+  }
+
+  private final class GroupRows implements Reductions.Input {
+    @Override
+    public @Nullable Object @Nullable [] get() {
+      return nextOfGroup()
+          ? Reductions.arguments(current, at, positions, call.firstPassed())
+          : null;
+    }
+
+    @Override
+    public void skip(long count) {
+      if (call.distinct()) {
+        Reductions.Input.super.skip(count);
+      } else {
+        pass(count);
+      }
+    }
+  }
+
+  private void pass(long count) {
+    remaining -= count;
+    for (long left = count; left > 0; ) {
+      advance();
+      int more = (int) Math.min(left - 1, current.size - 1 - at);
+      at += more;
+      left -= 1 + more;
+    }
   }
 
   /// Moves to the group's next row that `DISTINCT` does not remove.

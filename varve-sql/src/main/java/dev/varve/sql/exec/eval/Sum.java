@@ -6,6 +6,7 @@ import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Decimals;
+import dev.varve.sql.type.ScaledLongs;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.math.BigDecimal;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class Sum extends Accumulator {
   /// The sum of a batch of values with this many bits cannot overflow.
   private static final int BITS_MAX = 52;
+
+  /// A boxed value of a larger scale, such as a quotient, would leave too few digits for a sum.
+  private static final int UNBOXED_SCALE_MAX = 8;
 
   private final SqlType input;
   private final SqlType output;
@@ -32,10 +36,12 @@ final class Sum extends Accumulator {
   /// The scale of [#longs], or -1 before the first unboxed value.
   private int scale;
 
-  /// The sum of the other values, and their number. Both are empty until there is one.
+  /// The sum of the other values. It is empty until there is one.
   private @Nullable Object[] boxed = {};
 
-  private long[] boxedCounts = {};
+  /// The largest scale among the values in each group's `long`. It is null while all values have
+  /// had [#scale].
+  private byte @Nullable [] shown;
 
   Sum(int[] args, SqlType input, SqlType output, Intrinsic function) {
     super(args);
@@ -48,7 +54,7 @@ final class Sum extends Accumulator {
 
   @Override
   int groupBytes() {
-    return boxed.length == 0 ? 16 : 72;
+    return boxed.length == 0 ? 17 : 65;
   }
 
   @Override
@@ -60,14 +66,55 @@ final class Sum extends Accumulator {
     }
     if (boxed.length > 0) {
       boxed = Arrays.copyOf(boxed, groups);
-      boxedCounts = Arrays.copyOf(boxedCounts, groups);
+    }
+    if (shown != null) {
+      shown = Arrays.copyOf(shown, groups);
     }
   }
 
   /// Returns whether a vector's `longs` can be added to the own.
   private boolean fitsLongs(ColumnVector column) {
-    scale = scale < 0 ? column.unboxedScale : scale;
+    raiseScale(column.unboxedScale);
     return column.layout == SqlType.Layout.LONG || (scale >= 0 && column.unboxedScale == scale);
+  }
+
+  private boolean tracksScales(ColumnVector column) {
+    return shown != null || column.mixedScales;
+  }
+
+  private void raiseScale(int least) {
+    if (scale >= 0 && least > scale) {
+      var _ = shown();
+      for (int group = 0; group < longs.length; group++) {
+        if (!ScaledLongs.canShift(longs[group], least - scale)) {
+          carry(group);
+        }
+        longs[group] *= ScaledLongs.power(least - scale);
+      }
+    }
+    scale = Math.max(scale, least);
+  }
+
+  private byte[] shown() {
+    if (shown == null) {
+      shown = new byte[counts.length];
+      for (int group = 0; group < counts.length; group++) {
+        shown[group] = (byte) (counts[group] > 0 ? Math.max(0, scale) : 0);
+      }
+    }
+    return shown;
+  }
+
+  private int shown(int group) {
+    return shown == null ? scale : shown[group];
+  }
+
+  private void showScales(ColumnVector column, int count, int[] groups) {
+    byte[] own = shown();
+    for (int i = 0; i < count; i++) {
+      int group = groups[present[i]];
+      own[group] = (byte) Math.max(own[group], column.scaleAt(present[i]));
+    }
   }
 
   @Override
@@ -78,6 +125,9 @@ final class Sum extends Accumulator {
       addDoubles(column.doubles, present, count, groups);
     } else if (fitsLongs(column)) {
       int count = findPresent(column, batch.size);
+      if (tracksScales(column)) {
+        showScales(column, count, groups);
+      }
       addLongs(column.longs, present, count, groups);
     } else {
       super.addAll(batch, groups);
@@ -142,7 +192,9 @@ final class Sum extends Accumulator {
     ColumnVector column = batch.columns[args[0]];
     return !column.hasNulls
         && (column.layout == SqlType.Layout.DOUBLE
-            || (fitsLongs(column) && Numbers.bits(column.longs, batch.size) <= BITS_MAX));
+            || (fitsLongs(column)
+                && !tracksScales(column)
+                && Numbers.bits(column.longs, batch.size) <= BITS_MAX));
   }
 
   @Override
@@ -184,6 +236,7 @@ final class Sum extends Accumulator {
       }
     } else if (fitsLongs(column)
         && !column.hasNulls
+        && !tracksScales(column)
         && Numbers.bits(column.longs, batch.size) <= BITS_MAX) {
       addLong(0, Numbers.sum(column.longs, batch.size));
       counts[0] += batch.size;
@@ -197,16 +250,45 @@ final class Sum extends Accumulator {
     ColumnVector column = batch.columns[args[0]];
     if (column.layout == SqlType.Layout.DOUBLE) {
       addDouble(group, column.doubles[row]);
-    } else if (fitsLongs(column)) {
+    } else if (column.layout == SqlType.Layout.LONG) {
       addUnboxed(group, column.longs[row]);
+    } else if (column.unboxedScale >= 0) {
+      addDecimal(group, column.longs[row], column.unboxedScale, column.scaleAt(row));
+    } else if (column.object(row) instanceof BigDecimal number
+        && number.scale() <= UNBOXED_SCALE_MAX
+        && ScaledLongs.fits(number)) {
+      addDecimal(group, ScaledLongs.digits(number), number.scale(), number.scale());
     } else {
-      addBoxed(group, column.object(row), 1);
+      var _ = shown();
+      addBoxed(group, column.object(row));
     }
+  }
+
+  private void addDecimal(int group, long digits, int digitsScale, int shownScale) {
+    raiseScale(digitsScale);
+    if (shown != null || shownScale != scale) {
+      byte[] own = shown();
+      own[group] = (byte) Math.max(own[group], shownScale);
+    }
+    if (ScaledLongs.canShift(digits, scale - digitsScale)) {
+      addLong(group, digits * ScaledLongs.power(scale - digitsScale));
+    } else {
+      addBoxed(group, ScaledLongs.box(digits, digitsScale, shownScale));
+    }
+  }
+
+  private BigDecimal unboxedPart(int group) {
+    return scale < 0 ? BigDecimal.ZERO : ScaledLongs.box(longs[group], scale, shown(group));
+  }
+
+  private void carry(int group) {
+    addBoxed(group, unboxedPart(group));
+    longs[group] = 0;
   }
 
   private void addUnboxed(int group, long value) {
     if (value == Decimals.UNBOXED_NAN && !input.isInteger()) {
-      addBoxed(group, Decimals.NAN, 0);
+      addBoxed(group, Decimals.NAN);
     } else {
       addLong(group, value);
     }
@@ -215,16 +297,15 @@ final class Sum extends Accumulator {
   private void addLong(int group, long value) {
     long sum = longs[group] + value;
     if (((longs[group] ^ sum) & (value ^ sum)) < 0) {
-      addBoxed(group, BigDecimal.valueOf(longs[group], scale), 0);
+      carry(group);
       sum = value;
     }
     longs[group] = sum;
   }
 
-  private void addBoxed(int group, Object value, long rows) {
+  private void addBoxed(int group, Object value) {
     if (boxed.length == 0) {
       boxed = new Object[counts.length];
-      boxedCounts = new long[counts.length];
     }
     Object sum = boxed[group];
     try {
@@ -237,16 +318,10 @@ final class Sum extends Accumulator {
     } catch (SqlException e) {
       overflow(group, e);
     }
-    boxedCounts[group] += rows;
   }
 
   private @Nullable Object carried(int group) {
     return boxed.length == 0 ? null : boxed[group];
-  }
-
-  /// Returns how many values went into a group's `long`. Without any, its scale must not show.
-  private long unboxedCount(int group) {
-    return counts[group] - (boxed.length == 0 ? 0 : boxedCounts[group]);
   }
 
   @Override
@@ -259,16 +334,14 @@ final class Sum extends Accumulator {
       addDouble(into, later.doubles[from]);
       return;
     }
-    long unboxed = later.unboxedCount(from);
-    scale = scale < 0 ? later.scale : scale;
-    if (unboxed > 0 && scale == later.scale) {
-      addLong(into, later.longs[from]);
-    } else if (unboxed > 0) {
-      addBoxed(into, BigDecimal.valueOf(later.longs[from], later.scale), unboxed);
+    if (later.scale >= 0) {
+      addDecimal(into, later.longs[from], later.scale, later.shown(from));
+    } else {
+      var _ = shown();
     }
     Object carried = later.carried(from);
     if (carried != null) {
-      addBoxed(into, carried, later.boxedCounts[from]);
+      addBoxed(into, carried);
     }
   }
 
@@ -285,7 +358,9 @@ final class Sum extends Accumulator {
     }
     if (boxed.length > 0) {
       boxed[group] = null;
-      boxedCounts[group] = 0;
+    }
+    if (shown != null) {
+      shown[group] = 0;
     }
   }
 
@@ -297,21 +372,28 @@ final class Sum extends Accumulator {
     try {
       return average ? Arithmetic.apply('/', total(group), counts[group], output) : total(group);
     } catch (SqlException e) {
-      overflow(group, e);
+      if (overflowed == null || !Evaluator.isDataError(e)) {
+        throw e;
+      }
       return null;
     }
   }
 
   @Override
-  public void results(int first, int count, ColumnVector into) {
-    boolean plain = !average && !input.isFloat() && boxed.length == 0 && scale >= 0;
-    for (int i = 0; plain && i < count; i++) {
-      plain = counts[first + i] > 0 && longs[first + i] != Decimals.UNBOXED_NAN;
+  public void store(int group, ColumnVector into, int at) {
+    boolean decimals = !average && scale >= 0 && into.layout == SqlType.Layout.OBJECT;
+    if (at == 0 && decimals && boxed.length == 0) {
+      var _ = into.unbox(scale);
     }
-    if (plain && (output.isInteger() || output.equals(SqlType.DECIMAL))) {
-      System.arraycopy(longs, first, output.isInteger() ? into.longs : into.unbox(scale), 0, count);
+    boolean plain = counts[group] > 0 && carried(group) == null && !hasOverflowed(group);
+    if (plain && decimals) {
+      into.setDecimal(at, longs[group], scale, shown(group));
+    } else if (plain && !average && output.isInteger()) {
+      into.longs[at] = longs[group];
+    } else if (plain && input.isFloat() && output.kind() == SqlType.Kind.DOUBLE) {
+      into.doubles[at] = average ? doubles[group] / counts[group] : doubles[group];
     } else {
-      super.results(first, count, into);
+      super.store(group, into, at);
     }
   }
 
@@ -321,12 +403,12 @@ final class Sum extends Accumulator {
     }
     Object carried = carried(group);
     if (carried == null) {
-      return output.isInteger() ? (Object) longs[group] : BigDecimal.valueOf(longs[group], scale);
+      return output.isInteger() ? (Object) longs[group] : unboxedPart(group);
     }
     if (!(carried instanceof BigDecimal decimal)) {
       return carried;
     }
-    BigDecimal rest = BigDecimal.valueOf(longs[group], unboxedCount(group) > 0 ? scale : 0);
-    return Casts.convert(Decimals.apply('+', decimal, rest), output);
+
+    return Casts.convert(Decimals.apply('+', decimal, unboxedPart(group)), output);
   }
 }

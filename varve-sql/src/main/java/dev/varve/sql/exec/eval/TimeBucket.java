@@ -90,7 +90,9 @@ final class TimeBucket extends Evaluator {
     Object first = invariant || !isMany(count) ? null : value(batch, rows[0]);
     long micros = first == null ? 0 : micros();
     if (first == null || micros <= 0) {
-      return super.vector(batch, rows, count);
+      general.invariant = invariant;
+      general.pure = pure;
+      return general.vector(batch, rows, count);
     }
     long start = type.toLong(first);
     ColumnVector times = time.vector(batch, rows, count);

@@ -6,6 +6,7 @@ import dev.varve.sql.copy.CopyReader;
 import dev.varve.sql.copy.CopyRows;
 import dev.varve.sql.copy.CopySource;
 import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.exec.batch.Workers;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
 import dev.varve.sql.plan.Effect;
@@ -57,7 +58,7 @@ final class CopyScan extends Operator {
     StatementContext statement = environment.statement();
     reader =
         source.open(
-            statement, Team.limit(statement), Batch.limit(environment.tuning, Batch.MAX_ROWS));
+            statement, Workers.limit(statement), Batch.limit(environment.tuning, Batch.MAX_ROWS));
   }
 
   @Override

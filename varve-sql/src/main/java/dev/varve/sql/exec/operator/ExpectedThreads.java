@@ -1,5 +1,6 @@
 package dev.varve.sql.exec.operator;
 
+import dev.varve.sql.exec.batch.Workers;
 import dev.varve.sql.exec.eval.Portability;
 import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.Rel;
@@ -32,7 +33,7 @@ public final class ExpectedThreads {
                   && !statement.hasOwnWrites(scan.table());
           default -> false;
         };
-    return divisible && divides(rel, above) ? Team.limit(statement) : 1;
+    return divisible && divides(rel, above) ? Workers.limit(statement) : 1;
   }
 
   private static boolean divides(Rel input, List<Rel> above) {

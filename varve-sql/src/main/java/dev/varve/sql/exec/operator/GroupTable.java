@@ -3,6 +3,7 @@ package dev.varve.sql.exec.operator;
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.GroupFinder;
 import dev.varve.sql.exec.batch.KeyTable;
+import dev.varve.sql.exec.batch.Source;
 import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.exec.eval.Accumulator;
 import dev.varve.sql.tuning.Threshold;
@@ -169,6 +170,25 @@ final class GroupTable {
       }
       bytes += out.bytes(out.size, out.size + 1);
     }
+  }
+
+  /// Returns the groups up to a multiple of [Batch#MAX_ROWS], or to the last. Threads may read
+  /// different ranges if no aggregate sorts.
+  Source range(int from, int to) {
+    Batch out = new Batch(shape.output());
+    return new Source() {
+      private int at = from;
+
+      @Override
+      public @Nullable Batch next() {
+        if (at == to) {
+          return null;
+        }
+        read(at, out);
+        at += out.size;
+        return out;
+      }
+    };
   }
 
   private boolean hasSmallResults(Batch out) {

@@ -12,12 +12,14 @@ import dev.varve.sql.plan.SetCall;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Aggregates the rows that some lanes add, and then returns the groups.
@@ -270,6 +272,26 @@ final class Grouping implements Source {
     }
     memory.release();
     return null;
+  }
+
+  /// Returns the groups in pieces for several threads, or none if they are few or some are on disk.
+  List<Supplier<Source>> pieces() {
+    List<Supplier<Source>> pieces = new ArrayList<>();
+    long groups = 0;
+    for (GroupTable table : results) {
+      groups += table.size();
+    }
+    int step =
+        spilled.isEmpty()
+            ? Math.ceilDiv(workspace.pieceRows(groups), Batch.MAX_ROWS) * Batch.MAX_ROWS
+            : 0;
+    for (GroupTable table : results) {
+      for (int at = 0; step > 0 && at < table.size(); at += step) {
+        int from = at;
+        pieces.add(() -> table.range(from, Math.min(table.size(), from + step)));
+      }
+    }
+    return pieces;
   }
 
   private void aggregateSpilled() {

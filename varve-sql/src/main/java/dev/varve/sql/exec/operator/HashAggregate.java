@@ -202,6 +202,11 @@ final class HashAggregate extends Operator.Pipe {
   }
 
   @Override
+  @Nullable Division divide() {
+    return orderFree ? Division.of(types, groups.pieces()) : null;
+  }
+
+  @Override
   public @Nullable Batch next() {
     return groups.next();
   }

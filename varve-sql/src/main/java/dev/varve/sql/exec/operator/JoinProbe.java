@@ -7,6 +7,7 @@ import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
 import dev.varve.sql.plan.JoinType;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import java.util.BitSet;
@@ -42,6 +43,11 @@ final class JoinProbe implements Source {
   private int base;
 
   private int leftRow;
+
+  /// The pairs found so far, and the rows of the table once enough pairs repay their codes.
+  private long pairs;
+
+  private @Nullable Batch coded;
 
   /// How many pairs of one row a semi or anti join tests at a time. It grows until a pair passes.
   private int burst = FIRST_BURST;
@@ -90,6 +96,7 @@ final class JoinProbe implements Source {
 
   /// Prepares rows that have been loaded for probing.
   Table table(RowTable rows) {
+    pairs = 0;
     return new Table(rows.index(), new boolean[tracksRight ? rows.rows().size : 0]);
   }
 
@@ -97,6 +104,7 @@ final class JoinProbe implements Source {
   /// them.
   JoinProbe start(Table right, Source probing, @Nullable BitSet matched, boolean last) {
     table = right;
+    coded = null;
     input = probing;
     inPieces = matched != null;
     leftMatched = matched == null ? new BitSet() : matched;
@@ -164,9 +172,16 @@ final class JoinProbe implements Source {
   private void pairs(Batch left, Table right) {
     boolean unique = right.rows.isUnique();
     int count = unique ? collectUnique(left.size) : collect(left.size, right);
+    pairs += count;
+    if (coded == null
+        && environment.tuning.reaches(
+            Threshold.CODED_JOIN_MATCHES, pairs / (right.rows.rows().size + Batch.MAX_ROWS))) {
+      coded = right.rows.coded();
+    }
+    Batch stored = coded != null ? coded : right.rows.rows();
     int tested = -1;
     if (condition != null && count > 0) {
-      emit(left, right.rows.rows(), count, unique);
+      emit(left, stored, count, unique);
       tested = count;
       count = condition.select(out, Batch.allRows(), count, selected);
       for (int i = 0; i < count; i++) {
@@ -183,7 +198,7 @@ final class JoinProbe implements Source {
     if (!type.returnsPairs()) {
       out.size = 0;
     } else if (count != tested) {
-      emit(left, right.rows.rows(), count, unique);
+      emit(left, stored, count, unique);
     }
   }
 
@@ -269,6 +284,7 @@ final class JoinProbe implements Source {
 
   void close() {
     table = null;
+    coded = null;
     input = EMPTY;
   }
 }

@@ -58,6 +58,10 @@ public final class OperatorBuilder {
   private final Map<Subquery, Operator> subqueries = new HashMap<>();
   private final IdentityHashMap<Rel, SubqueryEvaluator> uncorrelated = new IdentityHashMap<>(0);
   private final IdentityHashMap<Rel, SegmentTotals> totals = new IdentityHashMap<>(0);
+
+  /// The sorts below windows that threads can share, with the number of their partition keys.
+  private final IdentityHashMap<Rel, Integer> partitioned = new IdentityHashMap<>(0);
+
   private final List<Gather> gathers = new ArrayList<>(0);
 
   /// The join filters whose scans have not been built yet, from the outermost join inwards.
@@ -226,7 +230,13 @@ public final class OperatorBuilder {
           case Rel.LoopJoin r -> loopJoin(r, needed);
           case Rel.HashLookup r -> hashLookup(r, needed);
           case Rel.Union r -> union(r, needed);
-          case Rel.CommonScan r -> replay(r.columns(), stored(r.table())::read);
+          case Rel.CommonScan r -> {
+            List<Var> layout = among(r.columns(), needed);
+            yield new Node(
+                stored(r.table())
+                    .reader(environment, types(layout), positions(layout, r.columns())),
+                layout);
+          }
           case Rel.WorkScan r ->
               replay(
                   r.columns(),
@@ -465,6 +475,13 @@ public final class OperatorBuilder {
     Node input = narrow(sort.input(), plus(needed, SortKey.columns(sort.keys())));
     RowOrder order = RowOrder.of(sort.keys(), input.layout);
     boolean top = limited && !sort.keys().isEmpty() && environment.tuning.allows(Shortcut.TOP_ROWS);
+    Integer partitionKeys = partitioned.remove(sort);
+    if (partitionKeys != null) {
+      RowOrder partition = RowOrder.of(sort.keys().subList(0, partitionKeys), input.layout);
+      return new Node(
+          new Pipes.Sort(workspace, input.operator, order, null).dividedBy(partition),
+          input.layout);
+    }
     if (sort.presorted() == 0) {
       return new Node(sorted(input.operator, order, top), input.layout);
     }
@@ -494,6 +511,9 @@ public final class OperatorBuilder {
     Rel.WindowSpec spec = window.spec();
     List<Var> read = Rels.concat(spec.partition(), SortKey.columns(spec.order()));
     window.calls().forEach(call -> read.addAll(call.args()));
+    if (Window.divisibleSort(window) == window.input()) {
+      partitioned.put(window.input(), spec.partition().size());
+    }
     Node input = narrow(window.input(), plus(needed, read));
     Evaluator[] offsets =
         constants(
@@ -506,7 +526,9 @@ public final class OperatorBuilder {
             .compile(window.cutoff() == null ? Scalars.NULL : window.cutoff().last())
             .orNull();
     return new Node(
-        new Window(workspace, input.operator, input.layout, window, offsets, last),
+        new ParallelRows(
+            environment,
+            checked(new Window(environment, input.operator, input.layout, window, offsets, last))),
         Rels.concat(input.layout, Rels.results(window.calls())));
   }
 
@@ -589,9 +611,17 @@ public final class OperatorBuilder {
     Supplier<List<Operator>> chosen = chosen(union.pruning(), inputs);
     return new Node(
         union.order().isEmpty()
-            ? new Sources.Append(types(layout), chosen)
+            ? new Sources.Append(types(layout), chosen, endsWithConstants(union))
             : new MergeAppend(types(layout), chosen, RowOrder.of(union.order(), layout)),
         layout);
+  }
+
+  private static boolean endsWithConstants(Rel.Union union) {
+    return union.branches().size() == 2
+        && union.pruning() == null
+        && union.branches().getLast().plan() instanceof Rel.Rows rows
+        && !(rows.rows() instanceof LazyRows)
+        && Rels.expressions(rows).stream().allMatch(value -> value instanceof Scalar.Constant);
   }
 
   /// An operand that fails excludes no partition, whose own filter then reports the error.

@@ -160,7 +160,8 @@ final class Pipes {
         return null;
       }
       out.size = Math.min(rows, batch.size - at);
-      Batch part = out.size == batch.size ? batch : slice.clear().append(batch, at, out.size);
+      Batch part =
+          out.size == batch.size ? batch : slice.select(batch, Batch.allRows(), at, out.size);
       at += out.size;
       project(values, part, out, failure);
       rows =
@@ -261,6 +262,7 @@ final class Pipes {
     private final Workspace workspace;
     private final RowOrder order;
     private final @Nullable TopCandidates candidates;
+    private @Nullable RowOrder together;
     private @Nullable Sorter sorter;
     private Source sorted = EMPTY;
 
@@ -270,6 +272,20 @@ final class Pipes {
       this.workspace = workspace;
       this.order = order;
       this.candidates = candidates;
+    }
+
+    /// Lets threads read the result, where rows that are equal in some leading keys go to the same
+    /// one.
+    Sort dividedBy(RowOrder keys) {
+      together = keys;
+      return this;
+    }
+
+    @Override
+    @Nullable Division divide() {
+      return together == null || sorter == null
+          ? null
+          : Division.of(types, sorter.pieces(together));
     }
 
     @Override

@@ -1,9 +1,10 @@
 package dev.varve.sql.exec.operator;
 
 import dev.varve.sql.exec.batch.PagedRows;
+import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.exec.eval.Accumulator;
-import org.jspecify.annotations.Nullable;
+import dev.varve.sql.type.ColumnVector;
 
 /// An aggregate over a window frame, in constant amortized time for each row.
 ///
@@ -19,6 +20,8 @@ final class SlidingAggregate {
   private final int stride;
   private final Range first = new Range(1);
   private final Range second = new Range(2);
+  private long lastStart;
+  private long lastEnd;
 
   SlidingAggregate(Accumulator state, WindowFrame frame, Workspace.Account memory) {
     this.state = state;
@@ -28,12 +31,24 @@ final class SlidingAggregate {
     state.reserve(1 + stride);
   }
 
-  @Nullable Object value() {
+  /// Stores the current row's result after those of the earlier rows of its batch.
+  void store(ColumnVector into, int at) {
     long start = frame.start();
     long end = frame.end();
+    if (at > 0 && start == lastStart && end == lastEnd && !frame.hasExclusion()) {
+      Vectors.copyValue(into, at - 1, into, at);
+    } else {
+      lastStart = start;
+      lastEnd = end;
+      state.store(aggregate(start, end), into, at);
+    }
+  }
+
+  /// Returns the group that holds the aggregate of a frame.
+  private int aggregate(long start, long end) {
     first.moveTo(start, frame.hasExclusion() ? Math.min(end, frame.excludedStart()) : end);
     if (!frame.hasExclusion() && start == first.middle) {
-      return state.result(first.tail);
+      return first.tail;
     }
     state.clear(RESULT);
     first.mergeFrom(start);
@@ -46,7 +61,7 @@ final class SlidingAggregate {
       second.moveTo(resumed, end);
       second.mergeFrom(resumed);
     }
-    return state.result(RESULT);
+    return RESULT;
   }
 
   private void add(long row, int group) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.exec.batch.Workers;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
 import dev.varve.sql.plan.Var;
@@ -110,7 +111,7 @@ sealed class SourceScan extends Operator {
     RowSource.Request run = request;
     request = null;
     RowSource.Pieces pieces =
-        run == null || Team.limit(run.statement()) == 1 ? null : source.split(run);
+        run == null || Workers.limit(run.statement()) == 1 ? null : source.split(run);
     if (pieces == null || pieces.count() < 2) {
       return null;
     }

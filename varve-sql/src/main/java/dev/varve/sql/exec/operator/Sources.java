@@ -16,7 +16,7 @@ final class Sources {
   private Sources() {}
 
   /// Reads a stream that is obtained on each opening.
-  static final class Replay extends Operator {
+  static class Replay extends Operator {
     private final Environment environment;
     private final LongFunction<Source> opener;
     private Source rows = EMPTY;
@@ -77,10 +77,13 @@ final class Sources {
   static final class Append extends Operator {
     private final Supplier<List<Operator>> chosen;
     private List<Operator> inputs = List.of();
+    private final boolean endsWithConstants;
     private int current;
 
-    Append(List<SqlType> types, Supplier<List<Operator>> chosen) {
+    /// @param endsWithConstants whether there are two inputs, and the second is a few constant rows
+    Append(List<SqlType> types, Supplier<List<Operator>> chosen, boolean endsWithConstants) {
       super(types);
+      this.endsWithConstants = endsWithConstants;
       this.chosen = chosen;
     }
 
@@ -95,7 +98,26 @@ final class Sources {
 
     @Override
     @Nullable Division divide() {
-      return inputs.size() == 1 ? inputs.getFirst().divide() : null;
+      Division first = inputs.size() == 1 || endsWithConstants ? inputs.getFirst().divide() : null;
+      if (first == null || inputs.size() == 1) {
+        return first;
+      }
+      Batch constants = new Batch(types);
+      Operator second = inputs.getLast();
+      try {
+        second.open(ALL_ROWS);
+        second.forEach(batch -> constants.append(batch, 0, batch.size));
+      } finally {
+        second.close();
+      }
+      return new Division(
+          first.pieces() + 1,
+          lane -> {
+            Operator copy = first.copier().apply(lane);
+            Operator last = new Replay(lane.environment, types, _ -> constants.read());
+            return new Append(
+                types, () -> List.of(lane.piece < first.pieces() ? copy : last), false);
+          });
     }
 
     @Override

@@ -4,7 +4,10 @@ import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Source;
 import dev.varve.sql.exec.batch.Spool;
 import dev.varve.sql.exec.batch.Workspace;
+import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlType;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of a `WITH` query. Each is computed once, when the first reader asks for it.
@@ -24,13 +27,23 @@ final class StoredTable {
     this.correlation = correlation;
   }
 
-  Source read(long expectedRows) {
+  /// Returns an operator for some columns. Threads can share it once all rows are computed.
+  Operator reader(Environment environment, List<SqlType> types, int[] columns) {
+    return new Sources.Replay(environment, types, expectedRows -> read(expectedRows, columns)) {
+      @Override
+      @Nullable Division divide() {
+        return ended && rows != null ? Division.of(this.types, rows.pieces(columns)) : null;
+      }
+    };
+  }
+
+  private Source read(long expectedRows, int[] columns) {
     if (correlation.changed() || rows == null) {
       reset();
       plan.open(expectedRows);
       rows = new Spool(workspace, plan.types);
     }
-    return rows.readExtending(this::compute);
+    return rows.readExtending(this::compute, columns);
   }
 
   private @Nullable Batch compute() {

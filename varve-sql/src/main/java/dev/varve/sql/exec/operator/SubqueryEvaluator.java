@@ -11,6 +11,7 @@ import dev.varve.sql.exec.eval.Evaluator;
 import dev.varve.sql.function.ArrayAccess;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Subquery;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -29,6 +30,7 @@ final class SubqueryEvaluator extends Evaluator {
   private final Evaluator[] operands;
   private final boolean repeatable;
   private final Batch key;
+  private final @Nullable SubqueryMemo memo;
 
   /// The evaluator that runs the query for all places to which the optimizer has copied it.
   private SubqueryEvaluator runner = this;
@@ -60,6 +62,15 @@ final class SubqueryEvaluator extends Evaluator {
             || !(subquery.isVolatile() || environment.orders(subquery.effect()));
     key = new Batch(plan.types);
     environment.onFinish(this::reset);
+    memo =
+        repeatable
+                && SubqueryMemo.suits(subquery)
+                && environment.tuning.allows(Shortcut.SUBQUERY_MEMO)
+            ? new SubqueryMemo(environment, subquery)
+            : null;
+    if (memo != null) {
+      environment.onFinish(memo::clear);
+    }
   }
 
   private void reset() {
@@ -94,7 +105,9 @@ final class SubqueryEvaluator extends Evaluator {
   private @Nullable Object value(Batch batch, int row, Evaluator[] compared) {
     correlation.bind(batch, row);
     if (correlation.changed() || !loaded || !repeatable) {
-      load();
+      loaded = false;
+      value = memo == null ? load() : memo.get(this::load);
+      loaded = true;
     }
     if (candidates == null) {
       return value;
@@ -112,7 +125,7 @@ final class SubqueryEvaluator extends Evaluator {
     return compare(candidates.isEmpty() ? Source.EMPTY : candidates.read());
   }
 
-  private void load() {
+  private @Nullable Object load() {
     reset();
     plan.open(subquery.kind() == Subquery.Kind.EXISTS ? 1 : Operator.ALL_ROWS);
     switch (subquery.kind()) {
@@ -141,7 +154,7 @@ final class SubqueryEvaluator extends Evaluator {
       }
     }
     plan.close();
-    loaded = true;
+    return value;
   }
 
   private ArrayValue collect() {

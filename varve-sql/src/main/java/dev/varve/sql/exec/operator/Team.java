@@ -1,9 +1,8 @@
 package dev.varve.sql.exec.operator;
 
 import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.exec.batch.Workers;
 import dev.varve.sql.exec.eval.Environment;
-import dev.varve.sql.setting.SettingTable;
-import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.WorkerPool;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// Pieces are taken in ascending order, and a failure stops only the later ones. The failure that
 /// is kept is therefore the one that a single thread would have met.
 final class Team implements AutoCloseable {
-  /// The share of the memory budget, and of a third of the heap, that each lane needs.
-  private static final long LANE_BYTES = 8 << 20;
 
   private final WorkerPool pool;
   private final int pieces;
@@ -35,15 +32,6 @@ final class Team implements AutoCloseable {
     this.pieces = pieces;
   }
 
-  /// Returns the most threads that one scan of a statement may use.
-  static int limit(StatementContext statement) {
-    int helpers = statement.settings().get(SettingTable.MAX_PARALLEL_WORKERS_PER_GATHER);
-    long memory =
-        Math.min(
-            statement.store().options().memory().bytes(), Runtime.getRuntime().maxMemory() / 3);
-    return Math.clamp(memory / LANE_BYTES, 1, Math.min(1 + helpers, WorkerPool.THREADS_MAX));
-  }
-
   /// Takes over the rows of an open operator that has not been read, or returns null if they stay
   /// with it. The caller closes the team before the operator.
   static @Nullable Team of(Environment environment, Operator input) {
@@ -53,7 +41,9 @@ final class Team implements AutoCloseable {
     }
     Team team = new Team(environment.statement().workers(), division.pieces());
     try {
-      for (int i = 0; i < Math.min(division.pieces(), limit(environment.statement())); i++) {
+      for (int i = 0;
+          i < Math.min(division.pieces(), Workers.limit(environment.statement()));
+          i++) {
         team.lanes.add(new Lane(i, environment.fork()));
         team.copies.add(division.copier().apply(team.lanes.getLast()));
       }

@@ -7,25 +7,31 @@ import dev.varve.sql.exec.batch.PagedRows;
 import dev.varve.sql.exec.batch.RowOrder;
 import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.exec.batch.Workspace;
+import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
+import dev.varve.sql.function.AggregateFunction.Intrinsic;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.SetCall;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
-import java.util.ArrayList;
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.SqlType;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Appends the functions of one window to an input that is sorted by its partition and order.
 final class Window extends Operator.Pipe {
+  private final Environment environment;
   private final Workspace workspace;
+  private final Rel.Window window;
   private final Rel.WindowSpec spec;
   private final List<SetCall> calls;
   private final List<Var> layout;
   private final Evaluator[] offsets;
   private final Batch out;
-  private final List<WindowFunction> functions = new ArrayList<>();
+  private WindowFunction[] functions = {};
   private @Nullable WindowFrame frame;
 
   /// The position of the cutoff's rank in the output, or -1, and the last rank that is wanted.
@@ -37,7 +43,7 @@ final class Window extends Operator.Pipe {
   private int batchRows;
 
   Window(
-      Workspace workspace,
+      Environment environment,
       Operator input,
       List<Var> layout,
       Rel.Window window,
@@ -47,7 +53,9 @@ final class Window extends Operator.Pipe {
         input,
         Rels.concat(
             input.types, window.calls().stream().map(call -> call.result().type()).toList()));
-    this.workspace = workspace;
+    this.environment = environment;
+    this.window = window;
+    workspace = environment.workspace;
     this.layout = layout;
     this.offsets = offsets;
     spec = window.spec();
@@ -79,51 +87,107 @@ final class Window extends Operator.Pipe {
             spec,
             spec.order().isEmpty() ? -1 : layout.indexOf(spec.order().getFirst().column()),
             Evaluator.values(offsets),
-            workspace.functions());
-    for (SetCall call : calls) {
-      functions.add(
-          new WindowFunction(
-              call, call.args().stream().mapToInt(layout::indexOf).toArray(), frame, workspace));
-    }
+            environment.functions());
+    WindowFrame position = frame;
+    functions =
+        calls.stream()
+            .map(
+                call ->
+                    new WindowFunction(
+                        call,
+                        call.args().stream().mapToInt(layout::indexOf).toArray(),
+                        position,
+                        workspace))
+            .toArray(WindowFunction[]::new);
   }
 
   @Override
   public @Nullable Batch next() {
-    workspace.checkCancelled();
+    environment.functions().checkCancelled();
     WindowFrame position = requireNonNull(frame);
     PagedRows pages = position.rows.pages();
-    out.clear();
-    for (long bytes = 0;
-        !ended && out.size < batchRows && bytes < Batch.TARGET_BYTES && position.advance();
-        out.size++) {
-      out.reserve(1);
-      PagedRows.Page page = pages.page(position.current);
-      for (int c = 0; c < layout.size(); c++) {
-        Vectors.copyValue(
-            page.rows().columns[c], page.index(position.current), out.columns[c], out.size);
-      }
-      for (int i = 0; i < functions.size(); i++) {
-        out.columns[layout.size() + i].set(out.size, functions.get(i).value());
-      }
-      bytes += out.bytes(out.size, out.size + 1);
-      ended = rank >= 0 && out.columns[rank].longs[out.size] > lastRank;
-    }
-    batchRows = nextBatch(batchRows);
-    if (out.size == 0) {
+    if (ended || !position.advance()) {
       return null;
     }
+    PagedRows.Page page = pages.page(position.current);
+    int first = page.index(position.current);
+    int most = Math.min(batchRows, page.rows().size - first);
+    out.clear().reserve(most);
+    compute(position, most);
+    for (int c = 0; c < layout.size(); c++) {
+      Vectors.adopt(page.rows().columns[c], out.columns[c], 0);
+      Vectors.copy(page.rows().columns[c], first, out.columns[c], 0, out.size);
+    }
+    batchRows = nextBatch(batchRows);
     pages.discardBefore(
-        functions.stream()
+        Arrays.stream(functions)
             .mapToLong(WindowFunction::oldestNeeded)
             .reduce(position.current, Math::min));
     return out;
   }
 
+  /// Stores the results of at most some rows, from the current one on.
+  private void compute(WindowFrame position, int most) {
+    int width = layout.size();
+    long bytes = 0;
+    do {
+      for (int i = 0; i < functions.length; i++) {
+        ColumnVector results = out.columns[width + i];
+        functions[i].store(results, out.size);
+        bytes +=
+            results.layout == SqlType.Layout.OBJECT
+                ? Vectors.bytes(results, out.size, out.size + 1)
+                : 0;
+      }
+      ended = rank >= 0 && out.columns[rank].longs[out.size] > lastRank;
+    } while (++out.size < most && !ended && bytes < Batch.TARGET_BYTES && position.advance());
+  }
+
+  /// Returns the sort below a window if threads can take its partitions, or else null.
+  static Rel.@Nullable Sort divisibleSort(Rel.Window window) {
+    List<Var> partition = window.spec().partition();
+    if (partition.isEmpty()
+        || window.cutoff() != null
+        || !window.calls().stream()
+            .allMatch(call -> call.function().method() instanceof Intrinsic)) {
+      return null;
+    }
+    return switch (window.input()) {
+      case Rel.Window below when below.spec().partition().equals(partition) -> divisibleSort(below);
+      case Rel.Sort sort
+          when sort.presorted() == 0
+              && SortKey.columns(sort.keys()).stream()
+                  .limit(partition.size())
+                  .toList()
+                  .equals(partition) ->
+          sort;
+      default -> null;
+    };
+  }
+
+  @Override
+  @Nullable Division divide() {
+    return divisibleSort(window) != null && Evaluator.arePortable(offsets)
+        ? Division.above(
+            input.divide(),
+            (lane, rows) ->
+                new Window(
+                    lane.environment,
+                    rows,
+                    layout,
+                    window,
+                    Evaluator.copies(offsets, lane.environment),
+                    last))
+        : null;
+  }
+
   @Override
   public void close() {
     super.close();
-    functions.forEach(WindowFunction::close);
-    functions.clear();
+    for (WindowFunction function : functions) {
+      function.close();
+    }
+    functions = new WindowFunction[0];
     if (frame != null) {
       frame.rows.pages().close();
     }

@@ -46,6 +46,7 @@ final class WindowFrame {
   private final Rel.WindowSpec spec;
   private final int orderColumn;
   private final @Nullable Object[] offsets;
+  private long peerGroup;
   private long peersEnd;
   private long start;
   private long end;
@@ -85,7 +86,7 @@ final class WindowFrame {
   /// Moves to the next row, or returns false at the end of the input.
   boolean advance() {
     if (!rows.has(current + 1)) {
-      if (!rows.nextPartition() || !rows.has(current + 1)) {
+      if (!rows.nextPartition()) {
         return false;
       }
       partitionStart = current + 1;
@@ -94,7 +95,9 @@ final class WindowFrame {
       denseRank = 0;
     }
     current++;
-    if (denseRank == 0 || rows.peerGroup(current) != rows.peerGroup(current - 1)) {
+    long group = rows.peerGroup(current);
+    if (group != peerGroup) {
+      peerGroup = group;
       peersStart = current;
       denseRank++;
     }
@@ -107,7 +110,7 @@ final class WindowFrame {
 
   long peersEnd() {
     peersEnd = Math.max(peersEnd, current + 1);
-    while (rows.has(peersEnd) && rows.peerGroup(peersEnd) == rows.peerGroup(current)) {
+    while (rows.has(peersEnd) && rows.peerGroup(peersEnd) == peerGroup) {
       peersEnd++;
     }
     return peersEnd;
@@ -156,17 +159,17 @@ final class WindowFrame {
     if (bound.offset() == null && bound.direction() != 0) {
       return side == 0 ? partitionStart : rows.limit(FAR);
     }
+    if (bound.direction() == 0 && spec.unit() != Expr.FrameUnit.ROWS) {
+      return side == 0 ? peersStart : peersEnd();
+    }
     Object offset = requireNonNull(offsets[side]);
     long steps = offset instanceof Long count ? bound.direction() * Math.min(count, FAR) : 0;
     if (spec.unit() == Expr.FrameUnit.ROWS) {
       return rows.limit(Math.max(partitionStart, current + steps + side));
     }
-    Object key =
-        spec.unit() == Expr.FrameUnit.RANGE && bound.direction() != 0
-            ? rows.value(current, orderColumn)
-            : null;
+    Object key = spec.unit() == Expr.FrameUnit.RANGE ? rows.value(current, orderColumn) : null;
     Object target = key == null ? null : shift(key, offset, bound.direction(), side);
-    long group = rows.peerGroup(current) + steps;
+    long group = peerGroup + steps;
     long row = from;
     while (rows.has(row)
         && (target == null ? Long.compare(rows.peerGroup(row), group) : compare(row, target))

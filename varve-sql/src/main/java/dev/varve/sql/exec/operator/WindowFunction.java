@@ -7,6 +7,7 @@ import dev.varve.sql.exec.eval.Reductions;
 import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.function.AggregateFunction.Intrinsic;
 import dev.varve.sql.plan.SetCall;
+import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.Locale;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Computes one window function for each row in turn.
 final class WindowFunction {
+  private static final long NO_ROW = -1;
+
   private final SetCall call;
   private final Workspace workspace;
   private final @Nullable Intrinsic function;
@@ -61,27 +64,41 @@ final class WindowFunction {
     };
   }
 
-  @Nullable Object value() {
-    if (function == null) {
-      return aggregate == null ? reduce() : aggregate.value();
+  /// Stores the current row's result after those of the earlier rows of its batch.
+  void store(ColumnVector into, int at) {
+    if (aggregate != null) {
+      aggregate.store(into, at);
+    } else if (function == null) {
+      into.set(at, reduce());
+    } else {
+      switch (function) {
+        case ROW_NUMBER -> into.longs[at] = frame.current - frame.partitionStart + 1;
+        case RANK -> into.longs[at] = frame.peersStart - frame.partitionStart + 1;
+        case DENSE_RANK -> into.longs[at] = frame.denseRank;
+        case PERCENT_RANK ->
+            into.doubles[at] =
+                (double) (frame.peersStart - frame.partitionStart)
+                    / Math.max(1, frame.partitionSize() - 1);
+        case CUME_DIST ->
+            into.doubles[at] =
+                (double) (frame.peersEnd() - frame.partitionStart) / frame.partitionSize();
+        case NTILE ->
+            into.set(at, argument(0) instanceof Long tiles ? tile(positive(tiles)) : null);
+        case LAG, LEAD -> neighbour(into, at);
+        case FIRST_VALUE -> copy(nth(1), into, at);
+        case LAST_VALUE -> copy(last(), into, at);
+        case NTH_VALUE -> copy(argument(1) instanceof Long n ? nth(positive(n)) : NO_ROW, into, at);
+        default -> throw new IllegalStateException(function.toString());
+      }
     }
-    long before = frame.peersStart - frame.partitionStart;
-    return switch (function) {
-      case ROW_NUMBER -> frame.current - frame.partitionStart + 1;
-      case RANK -> before + 1;
-      case DENSE_RANK -> frame.denseRank;
-      case PERCENT_RANK -> (double) before / Math.max(1, frame.partitionSize() - 1);
-      case CUME_DIST -> (double) (frame.peersEnd() - frame.partitionStart) / frame.partitionSize();
-      case NTILE -> argument(0) instanceof Long tiles ? tile(positive(tiles)) : null;
-      case LAG, LEAD ->
-          (args.length < 2 ? (Object) 1L : argument(1)) instanceof Long distance
-              ? neighbour(Math.clamp(distance, -WindowFrame.FAR, WindowFrame.FAR))
-              : null;
-      case FIRST_VALUE -> nth(1);
-      case LAST_VALUE -> last();
-      case NTH_VALUE -> argument(1) instanceof Long n ? nth(positive(n)) : null;
-      default -> throw new IllegalStateException(function.toString());
-    };
+  }
+
+  private void copy(long row, ColumnVector into, int at) {
+    if (row == NO_ROW) {
+      into.set(at, null);
+    } else {
+      frame.rows.copy(row, args[0], into, at);
+    }
   }
 
   private @Nullable Object argument(int index) {
@@ -108,29 +125,36 @@ final class WindowFunction {
     return 1 + (row < larger * (size + 1) ? row / (size + 1) : (row - larger) / size);
   }
 
-  private @Nullable Object neighbour(long distance) {
+  private void neighbour(ColumnVector into, int at) {
+    if (!((args.length < 2 ? (Object) 1L : argument(1)) instanceof Long wanted)) {
+      into.set(at, null);
+      return;
+    }
+    long distance = Math.clamp(wanted, -WindowFrame.FAR, WindowFrame.FAR);
     long row = frame.current + (function == Intrinsic.LAG ? -distance : distance);
-    return row >= frame.partitionStart && frame.rows.has(row)
-        ? frame.rows.value(row, args[0])
-        : args.length < 3 ? null : argument(2);
+    if (row >= frame.partitionStart && frame.rows.has(row)) {
+      copy(row, into, at);
+    } else {
+      into.set(at, args.length < 3 ? null : argument(2));
+    }
   }
 
-  private @Nullable Object nth(long n) {
+  private long nth(long n) {
     long end = frame.end();
     long row = frame.hasExclusion() ? frame.included(frame.start()) : frame.start() + n - 1;
     for (long i = 1; frame.hasExclusion() && i < n && row < end; i++) {
       row = frame.included(row + 1);
     }
-    return row < end ? frame.rows.value(row, args[0]) : null;
+    return row < end ? row : NO_ROW;
   }
 
-  private @Nullable Object last() {
+  private long last() {
     long start = frame.start();
     long row = frame.end() - 1;
     while (row >= start && frame.included(row) != row) {
       row--;
     }
-    return row >= start ? frame.rows.value(row, args[0]) : null;
+    return row >= start ? row : NO_ROW;
   }
 
   private @Nullable Object reduce() {

@@ -4,10 +4,12 @@ import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.PagedRows;
 import dev.varve.sql.exec.batch.RowOrder;
 import dev.varve.sql.exec.batch.Source;
+import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +22,16 @@ final class WindowRows {
   private final PagedRows pages;
   private final Batch previous;
   private final Batch staged;
-  private @Nullable Batch batch;
-  private int at;
+
+  /// Marks the rows of the last batch that start a partition, and those that start a peer group.
+  private boolean[] partitionStarts = {};
+
+  private boolean[] peerStarts = {};
+
+  /// The first row of the current partition, and the end of its rows that are known so far.
+  private long start;
+
+  private long end;
   private long peerGroup;
   private boolean partitionEnded = true;
 
@@ -33,45 +43,83 @@ final class WindowRows {
     pages = new PagedRows(workspace, types);
     previous = new Batch(input.types);
     staged = new Batch(types.size());
-    System.arraycopy(previous.columns, 0, staged.columns, 0, previous.columns.length);
-    staged.columns[previous.columns.length] = new ColumnVector(SqlType.BIGINT, 1);
-    batch = input.next();
   }
 
   /// Starts the next partition, whose rows follow those of the last, or returns false at the end.
   boolean nextPartition() {
     partitionEnded = false;
-    previous.size = 0;
-    return batch != null;
+    start = end;
+    return has(start);
   }
 
   /// Returns whether the current partition reaches as far as this row.
   boolean has(long row) {
-    while (row >= pages.size() && !partitionEnded) {
-      if (batch == null
-          || (previous.size > 0 && partitionOrder.compare(batch, at, previous, 0) != 0)) {
-        partitionEnded = true;
-      } else {
-        take(batch);
-      }
+    while (row >= end && !partitionEnded) {
+      extend();
     }
-    return row < pages.size();
+    return row < end;
   }
 
-  private void take(Batch from) {
-    peerGroup += previous.size == 0 || peerOrder.compare(from, at, previous, 0) != 0 ? 1 : 0;
-    previous.clear().appendRow(from, at);
-    staged.columns[previous.columns.length].longs[0] = peerGroup;
-    pages.add(staged, 0);
-    if (++at == from.size) {
-      batch = input.next();
-      at = 0;
+  private void extend() {
+    if (end == pages.size() && !load()) {
+      partitionEnded = true;
+      return;
+    }
+    long first = pages.size() - staged.size;
+    int at = (int) (Math.max(end, start + 1) - first);
+    while (at < staged.size && !partitionStarts[at]) {
+      at++;
+    }
+    end = first + at;
+    partitionEnded = at < staged.size;
+  }
+
+  private boolean load() {
+    Batch batch = input.next();
+    if (batch == null) {
+      return false;
+    }
+    int width = previous.columns.length;
+    if (peerStarts.length < batch.size) {
+      partitionStarts = new boolean[batch.size];
+      peerStarts = new boolean[batch.size];
+      staged.columns[width] = new ColumnVector(SqlType.BIGINT, batch.size);
+    }
+    Arrays.fill(partitionStarts, false);
+    partitionStarts[0] = previous.size == 0 || partitionOrder.compare(batch, 0, previous, 0) != 0;
+    partitionOrder.markChanges(batch, partitionStarts);
+    System.arraycopy(partitionStarts, 0, peerStarts, 0, batch.size);
+    peerStarts[0] = peerStarts[0] || peerOrder.compare(batch, 0, previous, 0) != 0;
+    peerOrder.markChanges(batch, peerStarts);
+    numberPeers(staged.columns[width].longs, batch.size);
+    System.arraycopy(batch.columns, 0, staged.columns, 0, width);
+    staged.size = batch.size;
+    pages.add(staged);
+    previous.clear().appendRow(batch, batch.size - 1);
+    return true;
+  }
+
+  private void numberPeers(long[] groups, int size) {
+    for (int row = 0; row < size; row++) {
+      peerGroup += peerStarts[row] ? 1 : 0;
+      groups[row] = peerGroup;
+    }
+  }
+
+  /// Copies one value without boxing it.
+  void copy(long row, int column, ColumnVector into, int at) {
+    PagedRows.Page page = pages.page(row);
+    ColumnVector from = page.rows().columns[column];
+    if (from.type.equals(into.type)) {
+      Vectors.copyValue(from, page.index(row), into, at);
+    } else {
+      into.set(at, from.get(page.index(row)));
     }
   }
 
   /// Returns the row, or the end of the partition if that comes first.
   long limit(long row) {
-    return has(row) ? row : pages.size();
+    return has(row) ? row : end;
   }
 
   /// Returns a number that rows share if they are equal in the window's order.

@@ -59,6 +59,9 @@ final class Estimates {
   /// The columns below a barrier, whose frequent values an estimate must not reveal.
   private final Set<Var> hidden = new HashSet<>();
 
+  /// For a column of a union or of a stored `WITH` query, one whose values are much the same.
+  private final IdentityHashMap<Scalar, Scalar> origins = new IdentityHashMap<>(0);
+
   Estimates(StatementContext context, ComputedIndexes computed) {
     this.computed = computed;
     this.context = context;
@@ -135,6 +138,25 @@ final class Estimates {
         var _ = TableStatistics.current(context, table);
       }
     }
+  }
+
+  /// Lets the statistics of `sources` serve for joins and groups of `columns`.
+  void derive(List<Var> columns, List<Var> sources) {
+    for (int i = 0; i < columns.size(); i++) {
+      Scalar source = origin(sources.get(i));
+      if (columns.get(i).table() == null && statistics(source) != null) {
+        origins.put(columns.get(i), source);
+      }
+    }
+  }
+
+  private Scalar origin(Scalar value) {
+    return origins.getOrDefault(value, value);
+  }
+
+  /// Returns whether [#distinct] knows more of a column than its type.
+  boolean isStored(Var column) {
+    return column.table() != null || origins.containsKey(column);
   }
 
   void hide(Set<Var> columns) {
@@ -282,7 +304,7 @@ final class Estimates {
     if (value.type().kind() == SqlType.Kind.BOOLEAN) {
       return 2;
     }
-    if (!(value instanceof Var column) || column.table() == null) {
+    if (!(origin(value) instanceof Var column) || column.table() == null) {
       return DEFAULT_DISTINCT;
     }
     Table table = column.table();
@@ -315,6 +337,25 @@ final class Estimates {
       return 1 / distinct(isUnique(a) ? a : b);
     }
     return 1 / Math.max(distinct(a), distinct(b));
+  }
+
+  /// Estimates how many values of a key lie in the range of `other`, if the key covers a much wider
+  /// range, as that of a calendar does. Returns 0 in any other case.
+  double reachedKeys(Scalar key, Scalar other) {
+    ColumnStatistics keys = hidden.contains(origin(key)) ? null : statistics(origin(key));
+    ColumnStatistics others = hidden.contains(origin(other)) ? null : statistics(origin(other));
+    if (keys == null
+        || others == null
+        || keys.histogram().isEmpty()
+        || others.histogram().isEmpty()
+        || !(key.type().isSame(other.type())
+            || (key.type().isInteger() && other.type().isInteger()))) {
+      return 0;
+    }
+    double share =
+        keys.shareBelow(others.histogram().getLast(), true)
+            - keys.shareBelow(others.histogram().getFirst(), false);
+    return share < 0.5 ? Math.max(distinct(other), share * distinct(key)) : 0;
   }
 
   double selectivity(List<Scalar> conditions) {
@@ -356,7 +397,10 @@ final class Estimates {
           apply.arg(0) instanceof Var && apply.arg(1) instanceof Var
               ? joinSelectivity(apply.arg(0), apply.arg(1))
               : oneValue(apply.arg(apply.arg(1) instanceof Var ? 1 : 0));
-      case IN -> Math.min(0.5, (apply.args().size() - 1) * oneValue(apply.arg(0)));
+      case IN ->
+          apply.args().stream().allMatch(arg -> arg instanceof Scalar.Constant)
+              ? 1
+              : Math.min(0.5, (apply.args().size() - 1) * oneValue(apply.arg(0)));
       case NE ->
           isMeasured(apply) ? Math.max(MIN_RANGE_SHARE, 1 - selectivity(Scalars.not(apply))) : 0.9;
       case IS_NULL, LIKE, ILIKE -> 0.1;
@@ -371,7 +415,7 @@ final class Estimates {
 
   /// Without information the guess is cautious, because too low an estimate leads to many lookups.
   private double oneValue(Scalar value) {
-    double distinct = distinct(value);
+    double distinct = origins.containsKey(value) ? Math.min(10, distinct(value)) : distinct(value);
     return 1
         / (distinct == DEFAULT_DISTINCT && !isUnique(value) && statistics(value) == null
             ? 10

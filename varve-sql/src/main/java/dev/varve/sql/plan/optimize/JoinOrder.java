@@ -23,7 +23,17 @@ final class JoinOrder {
   private record Leaf(Rel plan, Set<Var> columns, List<Scalar> filters) {}
 
   /// A condition on several leaves, which are the bits of `leaves`.
-  private record Edge(Scalar condition, long leaves, double selectivity) {}
+  ///
+  /// @param wide the leaf of a key with [Estimates#reachedKeys], or 0
+  private record Edge(
+      Scalar condition, long leaves, double selectivity, long wide, double reached) {
+    /// If filters leave few rows of a wide key, they are taken to be ones that the other side
+    /// refers to.
+    double selectivity(Part a, Part b) {
+      double rows = ((a.leaves & wide) != 0 ? a : b).candidate.rows();
+      return rows <= reached ? Math.max(selectivity, 1 / reached) : selectivity;
+    }
+  }
 
   private record Part(long leaves, Set<Var> columns, Candidate candidate) {}
 
@@ -163,16 +173,24 @@ final class JoinOrder {
   private void addEdge(Scalar condition) {
     long mask = leavesOf(condition);
     double selectivity = condition.is(Op.OR) ? 0.5 : estimates.selectivity(condition);
+
     double earlier =
         edges.stream()
             .filter(e -> e.leaves == mask)
-            .mapToDouble(Edge::selectivity)
+            .mapToDouble(e -> e.selectivity)
             .reduce(1, (a, b) -> a * b);
     if (condition.is(Op.EQ) && earlier < 1) {
       double smaller = Math.min(size(Long.lowestOneBit(mask)), size(Long.highestOneBit(mask)));
       selectivity = Math.min(1, Math.max(selectivity, 1 / (smaller * earlier)));
     }
-    edges.add(new Edge(condition, mask, carried.contains(condition) ? 1 : selectivity));
+    long wide = 0;
+    double reached = 0;
+    for (int side = 0; condition.is(Op.EQ) && side < 2 && reached == 0; side++) {
+      reached = estimates.reachedKeys(condition.arg(side), condition.arg(1 - side));
+      wide = reached > 0 ? leavesOf(condition.arg(side)) : 0;
+    }
+    edges.add(
+        new Edge(condition, mask, carried.contains(condition) ? 1 : selectivity, wide, reached));
   }
 
   private double size(long leaf) {
@@ -191,10 +209,13 @@ final class JoinOrder {
         Part a = best[half];
         Part b = best[set ^ half];
         if (a != null && b != null && !between(a, b).isEmpty()) {
-          Part joined = join(a, b);
+          Candidate joined = join(a, b);
           Part known = best[set];
-          best[set] =
-              known == null || joined.candidate.cost() < known.candidate.cost() ? joined : known;
+          if (known == null) {
+            best[set] = merge(a, b, joined);
+          } else if (joined.cost() < known.candidate.cost()) {
+            best[set] = new Part(set, known.columns, joined);
+          }
         }
       }
     }
@@ -210,16 +231,13 @@ final class JoinOrder {
       double fewest = Double.POSITIVE_INFINITY;
       for (Edge edge : edges) {
         List<Part> ends = parts.stream().filter(part -> (part.leaves & edge.leaves) != 0).toList();
-        double rows =
-            ends.size() == 2
-                ? ends.get(0).candidate.rows() * ends.get(1).candidate.rows() * edge.selectivity
-                : fewest;
+        double rows = ends.size() == 2 ? rows(ends.get(0), ends.get(1), List.of(edge)) : fewest;
         if (rows < fewest) {
           fewest = rows;
           pair = ends;
         }
       }
-      Part joined = join(pair.get(0), pair.get(1));
+      Part joined = merge(pair.get(0), pair.get(1), join(pair.get(0), pair.get(1)));
       parts.removeIf(part -> (part.leaves & joined.leaves) != 0);
       parts.add(joined);
     }
@@ -271,18 +289,18 @@ final class JoinOrder {
   private static double rows(Part a, Part b, List<Edge> on) {
     double rows = a.candidate.rows() * b.candidate.rows();
     for (Edge edge : on) {
-      rows *= edge.selectivity;
+      rows *= edge.selectivity(a, b);
     }
     return rows;
   }
 
-  private Part join(Part a, Part b) {
+  private Candidate join(Part a, Part b) {
     List<Edge> on = between(a, b);
     Conditions.Keys keys =
         Conditions.keys(on.stream().map(Edge::condition).toList(), a.columns, b.columns);
     Candidate best = joins.hash(JoinType.INNER, a.candidate, b.candidate, keys, rows(a, b, on));
     best = Goal.NONE.cheaper(best, loop(a, b, on, best.cost()));
-    return merge(a, b, Goal.NONE.cheaper(best, loop(b, a, on, best.cost())));
+    return Goal.NONE.cheaper(best, loop(b, a, on, best.cost()));
   }
 
   private @Nullable Candidate loop(Part outer, Part inner, List<Edge> on, double costLimit) {

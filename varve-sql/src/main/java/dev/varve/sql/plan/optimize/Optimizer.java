@@ -350,6 +350,7 @@ public final class Optimizer {
     Subquery query = scan.table().query();
     optimizeSubqueries(List.of(query));
     shared.note(scan, filters);
+    estimates.derive(scan.columns(), query.columns());
     double rows = estimates.planRows.getOrDefault(query.plan(), UNKNOWN_ROWS);
     return query.correlation().isEmpty()
         ? withLookup(scan.columns(), filters, applied -> leaf(scan, rows, applied))
@@ -514,7 +515,7 @@ public final class Optimizer {
     input = Goal.NONE.cheaper(input, FirstsPlanner.ofAggregate(this, estimates, aggregate, before));
     double groups = 1;
     for (Var key : aggregate.keys()) {
-      groups *= Math.max(estimates.distinct(key), key.table() == null ? input.rows() / 10 : 1);
+      groups *= Math.max(estimates.distinct(key), estimates.isStored(key) ? 1 : input.rows() / 10);
     }
     Rel plan = new Rel.Aggregate(input.plan(), aggregate.keys(), aggregate.calls());
     Candidate hashed =

@@ -64,6 +64,9 @@ record UnionPlanner(Optimizer optimizer, Estimates estimates, Rel.Union union, b
                   .plan();
       merged.add(new Rel.Branch(sorted, branch.columns()));
       anyOrdered |= part.ordered();
+      if (part.rows() > rows) {
+        estimates.derive(union.columns(), branch.columns());
+      }
       rows += part.rows();
       cost += part.cost();
       mergeCost += part.ordered() ? own.cost(part) : part.cost() + 4 * part.rows();

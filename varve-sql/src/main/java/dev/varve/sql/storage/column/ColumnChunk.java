@@ -1,6 +1,7 @@
 package dev.varve.sql.storage.column;
 
 import static dev.varve.sql.storage.column.ByteInput.require;
+import static java.util.Objects.requireNonNull;
 
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -83,6 +84,8 @@ public final class ColumnChunk {
 
   final Words words;
 
+  private volatile long @Nullable [] nullBits;
+
   ColumnChunk(int kind, @Nullable IntegerList nulls, IntegerList values, Words words) {
     this.kind = kind;
     this.nulls = nulls;
@@ -161,11 +164,22 @@ public final class ColumnChunk {
     }
   }
 
+  /// Returns [#nulls] as a bitmap, which the first call builds.
+  long[] nullBits() {
+    long[] bits = nullBits;
+    if (bits == null) {
+      bits = requireNonNull(nulls).lowBits();
+      nullBits = bits;
+    }
+    return bits;
+  }
+
   /// Returns the memory that the chunk takes, given the array from which it was read.
   long memoryBytes(byte[] stored) {
     return stored.length
         + (words.bytes == stored ? 0 : words.bytes.length)
         + 4L * words.offsets.length
+        + (nulls == null ? 0 : nulls.count / Byte.SIZE)
         + values.memoryBytes() * (1 + (nulls == null ? 0 : 1) + (divisors == null ? 0 : 1));
   }
 }

@@ -117,38 +117,49 @@ final class ColumnReader {
   ///
   /// @param encode whether the vector may hold codes of a dictionary
   void read(RowSelection rows, ColumnVector into, boolean encode) {
-    boolean hasNulls = nulls != null && readNulls(rows.decode(nulls), rows.count, into);
     switch (into.layout) {
-      case LONG -> {
-        values.read(rows, into.longs);
-        for (int i = 0; hasNulls && i < rows.count; i++) {
-          into.longs[i] = into.nulls[i] ? 0 : into.longs[i];
-        }
-      }
-      case DOUBLE -> {
-        readDoubles(rows, into.doubles);
-        if (hasNulls && nulls != null) {
-          clear(into.doubles, rows.decode(nulls), rows.count);
-        }
-      }
-      case OBJECT -> readWords(rows, into, encode);
+      case LONG -> values.read(rows, into.longs);
+      case DOUBLE -> readDoubles(rows, into.doubles);
+      case OBJECT -> {}
+    }
+    if (nulls != null && rows.listed != null) {
+      markNulls(chunk.nullBits(), rows, into);
+    } else if (nulls != null) {
+      markNulls(chunk.nullBits(), rows.from, rows.from + rows.count, into);
+    }
+    if (into.layout == SqlType.Layout.OBJECT) {
+      readWords(rows, into, encode);
     }
   }
 
-  private static boolean readNulls(long[] flags, int count, ColumnVector into) {
-    boolean[] out = into.nulls;
-    long any = 0;
-    for (int i = 0; i < count; i++) {
-      out[i] = (flags[i] & 1) != 0;
-      any |= flags[i];
+  private static void markNulls(long[] bits, RowSelection rows, ColumnVector into) {
+    for (int i = 0; i < rows.count; i++) {
+      int row = rows.row(i);
+      if (((bits[row >>> 6] >>> row) & 1) != 0) {
+        markNull(into, i);
+      }
     }
-    into.hasNulls |= any != 0;
-    return any != 0;
   }
 
-  private static void clear(double[] out, long[] flags, int count) {
-    for (int i = 0; i < count; i++) {
-      out[i] = Double.longBitsToDouble(Double.doubleToRawLongBits(out[i]) & (flags[i] - 1));
+  private static void markNulls(long[] bits, int from, int to, ColumnVector into) {
+    for (int start = from & -Long.SIZE; start < to; start += Long.SIZE) {
+      long word =
+          bits[start >>> 6]
+              & (start < from ? -1L << from : -1)
+              & (to - start < Long.SIZE ? ~(-1L << to) : -1);
+      for (; word != 0; word &= word - 1) {
+        markNull(into, start - from + Long.numberOfTrailingZeros(word));
+      }
+    }
+  }
+
+  private static void markNull(ColumnVector into, int row) {
+    into.nulls[row] = true;
+    into.hasNulls = true;
+    if (into.layout == SqlType.Layout.LONG) {
+      into.longs[row] = 0;
+    } else if (into.layout == SqlType.Layout.DOUBLE) {
+      into.doubles[row] = 0;
     }
   }
 

@@ -137,10 +137,24 @@ public final class IntegerList {
         for (int run = 0, from = 0; run < runs; run++) {
           int to = run == runs - 1 ? size : bytes[ends + run];
           long value = first + factor * item(starts[block], width(head), run);
-          Arrays.fill(out, at + from, at + to, value);
+          fillRun(out, at + from, at + to, at + size, value);
           from = to;
         }
       }
+    }
+  }
+
+  /// Writes eight values at a time, because the end of a short loop is mispredicted. The next run
+  /// overwrites those after `to`.
+  private static void fillRun(long[] out, int from, int to, int limit, long value) {
+    int at = from;
+    for (; at < to && at + 8 <= limit; at += 8) {
+      for (int i = 0; i < 8; i++) {
+        out[at + i] = value;
+      }
+    }
+    for (; at < to; at++) {
+      out[at] = value;
     }
   }
 
@@ -214,6 +228,70 @@ public final class IntegerList {
     return end - at;
   }
 
+  /// Stores the listed values from index `from` on while they lie in one block, and returns the
+  /// next index. Adding `offset` to a listed row gives its position in the block.
+  private static int pick(long[] block, int[] listed, int offset, int from, int to, long[] out) {
+    int i = from;
+    for (; i < to && (listed[i] + offset) >>> BLOCK_BITS == 0; i++) {
+      out[i] = block[listed[i] + offset];
+    }
+    return i;
+  }
+
+  private int pickPlain(int block, int[] listed, int offset, int from, int to, long[] out) {
+    long first = base + factor * mins[block];
+    int start = starts[block];
+    int width = width(heads[block]);
+    int i = from;
+    for (; i < to && (listed[i] + offset) >>> BLOCK_BITS == 0; i++) {
+      out[i] = first + factor * item(start, width, listed[i] + offset);
+    }
+    return i;
+  }
+
+  /// Also ends where the listed rows descend.
+  private int pickRuns(int block, int[] listed, int offset, int from, int to, long[] out) {
+    long first = base + factor * mins[block];
+    int start = starts[block];
+    int last = (int) extras[block] - 1;
+    int i = from;
+    for (int run = 0, low = 0;
+        i < to && listed[i] + offset >= low && listed[i] + offset < BLOCK; ) {
+      low = listed[i] + offset;
+      while (run < last && bytes[start - last + run] <= low) {
+        run++;
+      }
+      int high = run == last ? BLOCK : bytes[start - last + run];
+      long value = first + factor * item(start, width(heads[block]), run);
+      do {
+        out[i++] = value;
+      } while (i < to && listed[i] + offset >= low && listed[i] + offset < high);
+    }
+    return i;
+  }
+
+  /// Returns a bitmap of the lowest bit of each value.
+  long[] lowBits() {
+    long[] bits = new long[2 * Math.ceilDiv(count, BLOCK)];
+    long[] values = new long[BLOCK];
+    Reader reader = reader();
+    for (int block = 0; 2 * block < bits.length; block++) {
+      if (heads.length > 0 && size(block) == BLOCK && (heads[block] & ~1) == PLAIN) {
+        long flip = -((base + factor * mins[block]) & 1);
+        for (int half = 0; half < 2; half++) {
+          bits[2 * block + half] =
+              flip ^ ((heads[block] & factor) == 0 ? 0 : item(starts[block], Long.SIZE, half));
+        }
+      } else {
+        reader.read(block << BLOCK_BITS, size(block), values);
+        for (int i = 0; i < size(block); i++) {
+          bits[2 * block + (i >>> 6)] |= (values[i] & 1) << i;
+        }
+      }
+    }
+    return bits;
+  }
+
   public Reader reader() {
     return new Reader();
   }
@@ -276,8 +354,19 @@ public final class IntegerList {
       if (listed == null) {
         read(rows.from, rows.count, out);
       } else {
-        for (int i = 0; i < rows.count; i++) {
-          out[i] = get(rows.from + listed[i]);
+        for (int i = 0; i < rows.count; ) {
+          int block = (rows.from + listed[i]) >>> BLOCK_BITS;
+          int offset = rows.from - (block << BLOCK_BITS);
+          if (heads.length == 0) {
+            out[i] = get(rows.from + listed[i]);
+            i++;
+          } else if ((heads[block] & MODE) == PLAIN) {
+            i = pickPlain(block, listed, offset, i, rows.count, out);
+          } else if ((heads[block] & MODE) == RUNS) {
+            i = pickRuns(block, listed, offset, i, rows.count, out);
+          } else {
+            i = pick(load(block), listed, offset, i, rows.count, out);
+          }
         }
       }
     }

@@ -49,7 +49,7 @@ class RowIndexTest {
       int keyCount = random.nextBoolean() ? 1 : random.nextInt(4);
       Batch build = rows(random.nextInt(60), base, step, distinct);
       Batch probe = rows(40, base - 3 * step, step, distinct + 70);
-      RowIndex index = RowIndex.of(build, keyCount);
+      RowIndex index = RowIndex.of(build, keyCount, new Workers(null, 1 + random.nextInt(5)));
       int[] first = new int[probe.size];
       index.find(probe, first);
       int[] passed = new int[probe.size];
