@@ -6,7 +6,7 @@ import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.outbox.Outbox;
 import dev.varve.sql.storage.outbox.RowIdentity;
 import dev.varve.sql.storage.remote.PlacedRows;
-import dev.varve.sql.type.DateTimes;
+import dev.varve.sql.type.SeriesTimes;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
@@ -121,7 +121,9 @@ record BaseRanges(BaseTable base, List<Range> ranges) {
     return scans;
   }
 
-  private static @Nullable Object time(long micros, SqlType type) {
-    return micros == Long.MIN_VALUE || micros == Long.MAX_VALUE ? null : DateTimes.of(micros, type);
+  private static @Nullable Object time(long ticks, SqlType type) {
+    return ticks == Long.MIN_VALUE || ticks == Long.MAX_VALUE
+        ? null
+        : SeriesTimes.value(ticks, type);
   }
 }

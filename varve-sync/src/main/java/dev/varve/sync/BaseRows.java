@@ -10,8 +10,8 @@ import dev.varve.sql.storage.outbox.RowIdentity;
 import dev.varve.sql.storage.remote.PlacedRows;
 import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.type.Casts;
-import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SeriesTimes;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -88,7 +88,7 @@ final class BaseRows {
     int[] time = {table.timeColumn()};
     try (PlacedRows.Scan rows = rowsOf(context, table, shape).scan(null, null, true, time)) {
       @Nullable Object[] row = rows.next();
-      return row == null ? Long.MIN_VALUE : DateTimes.micros(requireNonNull(row[0]));
+      return row == null ? Long.MIN_VALUE : SeriesTimes.ticks(requireNonNull(row[0]));
     }
   }
 
@@ -219,7 +219,7 @@ final class BaseRows {
           if (row == null) {
             return keys;
           }
-          long time = DateTimes.micros(requireNonNull(row[0]));
+          long time = SeriesTimes.ticks(requireNonNull(row[0]));
           while (!times.isEmpty() && times.first() < time) {
             times.pollFirst();
           }
@@ -236,8 +236,8 @@ final class BaseRows {
     return keys;
   }
 
-  private Object time(long micros) {
-    return DateTimes.of(micros, table.columns().get(table.timeColumn()).type());
+  private Object time(long ticks) {
+    return SeriesTimes.value(ticks, table.columns().get(table.timeColumn()).type());
   }
 
   private void insert(Outbox.Change change) {

@@ -13,9 +13,9 @@ import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.term.TermClasses;
 import dev.varve.sql.type.CollatedType;
-import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.ObjectIdType;
+import dev.varve.sql.type.SeriesTimes;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -217,9 +217,9 @@ record Shape(
     return (schema.equals("public") ? "" : Parser.quote(schema) + ".") + Parser.quote(table);
   }
 
-  /// Returns the time of a time series' row, in microseconds.
+  /// Returns the time of a time series' row, in [ticks][SeriesTimes].
   long time(Outbox.Change change) {
-    return DateTimes.micros(requireNonNull(change.row()[key.getFirst()]));
+    return SeriesTimes.ticks(requireNonNull(change.row()[key.getFirst()]));
   }
 
   boolean hasSyncId() {

@@ -10,8 +10,20 @@ import org.jspecify.annotations.Nullable;
 /// materialized view computes its rows. The view's own table stays empty.
 ///
 /// @param view the id of the materialized view
-/// @param source the id of the time series that it summarizes
-public record RollUp(int view, int source) {
+/// @param source the id of the time series that it summarizes, directly or through other roll-ups
+/// @param finer the id of the state of the roll-up that its query reads, or 0 if it reads the
+///   source
+public record RollUp(int view, int source, int finer) {
+  /// Creates the mark of a roll-up that reads its source directly.
+  public RollUp(int view, int source) {
+    this(view, source, 0);
+  }
+
+  /// Returns the id of the table whose expired rows the roll-up keeps counting.
+  public int input() {
+    return finer != 0 ? finer : source;
+  }
+
   /// Returns the mark of a state table, or null for any other table.
   public static @Nullable RollUp of(Table table) {
     return table.series() == null ? null : table.series().rollUp();

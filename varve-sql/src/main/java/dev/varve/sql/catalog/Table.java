@@ -3,6 +3,7 @@ package dev.varve.sql.catalog;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -112,6 +113,11 @@ public record Table(
   public @Nullable Index immediatePrimaryKey() {
     Index key = space.columnar() ? declaredPrimaryKey() : primaryKey();
     return key == null || key.deferral().deferrable() ? null : key;
+  }
+
+  /// Returns the type of a time series' time column.
+  public SqlType timeType() {
+    return columns.get(timeColumn()).type();
   }
 
   /// Returns the readable indexes, after one that stands for the row order of a time series.

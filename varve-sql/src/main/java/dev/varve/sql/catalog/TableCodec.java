@@ -67,7 +67,7 @@ public final class TableCodec {
                 o.number(1, s.slot())
                     .number(2, s.ttlSeconds())
                     .number(3, s.maxBytes())
-                    .record(4, s.rollUp(), (link, r) -> link.id(1, r.view()).id(2, r.source())))
+                    .record(4, s.rollUp(), (link, r) -> link.id(1, r.view()).id(2, r.source()).id(3, r.finer())))
         .record(20, table.distribution(), (o, d) -> o.number(1, d.column()))
         .record(30, table.partitionKey(), (o, key) -> key.write(o))
         .record(31, table.bound(), (o, bound) -> bound.write(o));
@@ -91,7 +91,8 @@ public final class TableCodec {
                     s.integer(1),
                     s.number(2),
                     s.number(3),
-                    s.optionalRecord(4, r -> new RollUp(r.integer(1), r.integer(2))))),
+                    s.optionalRecord(
+                        4, r -> new RollUp(r.integer(1), r.integer(2), r.integer(3))))),
         in.optionalRecord(20, d -> new Distribution(d.integer(1))),
         in.optionalRecord(30, PartitionKey::read),
         in.optionalRecord(31, PartitionBound::read));

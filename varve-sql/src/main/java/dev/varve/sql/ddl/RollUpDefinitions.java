@@ -1,5 +1,7 @@
 package dev.varve.sql.ddl;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.RollUp;
@@ -8,9 +10,12 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.exec.RollUpWriter;
+import dev.varve.sql.function.Buckets;
 import dev.varve.sql.plan.bind.RollUpPlan;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SeriesTimes;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -60,6 +65,12 @@ record RollUpDefinitions(DdlContext ddl) {
     }
     // Retention must not delete rows between this snapshot and the commit without seeing the view.
     ddl.editor().lock(plan.source());
+    Table finer = plan.finerState();
+    if (finer != null) {
+      Privileges.requireOwner(
+          ddl.statement(), ddl.schema().entry(requireNonNull(RollUp.of(finer)).view()));
+      ddl.editor().lockDefinition(finer);
+    }
     Space space = ddl.editor().newSpace(EngineKind.BTREE, true);
     TableDraft draft =
         new TableDraft(
@@ -79,9 +90,26 @@ record RollUpDefinitions(DdlContext ddl) {
     rest.keySet().removeAll(List.of("continuous", "timescaledb.continuous"));
     draft.series =
         new TimeSeries(
-            draft.columns.getFirst().slot(), 0, 0, new RollUp(view.id(), plan.source().id()));
+            draft.columns.getFirst().slot(),
+            0,
+            0,
+            new RollUp(view.id(), plan.source().id(), finer == null ? 0 : finer.id()));
     draft.series = SeriesOptions.alter(draft, retention(rest));
-    var _ = new RollUpWriter(ddl.statement(), ddl.functions(), draft.save()).buckets();
+    Buckets buckets = new RollUpWriter(ddl.statement(), ddl.functions(), draft.save()).buckets();
+    if (finer != null) {
+      requireNested(buckets, finer);
+    }
+  }
+
+  private void requireNested(Buckets buckets, Table finer) {
+    if (!buckets.consistsOf(
+        new RollUpWriter(ddl.statement(), ddl.functions(), finer).buckets(),
+        SeriesTimes.fromMicros(DateTimes.micros(ddl.statement().now()), finer.timeType()),
+        SeriesTimes.fromMicros(DateTimes.MICROS_PER_DAY, finer.timeType()))) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "each bucket of a roll-up must consist of whole buckets of the roll-up that it reads");
+    }
   }
 
   /// The suffix is random, because a restored dump has both the old state table and a new one.

@@ -9,6 +9,7 @@ import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Interval;
+import dev.varve.sql.type.SeriesTimes;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -148,12 +149,22 @@ final class SeriesOptions {
     if (series != null
         && draft.columns.stream()
             .noneMatch(
+                c -> c.slot() == series.slot() && c.notNull() && SeriesTimes.allows(c.type()))) {
+      throw draft.invalid(
+          "needs its TIMESERIES column, which must be a timestamp or a bigint of nanoseconds,"
+              + " without nulls");
+    }
+    Table old = draft.original;
+    // Pins and sync have stored times in the old unit.
+    if (series != null
+        && old.series() != null
+        && draft.columns.stream()
+            .anyMatch(
                 c ->
                     c.slot() == series.slot()
-                        && c.notNull()
-                        && c.type().isDateTime()
-                        && c.type().kind() != SqlType.Kind.DATE)) {
-      throw draft.invalid("needs its TIMESERIES column, which must be a timestamp without nulls");
+                        && c.type().isInteger() != old.timeType().isInteger())) {
+      throw draft.invalid(
+          "cannot change the unit of its time; create another table and copy the rows");
     }
   }
 

@@ -20,8 +20,8 @@ import dev.varve.sql.storage.series.RollUps;
 import dev.varve.sql.storage.write.TableWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Rewrites the state of a roll-up within one statement, which does not read its own writes.
@@ -62,13 +62,13 @@ public final class RollUpWriter implements RollUps.Writer {
   }
 
   @Override
-  public void retire(long first, long last, Predicate<byte[]> isDeleted) {
+  public void retire(long first, long last, NavigableSet<byte[]> deleted) {
     List<Scalar> earlier =
         Rels.concat(
             RollUpPlan.between(stored, first, last),
             List.of(Scalars.not(RollUpPlan.total(stored))));
     delete(earlier);
-    insert(List.of(plan.stored(stored, earlier), plan.parts(first, last, isDeleted)), false, true);
+    insert(List.of(plan.stored(stored, earlier), plan.parts(first, last, deleted)), false, true);
   }
 
   private void delete(List<Scalar> conditions) {

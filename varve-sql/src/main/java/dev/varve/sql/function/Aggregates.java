@@ -49,6 +49,7 @@ final class Aggregates {
     Statistics.addTo(table);
     OrderedSets.addTo(table);
     Endpoint.addTo(table);
+    SketchFunctions.addTo(table);
   }
 
   private static void addWindowFunctions(Builtins table) {

@@ -3,6 +3,7 @@ package dev.varve.sql.function;
 import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Interval;
+import dev.varve.sql.type.SeriesTimes;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TimeArithmetic;
@@ -12,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Divides times or integers into consecutive buckets, as `time_bucket` does. A time is a number of
-/// microseconds. A later value is never in an earlier bucket.
+/// [ticks][SeriesTimes]. A later value is never in an earlier bucket.
 public final class Buckets {
   private static final long DAY = DateTimes.MICROS_PER_DAY;
 
@@ -32,6 +33,9 @@ public final class Buckets {
   private final long origin;
   private final @Nullable Interval offset;
   private final boolean integers;
+
+  /// For nanoseconds, the same buckets in microseconds.
+  private @Nullable Buckets inMicros;
 
   private Buckets(
       int months, long width, Zone zone, long origin, @Nullable Interval offset, boolean integers) {
@@ -61,6 +65,13 @@ public final class Buckets {
           ScalarFunction.Trait.ACCEPTS_NULL);
     }
     f.add("time_bucket(bigint, bigint, bigint?) bigint", Buckets::bucket);
+    for (String more : List.of("", ", text", ", timestamptz", ", interval")) {
+      f.add("time_bucket_nanos(interval, bigint" + more + ") bigint", Buckets::bucket);
+    }
+    f.add(
+        "time_bucket_nanos(interval, bigint, text, timestamptz, interval?) bigint",
+        Buckets::bucket,
+        ScalarFunction.Trait.ACCEPTS_NULL);
   }
 
   private static @Nullable Object bucket(Arguments a) {
@@ -82,6 +93,9 @@ public final class Buckets {
     if (!(arguments[0] instanceof Interval step)) {
       throw Builtins.invalid("a bucket width cannot be null");
     }
+    if (type.isInteger()) {
+      return of(arguments, SqlType.TIMESTAMPTZ).inNanoseconds();
+    }
     long days = Arithmetic.integers('*', step.days(), DAY, SqlType.BIGINT);
     long width = Arithmetic.integers('+', days, step.micros(), SqlType.BIGINT);
     long origin = step.months() == 0 ? ORIGIN : MONTHS_ORIGIN;
@@ -102,6 +116,30 @@ public final class Buckets {
     return new Buckets(step.months(), width, zone, origin, offset, false);
   }
 
+  private Buckets inNanoseconds() {
+    Buckets nanos = new Buckets(0, nanos(width()), Zone.UTC, 0, null, true);
+    nanos.inMicros = this;
+    return nanos;
+  }
+
+  private static long nanos(long micros) {
+    return Arithmetic.integers('*', micros, SeriesTimes.NANOS_PER_MICRO, SqlType.BIGINT);
+  }
+
+  /// Returns whether each bucket consists of whole ones of a finer division. That is tested around
+  /// a time, at consecutive buckets and over two years, in which a zone has each of its offsets.
+  public boolean consistsOf(Buckets finer, long now, long ticksPerDay) {
+    long edge = start(now);
+    for (int i = 0; i < 100; i++) {
+      long weekly = start(now + 7L * i * ticksPerDay);
+      if (finer.start(edge) != edge || finer.start(weekly) != weekly) {
+        return false;
+      }
+      edge = next(edge) == Long.MAX_VALUE ? edge : next(edge);
+    }
+    return true;
+  }
+
   /// Returns the approximate width of a bucket.
   public long width() {
     return months == 0 ? width : Math.min(months, 1 << 20) * 28L * DAY;
@@ -109,6 +147,9 @@ public final class Buckets {
 
   /// Returns the start of the bucket that holds a value.
   public long start(long value) {
+    if (inMicros != null) {
+      return nanos(inMicros.start(Math.floorDiv(value, SeriesTimes.NANOS_PER_MICRO)));
+    }
     if (integers) {
       long excess =
           Math.floorMod(Math.floorMod(value, width) - Math.floorMod(origin, width), width);
@@ -172,17 +213,29 @@ public final class Buckets {
   /// Returns the first time of the bucket that holds a time. The times near each infinity count as
   /// one bucket, so this never fails.
   public long first(long time) {
-    return time < EARLY || time < next(EARLY) ? Long.MIN_VALUE : start(Math.min(time, LATE));
+    return time < early() || time < next(early()) ? Long.MIN_VALUE : start(Math.min(time, late()));
   }
 
   /// Returns the last time of the bucket that holds a time, as [#first] divides them.
   public long last(long time) {
-    long next = time >= LATE ? Long.MAX_VALUE : next(Math.max(time, EARLY));
-    return next > LATE ? Long.MAX_VALUE : next - 1;
+    long next = time >= late() ? Long.MAX_VALUE : next(Math.max(time, early()));
+    return next > late() ? Long.MAX_VALUE : next - 1;
+  }
+
+  private long early() {
+    return integers ? Long.MIN_VALUE / 2 : EARLY;
+  }
+
+  private long late() {
+    return integers ? Long.MAX_VALUE - 1 : LATE;
   }
 
   /// Returns the start of the bucket after that of a value, or [Long#MAX_VALUE] if there is none.
   public long next(long value) {
+    if (inMicros != null) {
+      return SeriesTimes.fromMicros(
+          inMicros.next(Math.floorDiv(value, SeriesTimes.NANOS_PER_MICRO)), SqlType.BIGINT);
+    }
     if (!integers && !DateTimes.isFinite(value)) {
       return value < 0 ? value + 1 : Long.MAX_VALUE;
     }

@@ -3,7 +3,7 @@ package dev.varve.sql.function;
 import dev.varve.sql.catalog.Table;
 import java.util.List;
 
-/// The pinned time ranges of tables. Times are microseconds in the type of the table's [time
+/// The pinned time ranges of tables. Times are ticks in the type of the table's [time
 /// column][#timeColumn], and a range includes both ends.
 public interface PinAccess {
   /// A pinned range.

@@ -11,6 +11,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SeriesTimes;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -24,8 +25,13 @@ final class PinFunctions {
   private PinFunctions() {}
 
   static void addTo(Builtins table) {
-    for (String parameters : List.of("(", "(text, ")) {
-      String signature = parameters + "timestamptz, timestamptz) bigint";
+    for (String parameters :
+        List.of(
+            "(timestamptz, timestamptz",
+            "(text, timestamptz, timestamptz",
+            "(bigint, bigint",
+            "(text, bigint, bigint")) {
+      String signature = parameters + ") bigint";
       ScalarFunction.Trait[] traits = {VOLATILE, TRANSACTIONAL, ScalarFunction.Trait.ACCEPTS_NULL};
       table.add("pin_range" + signature, a -> set(a, true), traits);
       table.add("unpin_range" + signature, a -> set(a, false), traits);
@@ -52,14 +58,35 @@ final class PinFunctions {
             SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for table " + table.name());
       }
       SqlType type = timeType(table);
-      long from = DateTimes.micros(convert(a.get(a.count() - 2), type, context));
-      long to = DateTimes.micros(convert(a.get(a.count() - 1), type, context));
+      long from = ticks(a.get(a.count() - 2), false, type, context);
+      long to = ticks(a.get(a.count() - 1), true, type, context);
       if (from > to) {
         throw Builtins.invalid("a pinned range cannot end before it starts");
       }
       context.pins().set(table, new PinAccess.Range(from, to), pinned);
     }
     return tables.size();
+  }
+
+  /// Converts an end of a range. A timestamp stands for all nanoseconds of its microsecond, so that
+  /// the times of `pinned_ranges` release a whole pin.
+  private static long ticks(Object time, boolean last, SqlType type, FunctionContext context) {
+    if (time instanceof Long nanos) {
+      return type.isInteger()
+          ? nanos
+          : ticks(instant(nanos, SqlType.BIGINT, context), last, type, context);
+    }
+    if (!type.isInteger()) {
+      return DateTimes.micros(convert(time, type, context));
+    }
+    long first = SeriesTimes.fromMicros(DateTimes.micros(time), type);
+    return last ? Math.max(first, first + SeriesTimes.NANOS_PER_MICRO - 1) : first;
+  }
+
+  private static Object instant(long ticks, SqlType type, FunctionContext context) {
+    return type.isInteger()
+        ? DateTimes.instant(SeriesTimes.toMicros(ticks, type))
+        : convert(DateTimes.of(ticks, type), SqlType.TIMESTAMPTZ, context);
   }
 
   private static Table named(FunctionContext context, String name) {
@@ -97,8 +124,8 @@ final class PinFunctions {
         rows.add(
             new @Nullable Object[] {
               context.schema().displayName(entry),
-              convert(DateTimes.of(range.from(), timeType(table)), SqlType.TIMESTAMPTZ, context),
-              convert(DateTimes.of(range.to(), timeType(table)), SqlType.TIMESTAMPTZ, context),
+              instant(range.from(), timeType(table), context),
+              instant(range.to(), timeType(table), context),
               table.series() == null ? null : context.pins().bytes(table, range)
             });
       }

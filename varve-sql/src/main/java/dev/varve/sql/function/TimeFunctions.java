@@ -8,6 +8,7 @@ import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Interval;
+import dev.varve.sql.type.SeriesTimes;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TimeArithmetic;
 import dev.varve.sql.type.TimeTz;
@@ -198,6 +199,14 @@ final class TimeFunctions {
                 f.add(
                     "timestamp_" + unit + "(bigint) timestamp",
                     a -> DateTimes.timestamp(DateTimes.checked(times(a.integer(0), factor)))));
+    f.add(
+        "timestamp_nanos(bigint) timestamptz",
+        a -> DateTimes.instant(SeriesTimes.toMicros(a.integer(0), SqlType.BIGINT)));
+    f.add(
+        "to_nanos(timestamptz) bigint",
+        a ->
+            times(
+                micros(a, 0), DateTimes.isFinite(micros(a, 0)) ? SeriesTimes.NANOS_PER_MICRO : 1));
     for (String type : List.of("timestamp", "timestamptz")) {
       f.add("to_micros(T) bigint".replace("T", type), a -> DateTimes.checked(micros(a, 0)));
       f.add(

@@ -5,6 +5,9 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -45,11 +48,21 @@ final class Layout {
     return cells.length;
   }
 
+  /// Returns a `numeric` for a time beyond the column's range, so that only its row is rejected.
+  private static Object nanos(Instant time) {
+    try {
+      return ChronoUnit.NANOS.between(Instant.EPOCH, time);
+    } catch (ArithmeticException _) {
+      return BigDecimal.valueOf(time.getEpochSecond()).movePointRight(9);
+    }
+  }
+
   Row place(Reading reading) {
     BitSet used = new BitSet(cells.length);
     Map<String, String> changes = new LinkedHashMap<>();
     used.set(table.timeColumn());
-    cells[table.timeColumn()] = Values.of(reading.time());
+    cells[table.timeColumn()] =
+        Values.of(table.timeType().isInteger() ? nanos(reading.time()) : reading.time());
     reading.fields().forEach((name, value) -> place(name, value, used, changes));
     Object[] values = new Object[used.cardinality()];
     for (int i = used.nextSetBit(0), next = 0; i >= 0; i = used.nextSetBit(i + 1)) {

@@ -18,6 +18,7 @@ public final class Var implements Scalar {
   private boolean used;
   private boolean implicit;
   private boolean assigned;
+  private boolean nanoseconds;
 
   /// Creates a computed column.
   public Var(String name, SqlType type) {
@@ -102,6 +103,17 @@ public final class Var implements Scalar {
   /// Records that `SET` names the column.
   public void markAssigned() {
     assigned = true;
+  }
+
+  /// Returns whether the column has the `bigint` times of a series.
+  public boolean isNanoseconds() {
+    return type.kind() == SqlType.Kind.BIGINT
+        && (nanoseconds || (table != null && table.timeColumn() == ordinal));
+  }
+
+  /// Sets [#isNanoseconds] for a computed column.
+  public void markNanoseconds(boolean value) {
+    nanoseconds = value;
   }
 
   /// Forgets the mentions so far.

@@ -19,6 +19,7 @@ import dev.varve.sql.storage.column.SeriesView;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.WriteSet;
+import dev.varve.sql.type.SeriesTimes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -89,7 +90,8 @@ final class SeriesCommit {
     if (series == null) {
       return false;
     }
-    long horizon = series.horizon(System.currentTimeMillis());
+    long horizon =
+        SeriesTimes.fromMicros(series.horizon(System.currentTimeMillis()), table.timeType());
     return (series.maxBytes() > 0 && changes.size > series.maxBytes())
         || (oldest < horizon && oldest < horizon - ZoneLags.micros(store, table));
   }

@@ -17,7 +17,7 @@ import dev.varve.sql.txn.ModeLock;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.txn.WriteSet.Node;
 import dev.varve.sql.type.ColumnVector;
-import dev.varve.sql.type.DateTimes;
+import dev.varve.sql.type.SeriesTimes;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.Values;
 import java.util.Arrays;
@@ -95,7 +95,7 @@ public final class TableRows {
     }
     if (seriesPrefix != null) {
       long id = oldKey == null ? newRowId() : SeriesKey.of(oldKey).id();
-      long time = timeColumn < 0 ? 0 : DateTimes.micros(requireNonNull(row[timeColumn]));
+      long time = timeColumn < 0 ? 0 : SeriesTimes.ticks(requireNonNull(row[timeColumn]));
       byte[] key = new SeriesKey(time, id).bytes(seriesPrefix);
       newKey = oldKey == null ? key : null;
       return key;

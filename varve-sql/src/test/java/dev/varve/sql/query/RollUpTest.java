@@ -224,7 +224,9 @@ class RollUpTest {
               bucket + " FROM raw WHERE ts < now() GROUP BY 1",
               bucket + ", max(ts::date) FROM raw GROUP BY 1",
               bucket + " FROM raw JOIN kept USING (ts) GROUP BY 1",
-              "SELECT time_bucket('7d', b) FROM up GROUP BY 1")) {
+              "SELECT b, n FROM up",
+              "SELECT time_bucket('36h', b) FROM up GROUP BY 1",
+              "SELECT time_bucket('7d', b, 'Europe/London') FROM up GROUP BY 1")) {
         assertEquals(
             "0A000", db.failure("CREATE MATERIALIZED VIEW bad WITH (continuous) AS " + query));
       }

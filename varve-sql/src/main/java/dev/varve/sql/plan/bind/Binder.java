@@ -81,6 +81,9 @@ public final class Binder {
   /// The id and plan of each view that was expanded, inner views first.
   final List<Map.Entry<Integer, Rel>> expanded = new ArrayList<>();
 
+  /// The roll-ups among them.
+  final List<RollUpPlan.Expansion> rollUps = new ArrayList<>();
+
   /// The user who runs the statement, or null for an administrator.
   final @Nullable String reader;
 
@@ -128,7 +131,7 @@ public final class Binder {
     this.schema = schema;
     this.functions = functions;
     this.parameterTypes = parameterTypes;
-    types = new Coercion(parameterTypes);
+    types = new Coercion(parameterTypes, functions);
     policies = new RowPolicies(this, reader);
     locking = new RowLocking(policies);
   }

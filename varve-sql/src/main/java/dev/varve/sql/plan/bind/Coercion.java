@@ -1,6 +1,7 @@
 package dev.varve.sql.plan.bind;
 
 import dev.varve.sql.catalog.UserTypes;
+import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
@@ -34,7 +35,10 @@ final class Coercion {
 
   SessionLiterals literals = new SessionLiterals(null);
 
-  Coercion(List<SqlType> parameterTypes) {
+  final NanosecondTimes nanoseconds;
+
+  Coercion(List<SqlType> parameterTypes, FunctionRegistry functions) {
+    nanoseconds = new NanosecondTimes(functions);
     inferred = new ArrayList<>(parameterTypes);
   }
 
@@ -62,6 +66,9 @@ final class Coercion {
   }
 
   Scalar cast(Scalar value, SqlType type) {
+    if (type.isDateTime() && NanosecondTimes.isTime(value)) {
+      return Scalars.cast(nanoseconds.asInstant(value), type);
+    }
     expect(value, type);
     if (value instanceof Scalar.Constant constant && isUntyped(value) && !needsCatalog(type)) {
       return literals.convert(constant, type);
@@ -197,7 +204,10 @@ final class Coercion {
         break;
       }
     }
-    for (Scalar value : values) {
+    if (values.stream().anyMatch(NanosecondTimes::isTime)) {
+      result.replaceAll(nanoseconds::asNanoseconds);
+    }
+    for (Scalar value : result) {
       if (value.type().isDateTime() && value.type().kind() != SqlType.Kind.DATE) {
         result.replaceAll(other -> other.type().isInteger() ? cast(other, value.type()) : other);
         break;

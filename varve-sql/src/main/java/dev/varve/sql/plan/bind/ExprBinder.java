@@ -463,7 +463,10 @@ final class ExprBinder {
     }
     if (builtIn) {
       TextOperands.addCaseFlag(name, args, this);
-      IntegerOperands.asTimestamps(name, args);
+      if (!NanosecondTimes.function(name, args).equals(name)) {
+        return function(NanosecondTimes.BUCKET, args);
+      }
+      IntegerOperands.asTimestamps(name, args, types.nanoseconds);
     }
     boolean compares = name.equals("nullif") || name.equals("greatest") || name.equals("least");
     return function(name, compares ? types.comparable(args, name) : args);

@@ -74,7 +74,9 @@ final class GapFilling {
           BUCKET + " takes a width, a time, and optionally a zone, a start and a finish");
     }
     boolean zoned = args.size() > 2 && !isNull(args.get(2));
-    if (!(exprs.function("time_bucket", new ArrayList<>(args.subList(0, zoned ? 3 : 2)))
+    if (!(exprs.function(
+            NanosecondTimes.function("time_bucket", args),
+            new ArrayList<>(args.subList(0, zoned ? 3 : 2)))
         instanceof Scalar.Call plain)) {
       throw undefined(BUCKET + " needs an interval and a timestamp, or two integers");
     }
@@ -88,8 +90,11 @@ final class GapFilling {
         throw misplaced("the width, zone, start and finish of " + BUCKET + " cannot vary by row");
       }
       if (i > 2 && !isNull(args.get(i))) {
-        (i == 3 ? starts : ends)
-            .add(new Access.Bound(binder.types.cast(args.get(i), call.type()), i == 3));
+        Scalar end =
+            NanosecondTimes.isTime(call)
+                ? binder.types.nanoseconds.asNanoseconds(args.get(i))
+                : args.get(i);
+        (i == 3 ? starts : ends).add(new Access.Bound(binder.types.cast(end, call.type()), i == 3));
       }
     }
     return call;

@@ -27,7 +27,7 @@ final class IntegerOperands {
   private IntegerOperands() {}
 
   /// Reads the integers that stand for a built-in function's timestamps as microseconds.
-  static void asTimestamps(String function, List<Scalar> args) {
+  static void asTimestamps(String function, List<Scalar> args, NanosecondTimes nanoseconds) {
     for (int i = 0; i < args.size(); i++) {
       boolean wanted =
           switch (function) {
@@ -35,7 +35,9 @@ final class IntegerOperands {
             case "time_bucket" -> i == 1 && !args.getFirst().type().isNumeric();
             default -> OF_TIMESTAMPS.contains(function);
           };
-      if (wanted && args.get(i).type().isInteger()) {
+      if (wanted && NanosecondTimes.isTime(args.get(i))) {
+        args.set(i, nanoseconds.asInstant(args.get(i)));
+      } else if (wanted && args.get(i).type().isInteger()) {
         args.set(i, Scalars.cast(args.get(i), SqlType.TIMESTAMP));
       }
     }

@@ -5,6 +5,7 @@ import dev.varve.sql.function.AggregateFunction.Form;
 import dev.varve.sql.function.AggregateFunction.Intrinsic;
 import dev.varve.sql.function.Endpoint;
 import dev.varve.sql.function.PartialStates;
+import dev.varve.sql.function.SketchFunctions;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
@@ -45,6 +46,7 @@ public final class PartialAggregates {
         && (call.is(Intrinsic.COUNT)
             || call.is(Intrinsic.AVG)
             || method instanceof Endpoint
+            || SketchFunctions.returnsSketch(call.function())
             || PartialStates.mergesItself(method)
             || (PartialStates.of(method) != null && call.result().type().isFloat()));
   }
@@ -60,6 +62,9 @@ public final class PartialAggregates {
     }
     if (PartialStates.mergesItself(function.method())) {
       return add(function, call.args(), type, function);
+    }
+    if (SketchFunctions.returnsSketch(function)) {
+      return add(function, call.args(), type, SketchFunctions.MERGE);
     }
     if (call.is(Intrinsic.AVG)) {
       return binder.types.arithmetic(
@@ -119,6 +124,7 @@ public final class PartialAggregates {
             "cannot use " + call.result() + ", whose result cannot be combined from parts")
         .withHint(
             "Use count, sum, avg, min, max, first, last, or a boolean, bitwise or statistical"
-                + " aggregate, without DISTINCT or ORDER BY.");
+                + " aggregate, without DISTINCT or ORDER BY. For a percentile, use"
+                + " approx_percentile(0.95, percentile_agg(x)).");
   }
 }

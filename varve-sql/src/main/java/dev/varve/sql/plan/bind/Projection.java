@@ -32,6 +32,7 @@ final class Projection {
     Var column = known.get(value);
     if (column == null || Scalars.isVolatile(value)) {
       column = new Var(PlanText.label(value), value.type());
+      column.markNanoseconds(NanosecondTimes.isTime(value));
       if (Effect.of(value) == Effect.CHANGES) {
         known.keySet().removeIf(earlier -> Effect.of(earlier) == Effect.OBSERVES);
       }

@@ -195,6 +195,8 @@ final class QueryBinder {
     Relation second = body(operation.right(), List.of(), scope);
     List<SqlType> types = commonTypes(first, second, operation);
     List<Var> columns = fresh(first.names(), types);
+    NanosecondTimes.inherit(columns, first.columns());
+    NanosecondTimes.inherit(columns, second.columns());
     Rel.Branch left = converted(first, types).branch();
     Rel.Branch right = converted(second, types).branch();
     if (operation.kind() != Query.SetKind.UNION) {

@@ -165,7 +165,8 @@ record RelationBinder(Binder binder) {
     int enclosing = binder.view;
     binder.view = entry.id();
     try {
-      Relation rows = new RollUpPlan(binder, query(requireNonNull(entry.source()))).read(state);
+      RollUpPlan steps = new RollUpPlan(binder, query(requireNonNull(entry.source())));
+      Relation rows = steps.read(state);
       binder.columnUses.settle(entry.id());
       boolean foreign = binder.reader != null && !binder.reader.equals(entry.grants().owner());
       Rel plan =
@@ -173,6 +174,7 @@ record RelationBinder(Binder binder) {
               ? new Rel.Barrier(rows.plan(), entry.name(), foreign, List.of())
               : rows.plan();
       binder.expanded.add(Map.entry(entry.id(), plan));
+      binder.rollUps.add(new RollUpPlan.Expansion(steps, state, plan));
       return new Relation(
           plan, rows.columns(), table.columns().stream().map(Column::name).toList());
     } finally {

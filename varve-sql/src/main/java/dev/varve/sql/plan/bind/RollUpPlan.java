@@ -21,11 +21,13 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.TableCall;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.storage.row.TimeRanges;
 import dev.varve.sql.storage.series.RollUps;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.type.RowType;
+import dev.varve.sql.type.SeriesTimes;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -34,8 +36,9 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,9 +53,16 @@ public final class RollUpPlan {
     ScalarFunction.Trait.STABLE, ScalarFunction.Trait.ACCEPTS_NULL
   };
 
+  /// A roll-up that a query reads, with the plan of its rows.
+  record Expansion(RollUpPlan steps, Table state, Rel rows) {}
+
   private final Relation query;
   private final Rel.Aggregate aggregate;
-  private final Rel.Scan source;
+
+  /// The rows that are grouped: a scan of the time series, or those of [#finer].
+  private final Rel source;
+
+  private final @Nullable Expansion finer;
   private final Var time;
   private final Scalar.Call bucketCall;
 
@@ -64,10 +74,11 @@ public final class RollUpPlan {
   RollUpPlan(Binder binder, Relation query) {
     this.query = query;
     Rel rel = query.plan();
-    while (rel instanceof Rel.Compute
-        || rel instanceof Rel.Filter
-        || rel instanceof Rel.Sort
-        || rel instanceof Rel.Window) {
+    while (expansion(binder, rel) == null
+        && (rel instanceof Rel.Compute
+            || rel instanceof Rel.Filter
+            || rel instanceof Rel.Sort
+            || rel instanceof Rel.Window)) {
       rel = ((Rel.Unary) rel).input();
     }
     if (!(rel instanceof Rel.Aggregate grouping)) {
@@ -76,18 +87,24 @@ public final class RollUpPlan {
     aggregate = grouping;
     Map<Var, Scalar> computed = new HashMap<>();
     for (rel = grouping.input();
-        rel instanceof Rel.Compute || rel instanceof Rel.Filter;
+        expansion(binder, rel) == null && (rel instanceof Rel.Compute || rel instanceof Rel.Filter);
         rel = ((Rel.Unary) rel).input()) {
       Rels.expressions(rel).forEach(RollUpPlan::requireImmutable);
       for (int i = 0; rel instanceof Rel.Compute c && i < c.columns().size(); i++) {
         computed.put(c.columns().get(i), c.values().get(i));
       }
     }
-    if (!(rel instanceof Rel.Scan scan) || scan.table().series() == null) {
-      throw invalid("must group the rows of one TIMESERIES table, without joins or DISTINCT");
+    source = rel;
+    finer = expansion(binder, rel);
+    if (finer != null) {
+      finer.steps.requireStableRows();
+      time = finer.steps.keys.getFirst();
+    } else if (rel instanceof Rel.Scan scan && scan.table().series() != null) {
+      time = scan.columns().get(scan.table().timeColumn());
+    } else {
+      throw invalid(
+          "must group the rows of one TIMESERIES table or roll-up, without joins or DISTINCT");
     }
-    source = scan;
-    time = scan.columns().get(scan.table().timeColumn());
     Var bucket =
         grouping.keys().stream()
             .filter(key -> isBucket(computed.get(key)))
@@ -100,13 +117,31 @@ public final class RollUpPlan {
     steps = new PartialAggregates(binder, grouping.calls());
   }
 
+  private static @Nullable Expansion expansion(Binder binder, Rel rel) {
+    return binder.rollUps.stream().filter(each -> each.rows == rel).findFirst().orElse(null);
+  }
+
+  /// Throws unless each row depends only on its group, as another roll-up of them needs.
+  private void requireStableRows() {
+    for (Rel rel = query.plan(); !(rel instanceof Rel.Aggregate); rel = ((Rel.Unary) rel).input()) {
+      if (rel instanceof Rel.Window) {
+        throw invalid("cannot read a roll-up that has a window function");
+      }
+      Rels.expressions(rel).forEach(RollUpPlan::requireImmutable);
+    }
+  }
+
+  private int depth() {
+    return finer == null ? 0 : 1 + finer.steps.depth();
+  }
+
   /// Binds the query of a materialized view. Throws if it cannot be a roll-up.
   public static RollUpPlan of(Schema schema, FunctionRegistry functions, Entry view) {
     Binder binder = new Binder(schema, functions, List.of());
     binder.enter(view);
     Query tree = (Query) Parser.parse(requireNonNull(view.source()).sql()).statement();
     RollUpPlan plan = new RollUpPlan(binder, binder.queries().bind(tree, Scope.empty()));
-    if (!binder.expanded.isEmpty()) {
+    if (binder.expanded.size() > plan.depth()) {
       throw invalid("cannot read a view");
     }
     return plan;
@@ -138,16 +173,22 @@ public final class RollUpPlan {
 
   private boolean isBucket(@Nullable Scalar key) {
     return key instanceof Scalar.Call call
-        && call.name().equals("time_bucket")
+        && (call.name().equals("time_bucket") || call.name().equals(NanosecondTimes.BUCKET))
         && call.args().size() > 1
         && call.arg(1) == time
         && call.type().isSame(time.type())
-        && call.args().stream().filter(arg -> Scalars.reads(arg, source.columns())).count() == 1;
+        && call.args().stream().filter(arg -> Scalars.reads(arg, Rels.columns(source))).count()
+            == 1;
   }
 
   /// Returns the time series that is summarized.
   public Table source() {
-    return source.table();
+    return finer != null ? finer.steps.source() : ((Rel.Scan) source).table();
+  }
+
+  /// Returns the state of the roll-up that the query reads, or null if it reads the time series.
+  public @Nullable Table finerState() {
+    return finer == null ? null : finer.state;
   }
 
   /// Returns the columns of [#merged]: the keys, then the merged parts.
@@ -227,7 +268,10 @@ public final class RollUpPlan {
 
   /// Returns the conditions for a time series' rows from one time to another.
   public static List<Scalar> between(Rel.Scan series, long first, long last) {
-    Var column = series.columns().get(series.table().timeColumn());
+    return between(series.columns().get(series.table().timeColumn()), first, last);
+  }
+
+  private static List<Scalar> between(Var column, long first, long last) {
     return between(
         column,
         new Scalar.Constant(column.type().fromLong(first), column.type()),
@@ -249,16 +293,26 @@ public final class RollUpPlan {
 
   /// Returns the parts of the source's rows in a range of times.
   ///
-  /// @param keep selects rows by their keys, or is null for all
-  public Rel.Branch parts(long first, long last, @Nullable Predicate<byte[]> keep) {
-    List<Scalar> conditions = new ArrayList<>(between(source, first, last));
-    if (keep != null) {
+  /// @param deleted the keys of the wanted rows, or null for all. Those of a finer roll-up's state
+  ///   stand for their whole buckets.
+  public Rel.Branch parts(long first, long last, @Nullable Set<byte[]> deleted) {
+    List<Scalar> conditions = new ArrayList<>(between(time, first, last));
+    if (deleted != null && finer != null) {
+      Set<Long> buckets =
+          deleted.stream().map(key -> SeriesKey.of(key).time()).collect(Collectors.toSet());
       conditions.add(
           Composites.call(
               "is_deleted",
               SqlType.BOOLEAN,
-              List.of(source.columns().getLast()),
-              a -> keep.test((byte[]) a.get(0))));
+              List.of(time),
+              a -> buckets.contains(SeriesTimes.ticks(a.get(0)))));
+    } else if (deleted != null) {
+      conditions.add(
+          Composites.call(
+              "is_deleted",
+              SqlType.BOOLEAN,
+              List.of(((Rel.Scan) source).columns().getLast()),
+              a -> deleted.contains((byte[]) a.get(0))));
     }
     return parts(new Rel.Filter(source, conditions));
   }

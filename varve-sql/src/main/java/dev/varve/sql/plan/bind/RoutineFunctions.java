@@ -34,6 +34,8 @@ public final class RoutineFunctions {
   static final Set<String> NOT_IN_POSTGRESQL =
       Set.of(
           """
+          approx_percentile approx_percentile_error approx_percentile_rank percentile_agg rollup
+          time_bucket_nanos timestamp_nanos to_nanos
           cosine_distance date_diff dateadd datediff day day_of_month day_of_week digest dow
           gen_random_bytes group_concat hamming_distance hmac hour inner_product instr
           jaccard_distance l1_distance l2_distance last_insert_id lcase leftstr len median

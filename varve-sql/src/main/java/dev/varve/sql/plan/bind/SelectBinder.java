@@ -160,7 +160,10 @@ final class SelectBinder {
     Var time =
         scope.fields.stream()
             .map(Scope.Field::column)
-            .filter(c -> c.type().isDateTime() && c.type().kind() != SqlType.Kind.DATE)
+            .filter(
+                c ->
+                    c.isNanoseconds()
+                        || (c.type().isDateTime() && c.type().kind() != SqlType.Kind.DATE))
             .min(
                 Comparator.comparing(
                     c -> c.table() == null || c.table().timeColumn() != c.ordinal()))

@@ -152,6 +152,7 @@ final class WithBinder {
     return () -> {
       binder.uses.addAll(uses);
       Rel.CommonScan scan = definition.reference();
+      NanosecondTimes.inherit(scan.columns(), definition.query().columns());
       return new Relation(scan, scan.columns(), named.names());
     };
   }

@@ -19,7 +19,7 @@ import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.storage.series.Pins;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.txn.WriteSet.Node;
-import dev.varve.sql.type.DateTimes;
+import dev.varve.sql.type.SeriesTimes;
 import dev.varve.sql.type.SqlException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -175,7 +175,7 @@ final class ChangeCapture implements RowWatcher {
       if (isAbsentFromBase(current, place) && findMark(synced.markKey(table, key, id)) == null) {
         return;
       }
-      row[timeColumn] = DateTimes.of(place.time(), table.columns().get(timeColumn).type());
+      row[timeColumn] = SeriesTimes.value(place.time(), table.columns().get(timeColumn).type());
     } else {
       for (int column : RowIdentity.columns(table)) {
         RowCodec.decode(table, new ByteSlice().wrap(stored), key, new int[] {column}, row, column);
@@ -285,7 +285,7 @@ final class ChangeCapture implements RowWatcher {
 
   private long time(@Nullable Object[] row) {
     Object time = timeColumn < 0 ? null : row[timeColumn];
-    return time == null ? Long.MIN_VALUE : DateTimes.micros(time);
+    return time == null ? Long.MIN_VALUE : SeriesTimes.ticks(time);
   }
 
   private byte @Nullable [] findMark(byte[] key) {

@@ -16,7 +16,7 @@ import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.txn.WriteSet;
-import dev.varve.sql.type.DateTimes;
+import dev.varve.sql.type.SeriesTimes;
 import dev.varve.sql.type.Values;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -251,10 +251,10 @@ final class OutboxRead {
       if (timeColumn >= 0) {
         RowCodec.decode(table, stored, key, new int[] {timeColumn}, time, 0);
       }
-      long micros = time[0] == null ? Long.MIN_VALUE : DateTimes.micros(time[0]);
+      long ticks = time[0] == null ? Long.MIN_VALUE : SeriesTimes.ticks(time[0]);
       context
           .transaction()
-          .write(node, new Mark(Mark.COPIED, synced.nextStamp(), micros, new byte[0]).encode(), 0);
+          .write(node, new Mark(Mark.COPIED, synced.nextStamp(), ticks, new byte[0]).encode(), 0);
     }
   }
 

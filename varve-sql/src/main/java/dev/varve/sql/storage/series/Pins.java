@@ -147,7 +147,7 @@ public record Pins(StatementContext context) implements PinAccess {
     context.transaction().write(node, ranges.isEmpty() ? null : encode(ranges), 0);
   }
 
-  private static List<Range> union(List<Range> ranges, Range added) {
+  static List<Range> union(List<Range> ranges, Range added) {
     List<Range> result = new ArrayList<>();
     long from = added.from();
     long to = added.to();

@@ -8,6 +8,7 @@ import dev.varve.kv.Isolation;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
@@ -24,6 +25,7 @@ import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SeriesTimes;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.time.Instant;
@@ -149,7 +151,9 @@ final class Retention {
     announced.keySet().removeIf(space -> store.find(space) == null);
     spared.keySet().removeIf(space -> store.find(space) == null);
     try {
-      long horizon = RollUps.of(store).coarsen(table, checkedHorizon(table));
+      long horizon =
+          SeriesTimes.fromMicros(
+              RollUps.of(store).coarsen(table, checkedHorizon(table)), table.timeType());
       SeriesView latest =
           new SeriesView(
               store.columns, table.space(), store.keyspace(table.space().engine()), false);
@@ -208,11 +212,12 @@ final class Retention {
     // Read after the snapshot, so that it covers every row that the snapshot has.
     long lag = horizon == Long.MIN_VALUE ? 0 : ZoneLags.micros(store, table);
     List<PinAccess.Range> pins = Pins.committed(store, table.id());
-    if (!pins.equals(spared.put(table.space(), pins))) {
+    List<PinAccess.Range> kept = RollUps.of(store).spared(context, table, pins);
+    if (!kept.equals(spared.put(table.space(), kept))) {
       // The summary leaves out the rows that were pinned.
       orders.remove(table.space());
     }
-    Chunk chunk = new Chunk(context, table, pins, isPaced());
+    Chunk chunk = new Chunk(context, table, kept, isPaced());
     boolean more = deleteChunk(context, table, horizon - lag, chunk, onTimer);
     if (chunk.deleted > 0 && !new Pins(context).hold(table).equals(pins)) {
       throw context.transaction().conflict();
@@ -235,7 +240,10 @@ final class Retention {
               System.Logger.Level.WARNING,
               "pinned rows keep "
                   + Names.quote(table.name())
-                  + " above its max_size; release some with unpin_range");
+                  + " above its max_size; release some with unpin_range"
+                  + (RollUp.of(table) == null
+                      ? ""
+                      : ", or keep the rows of its source for less long"));
     }
     return maxBytes + excess;
   }
@@ -291,11 +299,13 @@ final class Retention {
     return series.horizon(clock.time(now));
   }
 
-  /// Returns the time of the newest or oldest row, or [Long#MAX_VALUE] if there is none.
+  /// Returns the microseconds of the newest or oldest row, or [Long#MAX_VALUE] if there is none.
   private long endTime(Table table, boolean newest) {
     ReadView view = store.view();
     try (Entries rows = view.entries(table.space(), Keys.all(table.space()), newest)) {
-      return rows.next() ? SeriesKey.of(rows.key()).time() : Long.MAX_VALUE;
+      return rows.next()
+          ? SeriesTimes.toMicros(SeriesKey.of(rows.key()).time(), table.timeType())
+          : Long.MAX_VALUE;
     } finally {
       view.release();
     }

@@ -11,6 +11,7 @@ import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.Buckets;
+import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.SeriesChanges;
 import dev.varve.sql.storage.SqlStore;
@@ -19,12 +20,15 @@ import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.storage.row.TimeRanges;
+import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SeriesTimes;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +38,8 @@ import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps track of which buckets of each roll-up are stale, and refreshes them in the background.
@@ -64,7 +68,7 @@ public final class RollUps {
     void refresh(long first, long last, boolean empty);
 
     /// Adds rows that the statement has deleted from whole buckets to the retired aggregates.
-    void retire(long first, long last, Predicate<byte[]> isDeleted);
+    void retire(long first, long last, NavigableSet<byte[]> deleted);
   }
 
   /// Creates the writer of a state table for one statement.
@@ -115,6 +119,8 @@ public final class RollUps {
     if (known == null || known.catalog != schema.catalog()) {
       List<Table> states = new ArrayList<>(schema.catalog().timeSeries());
       states.removeIf(table -> RollUp.of(table) == null);
+      // A roll-up is refreshed after the one that it reads.
+      states.sort(Comparator.comparingInt(Table::id));
       links = known = new Links(schema.catalog(), states);
     }
     return known.states;
@@ -124,8 +130,19 @@ public final class RollUps {
     return schema.table(requireNonNull(RollUp.of(state)).source());
   }
 
+  /// Returns the source, and then the states of the roll-ups between it and this one.
+  private static List<Table> inputsOf(Schema schema, Table table) {
+    List<Table> inputs = new ArrayList<>();
+    for (RollUp mark = RollUp.of(table); mark != null; mark = RollUp.of(inputs.getFirst())) {
+      inputs.addFirst(schema.table(mark.input()));
+    }
+    return inputs;
+  }
+
   private List<Table> statesOver(Schema schema, Table source) {
-    return states(schema).stream().filter(s -> sourceOf(schema, s).id() == source.id()).toList();
+    return states(schema).stream()
+        .filter(s -> requireNonNull(RollUp.of(s)).input() == source.id())
+        .toList();
   }
 
   /// Returns the buckets that a statement must compute from the source. The result stays the same
@@ -156,8 +173,14 @@ public final class RollUps {
     for (Table state :
         transaction.tables().seriesChanges().isEmpty() ? List.<Table>of() : states(schema)) {
       Table source = sourceOf(schema, state);
-      SeriesChanges changes = transaction.tables().seriesChanges().get(source.space());
-      if (changes != null) {
+      // Retention changes no result. It marks the buckets that it empties, for the next roll-up
+      // only.
+      Table changed =
+          transaction.purpose() == SqlTransaction.Purpose.EVICT
+              ? inputsOf(schema, state).getLast()
+              : source;
+      SeriesChanges changes = transaction.tables().seriesChanges().get(changed.space());
+      if (changes != null && (changed.id() == source.id() || changes.retired != null)) {
         Keyspace keyspace = store.keyspace(state.space().engine());
         Coverage coverage = Coverage.read(keyspace, state, source);
         if (coverage.invalidate(changes.written)) {
@@ -180,6 +203,56 @@ public final class RollUps {
     return horizon - Math.floorMod(horizon, step);
   }
 
+  /// Adds to a table's pins the other times that retention must leave. A roll-up that another one
+  /// reads keeps the buckets in which its inputs may have rows, because those would count twice.
+  List<PinAccess.Range> spared(StatementContext context, Table table, List<PinAccess.Range> pins) {
+    if (RollUp.of(table) == null || statesOver(context.schema(), table).isEmpty()) {
+      return pins;
+    }
+    Buckets buckets = requireNonNull(writers).of(context, table).buckets();
+    List<PinAccess.Range> held = pins;
+    for (Table input : inputsOf(context.schema(), table)) {
+      for (PinAccess.Range pin : Pins.committed(store, input.id())) {
+        held =
+            Pins.union(
+                held, new PinAccess.Range(buckets.first(pin.from()), buckets.last(pin.to())));
+      }
+      Long oldest = oldestOutside(context, input, held, buckets);
+      held = oldest == null ? held : Pins.union(held, new PinAccess.Range(oldest, Long.MAX_VALUE));
+    }
+    return held;
+  }
+
+  /// Returns the first bucket that has a row of a table, and does not start in one of the ranges.
+  private static @Nullable Long oldestOutside(
+      StatementContext context, Table table, List<PinAccess.Range> ranges, Buckets buckets) {
+    Long time = timeOfRow(context, table, Long.MIN_VALUE, Long.MAX_VALUE, 1);
+    for (PinAccess.Range range : ranges) {
+      if (time != null && Pins.contain(List.of(range), buckets.first(time))) {
+        long last = buckets.last(range.to());
+        time =
+            last == Long.MAX_VALUE ? null : timeOfRow(context, table, last + 1, Long.MAX_VALUE, 1);
+      }
+    }
+    return time == null ? null : buckets.first(time);
+  }
+
+  /// Deletes the other rows of the buckets that have lost some, because a group can have several.
+  private static void completeBuckets(
+      StatementContext context, Table state, NavigableSet<byte[]> deleted) {
+    byte[] prefix = context.view().series(state.space()).rowPrefix;
+    for (long time :
+        deleted.stream().mapToLong(key -> SeriesKey.of(key).time()).distinct().toArray()) {
+      KeyRange bucket =
+          KeyRange.closed(SeriesKey.start(time).bytes(prefix), SeriesKey.end(time).bytes(prefix));
+      try (Entries rows = context.entries(state.space(), bucket, false)) {
+        while (rows.next()) {
+          var _ = TableWriter.of(context, state).delete(rows.key());
+        }
+      }
+    }
+  }
+
   /// Runs a statement of retention, and keeps what the rows that it deletes contribute.
   boolean retiring(StatementContext context, Table source, Supplier<Boolean> deletion) {
     List<Table> states = statesOver(context.schema(), source);
@@ -195,14 +268,17 @@ public final class RollUps {
     }
     // The aggregates take less space than the rows, so a full disk must not stop retention.
     context.transaction().useReserve();
-    changes.keepsRollUps = true;
+    changes.keepsRollUps = RollUp.of(source) == null;
+    if (!changes.keepsRollUps) {
+      completeBuckets(context, source, keys);
+    }
     for (Table state : states) {
       context.transaction().tables().changesOf(state.space()).keepsRollUps = true;
       Writer writer = requireNonNull(writers).of(context, state);
       Buckets buckets = writer.buckets();
       long first = buckets.first(SeriesKey.of(keys.first()).time());
       long last = buckets.last(SeriesKey.of(keys.last()).time());
-      writer.retire(first, last, keys::contains);
+      writer.retire(first, last, keys);
       // A refresh of the emptied buckets stores their totals and retired aggregates only once.
       Long next = timeOfRow(context, source, keys.last(), last, 1);
       long kept = next == null ? last : buckets.first(next);
@@ -240,14 +316,20 @@ public final class RollUps {
 
   /// Returns the newest time, without those so far ahead that they must come from a wrong clock.
   private static @Nullable Long newest(StatementContext context, Table table) {
-    long limit = System.currentTimeMillis() * 1000 + DateTimes.MICROS_PER_DAY;
+    long limit =
+        SeriesTimes.fromMicros(
+            System.currentTimeMillis() * 1000 + DateTimes.MICROS_PER_DAY, table.timeType());
     try (Entries rows = context.view().entries(table.space(), upTo(context, table, limit), true)) {
       return rows.next() ? SeriesKey.of(rows.key()).time() : null;
     }
   }
 
-  /// Refreshes a roll-up now, in transactions of its own.
+  /// Refreshes a roll-up and those that it reads now, in transactions of its own.
   public static void refreshNow(StatementContext caller, Table state) {
+    Table input = inputsOf(caller.schema(), state).getLast();
+    if (RollUp.of(input) != null) {
+      refreshNow(caller, input);
+    }
     RollUps.of(caller.transaction().store()).refresh(state.id(), caller::checkCancelled);
   }
 
@@ -311,7 +393,14 @@ public final class RollUps {
     Table source = sourceOf(context.schema(), state);
     TimeRanges stale = Coverage.read(context.view().of(state.space()), state, source).stale();
     Long open = newest(context, source);
-    Long end = open != null ? open : newest(context, state);
+    List<Table> inputs = inputsOf(context.schema(), state);
+    Long end =
+        open != null
+            ? open
+            : Stream.concat(inputs.stream(), Stream.of(state))
+                .flatMap(table -> Stream.ofNullable(newest(context, table)))
+                .max(Long::compare)
+                .orElse(null);
     int range = stale.find(from);
     if (end == null || range == stale.size() || stale.low(range) > end) {
       return Optional.empty();
@@ -326,17 +415,25 @@ public final class RollUps {
         Math.min(
             buckets.last(stale.high(range)),
             open != null ? buckets.first(open) - 1 : buckets.last(end));
-    for (Table table : List.of(source, state)) {
+    for (Table table : List.of(inputs.getLast(), state)) {
       Long limit = timeOfRow(context, table, first, last, PIECE_ROWS);
       last = limit == null ? last : buckets.last(limit);
     }
-    Long live = timeOfRow(context, source, first, last, 1);
+    Long live = earliest(context, inputs, first, last);
     Long stored = timeOfRow(context, state, first, last, 1);
     boolean startsEmpty = live != null && stored != null && stored < buckets.first(live);
     last = live != null && startsEmpty ? buckets.first(live) - 1 : last;
     context.transaction().tables().changesOf(state.space()).keepsRollUps = true;
     writer.refresh(first, last, live == null || startsEmpty);
     return Optional.of(new Piece(state, source, first, last, buckets.width()));
+  }
+
+  private static @Nullable Long earliest(
+      StatementContext context, List<Table> tables, long first, long last) {
+    return tables.stream()
+        .flatMap(table -> Stream.ofNullable(timeOfRow(context, table, first, last, 1)))
+        .min(Long::compare)
+        .orElse(null);
   }
 
   /// Starts the background refresh, if there are roll-ups.
