@@ -8,7 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// Ports for servers that cannot take port 0.
 public final class FreePorts {
-  private static final AtomicInteger LAST = new AtomicInteger(new Random().nextInt(16_100, 19_000));
+  private static final AtomicInteger LAST =
+      new AtomicInteger(Integer.getInteger("varve.port", new Random().nextInt(16_100, 19_000)));
 
   private FreePorts() {}
 

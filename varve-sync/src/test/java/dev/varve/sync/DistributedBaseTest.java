@@ -69,14 +69,25 @@ class DistributedBaseTest {
   @Test
   void nanosecond_times_are_sent_repaired_and_summarized() {
     try (Node device = new Node()) {
-      device.run("CREATE TABLE t (ts bigint, v int) TIMESERIES (ts)", "INSERT INTO t SELECT 1700000000000000000 + n * 7, n FROM generate_series(1, 300) n", "SELECT pin_range(1700000000000000100, 1700000000000000200)");
+      device.run(
+          "CREATE TABLE t (ts bigint, v int) TIMESERIES (ts)",
+          "INSERT INTO t SELECT 1700000000000000000 + n * 7, n FROM generate_series(1, 300) n",
+          "SELECT pin_range(1700000000000000100, 1700000000000000200)");
       sync(device, 1, "t");
       base.run("ALTER TABLE t DISTRIBUTE BY (device)", "DELETE FROM t WHERE v = 200");
-      device.run("UPDATE t SET ts = ts + 1 WHERE v = 5", "DELETE FROM t WHERE v = 7", "INSERT INTO t VALUES (-1, 0)");
-      try (Sync sync = device.open(Node.builder("r1", "t"), message -> base.receive("NONE", message))) {
+      device.run(
+          "UPDATE t SET ts = ts + 1 WHERE v = 5",
+          "DELETE FROM t WHERE v = 7",
+          "INSERT INTO t VALUES (-1, 0)");
+      try (Sync sync =
+          device.open(Node.builder("r1", "t"), message -> base.receive("NONE", message))) {
         assertEquals(List.of(new TableCheck("t", 300, 1, 0, 0)), sync.repair());
       }
-      for (String query : List.of("SELECT ts, v FROM t ORDER BY 1", "SELECT time_bucket('1 us', ts), approx_percentile(0.5, percentile_agg(v)) FROM t WHERE ts < now() GROUP BY 1 ORDER BY 1")) {
+      for (String query :
+          List.of(
+              "SELECT ts, v FROM t ORDER BY 1",
+              "SELECT time_bucket('1 us', ts), approx_percentile(0.5, percentile_agg(v)) FROM t"
+                  + " WHERE ts < now() GROUP BY 1 ORDER BY 1")) {
         assertEquals(device.rows(query), base.rows(query));
       }
     }

@@ -8,6 +8,7 @@ import com.hivemq.client.mqtt.MqttClientBuilder;
 import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.datatypes.MqttTopic;
+import com.hivemq.client.mqtt.exceptions.MqttSessionExpiredException;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3AsyncClient;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3ClientBuilder;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
@@ -18,10 +19,10 @@ import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
 import dev.varve.mcap.message.Decoder;
 import dev.varve.mcap.message.JsonDecoder;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.reactivex.Flowable;
+import io.reactivex.disposables.Disposable;
+import io.reactivex.disposables.Disposables;
+import io.reactivex.schedulers.Schedulers;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -49,16 +50,21 @@ final class MqttSource implements Source {
   private static final long SESSION_SECONDS = TimeUnit.DAYS.toSeconds(7);
 
   /// The calls that differ between the versions of the protocol.
+  ///
+  /// @param connect returns whether the broker has kept the session
   private record Client(
-      Supplier<CompletableFuture<?>> connect,
+      Flowable<?> messages,
+      Supplier<CompletableFuture<Boolean>> connect,
       Function<String, CompletableFuture<?>> subscribe,
       Supplier<CompletableFuture<?>> disconnect) {}
 
   private final Subscription subscription;
   private final Inbox inbox;
   private final @Nullable Decoder decoder;
-  private final EventLoopGroup loop;
+  private final MqttLoop loop;
   private final Client client;
+  private Disposable listening = Disposables.empty();
+  private boolean hadSession;
   private volatile CompletableFuture<Void> lost = new CompletableFuture<>();
 
   MqttSource(Subscription subscription, Store store, Inbox inbox) {
@@ -81,10 +87,13 @@ final class MqttSource implements Source {
               .trustManagerFactory(trusted == null ? null : Trust.managers(trusted))
               .applySslConfig();
     }
-    loop =
-        new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("varve-mqtt", true), NioIoHandler.newFactory());
-    builder = builder.executorConfig().nettyExecutor(loop).applyExecutorConfig();
+    loop = new MqttLoop();
+    builder =
+        builder
+            .executorConfig()
+            .nettyExecutor(loop)
+            .applicationScheduler(Schedulers.from(Runnable::run))
+            .applyExecutorConfig();
     client =
         subscription.mqtt5()
             ? version5(builder.useMqttVersion5())
@@ -123,12 +132,12 @@ final class MqttSource implements Source {
                 ? builder
                 : builder.simpleAuth().username(user).password(password()).applySimpleAuth())
             .buildAsync();
-    mqtt.publishes(
-        MqttGlobalPublishFilter.ALL,
-        each -> accept(each.getTopic(), each.getPayload(), each.getQos(), each::acknowledge),
-        Runnable::run,
-        true);
     return new Client(
+        mqtt.toRx()
+            .publishes(MqttGlobalPublishFilter.ALL, true)
+            .doOnNext(
+                each ->
+                    accept(each.getTopic(), each.getPayload(), each.getQos(), each::acknowledge)),
         () ->
             mqtt.connectWith()
                 .cleanStart(false)
@@ -137,7 +146,8 @@ final class MqttSource implements Source {
                 .restrictions()
                 .maximumPacketSize(4 * inbox.messageBytesMax)
                 .applyRestrictions()
-                .send(),
+                .send()
+                .thenApply(reply -> reply.isSessionPresent()),
         topic ->
             mqtt.subscribeWith()
                 .topicFilter(topic)
@@ -154,13 +164,18 @@ final class MqttSource implements Source {
                 ? builder
                 : builder.simpleAuth().username(user).password(password()).applySimpleAuth())
             .buildAsync();
-    mqtt.publishes(
-        MqttGlobalPublishFilter.ALL,
-        each -> accept(each.getTopic(), each.getPayload(), each.getQos(), each::acknowledge),
-        Runnable::run,
-        true);
     return new Client(
-        () -> mqtt.connectWith().cleanSession(false).keepAlive(KEEP_ALIVE_SECONDS).send(),
+        mqtt.toRx()
+            .publishes(MqttGlobalPublishFilter.ALL, true)
+            .doOnNext(
+                each ->
+                    accept(each.getTopic(), each.getPayload(), each.getQos(), each::acknowledge)),
+        () ->
+            mqtt.connectWith()
+                .cleanSession(false)
+                .keepAlive(KEEP_ALIVE_SECONDS)
+                .send()
+                .thenApply(reply -> reply.isSessionPresent()),
         topic -> mqtt.subscribeWith().topicFilter(topic).qos(MqttQos.AT_LEAST_ONCE).send(),
         mqtt::disconnect);
   }
@@ -184,7 +199,11 @@ final class MqttSource implements Source {
     try {
       inbox.put(
           new Message(
-              topic.toString(), Instant.now(), bytes, decoder, once ? null : acknowledgement));
+              topic.toString(),
+              Instant.now(),
+              bytes,
+              decoder,
+              once ? null : loop.counted(acknowledgement)));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
@@ -194,7 +213,14 @@ final class MqttSource implements Source {
   public void receive(Runnable connected) throws IOException, InterruptedException {
     lost = new CompletableFuture<>();
     try {
-      client.connect().get().get();
+      listen();
+      if (!client.connect().get().get()) {
+        listen();
+        if (hadSession) {
+          Tally.warn("the broker has lost the session, and any messages that it held for it");
+        }
+      }
+      hadSession = true;
       for (String topic : subscription.topics()) {
         CompletableFuture<?> subscribed = client.subscribe().apply(topic);
         // In a persistent session, a subscription would wait for the next connection.
@@ -206,6 +232,22 @@ final class MqttSource implements Source {
       disconnect();
       throw new IOException(e.getCause());
     }
+  }
+
+  /// Replaces the listener, while no message can arrive. The client removes it when a session ends,
+  /// and then acknowledges every message without passing it on.
+  private void listen() {
+    listening.dispose();
+    listening =
+        client
+            .messages()
+            .subscribe(
+                _ -> {},
+                error -> {
+                  if (!(error instanceof MqttSessionExpiredException)) {
+                    lost.completeExceptionally(error);
+                  }
+                });
   }
 
   private void disconnect() throws InterruptedException {

@@ -16,10 +16,16 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -64,8 +70,7 @@ final class MqttTest {
             "max_queued_messages 0",
             "persistence true",
             "persistence_location " + directory + "/",
-            "log_type subscribe",
-            "log_type information"));
+            "log_type all"));
     long before = logged("broker.log", " running");
     Process broker = start("broker.log", List.of("mosquitto", "-c", settings.toString()));
     await(() -> logged("broker.log", " running") > before);
@@ -102,6 +107,10 @@ final class MqttTest {
   }
 
   private void publish(String topic, MqttQos qos, List<String> payloads) {
+    publish(_ -> topic, qos, payloads);
+  }
+
+  private void publish(IntFunction<String> topics, MqttQos qos, List<String> payloads) {
     Mqtt5AsyncClient client =
         MqttClient.builder()
             .serverHost("127.0.0.1")
@@ -111,7 +120,13 @@ final class MqttTest {
     client.connect().join();
     List<CompletableFuture<?>> sent = new ArrayList<>();
     for (String payload : payloads) {
-      sent.add(client.publishWith().topic(topic).qos(qos).payload(payload.getBytes(UTF_8)).send());
+      sent.add(
+          client
+              .publishWith()
+              .topic(topics.apply(sent.size()))
+              .qos(qos)
+              .payload(payload.getBytes(UTF_8))
+              .send());
     }
     sent.forEach(CompletableFuture::join);
     client.disconnect().join();
@@ -119,7 +134,7 @@ final class MqttTest {
 
   private void publishNumbers(int from, int to) {
     List<String> payloads = IntStream.range(from, to).mapToObj(n -> "{\"n\":" + n + "}").toList();
-    publish("r/" + from, MqttQos.AT_LEAST_ONCE, payloads);
+    publish(i -> "r/" + (from + i), MqttQos.AT_LEAST_ONCE, payloads);
   }
 
   /// Returns the row of a query, or the empty string if it fails.
@@ -165,6 +180,66 @@ final class MqttTest {
     startBroker();
     publishNumbers(10_300, 10_400);
     await(() -> query("SELECT count(DISTINCT n) FROM t").equals("10400"));
+  }
+
+  @Test
+  void every_acknowledged_message_reaches_the_base_when_each_process_is_killed() throws Exception {
+    int pgPort = FreePorts.next();
+    List<String> serve = arguments("base", "serve --port %d --http-port off --pg-port " + pgPort);
+    String to = "postgresql://default@127.0.0.1:" + pgPort;
+    List<String> record =
+        arguments(
+            "robot",
+            "record mqtt://127.0.0.1:%2$d --topic r/# --table t --client-id rec --sync-as r1"
+                + " --sync-table t --sync-interval-ms 20 --sync-to "
+                + to);
+    List<Callable<Process>> starters =
+        List.of(this::startBroker, () -> startVarve(record), () -> startVarve(serve));
+    List<Process> victims = new ArrayList<>();
+    for (Callable<Process> starter : starters) {
+      victims.add(starter.call());
+    }
+    for (int turn = 0; turn <= victims.size(); turn++) {
+      // The killed broker forgets the session, so nothing is published until it has another.
+      int connections = Math.min(turn + 1, 2);
+      await(() -> logged("varve.log", "recording from") >= connections);
+      int first = 1000 * turn;
+      publishNumbers(first, first + 1);
+      await(() -> query("SELECT max(n)::int FROM t").equals("" + first));
+      if (turn < victims.size()) {
+        publishNumbers(first + 1, first + 1000);
+        victims.get(turn).destroyForcibly().waitFor();
+        starters.get(turn).call();
+      }
+    }
+    assertEquals("2001", query("SELECT count(DISTINCT n) FROM t WHERE n >= 1000"));
+    Set<String> missing = acknowledgedTopics();
+    assertTrue(missing.size() > 2000);
+    List.of(query("SELECT string_agg(topic, '_') FROM t").split("_", -1)).forEach(missing::remove);
+    assertEquals(Set.of(), missing);
+
+    processes.get(processes.size() - 2).destroyForcibly().waitFor();
+    Ran check =
+        Ran.varve(
+            arguments("robot", "sync --check --as r1 --table t --to " + to).toArray(String[]::new));
+    assertEquals(0, check.code(), check::toString);
+  }
+
+  /// Returns the topics of the messages that the recorder has acknowledged, by the broker's log.
+  private Set<String> acknowledgedTopics() throws IOException {
+    Matcher event =
+        Pattern.compile("PUBLISH to rec .*, m(\\d+), '(.*)'|PUBACK from rec \\(Mid: (\\d+)")
+            .matcher(Files.readString(directory.resolve("broker.log")));
+    Map<String, String> sent = new HashMap<>();
+    Set<String> topics = new HashSet<>();
+    while (event.find()) {
+      if (event.group(3) == null) {
+        sent.put(event.group(1), event.group(2));
+      } else {
+        topics.add(sent.get(event.group(3)));
+      }
+    }
+    return topics;
   }
 
   @Test

@@ -67,7 +67,10 @@ public final class TableCodec {
                 o.number(1, s.slot())
                     .number(2, s.ttlSeconds())
                     .number(3, s.maxBytes())
-                    .record(4, s.rollUp(), (link, r) -> link.id(1, r.view()).id(2, r.source()).id(3, r.finer())))
+                    .record(
+                        4,
+                        s.rollUp(),
+                        (link, r) -> link.id(1, r.view()).id(2, r.source()).id(3, r.finer())))
         .record(20, table.distribution(), (o, d) -> o.number(1, d.column()))
         .record(30, table.partitionKey(), (o, key) -> key.write(o))
         .record(31, table.bound(), (o, bound) -> bound.write(o));

@@ -71,8 +71,8 @@ class NanosecondSeriesTest {
           INSERT INTO t SELECT 1700000000000000000 + i, i FROM generate_series(0, 3) i;
           INSERT INTO t SELECT to_nanos(now() - i * interval '1 min'), i FROM unnest('{50,70,200}'::int[]) i
           """);
-db.rows("SELECT pin_range(?, ?, ?)", "t", "2001-01-01", "2001-01-02");
-db.run("PREPARE pin AS SELECT pin_range($1, $2); EXECUTE pin('2002-01-01', '2002-01-02')");
+      db.rows("SELECT pin_range(?, ?, ?)", "t", "2001-01-01", "2001-01-02");
+      db.run("PREPARE pin AS SELECT pin_range($1, $2); EXECUTE pin('2002-01-01', '2002-01-02')");
       String left = "SELECT string_agg(v::text, ' ' ORDER BY ts) FROM t";
       assertEquals("1 2 200 50", db.text(left));
       db.run(

@@ -105,10 +105,10 @@ class NestedRollUpTest {
       db.run("CREATE ROLE guest; GRANT SELECT ON up3, plain3 TO guest; SET ROLE guest");
       assertCurrent(db, "*");
       // Only an owner sees the plan.
-db.run("RESET ROLE; ALTER TABLE up0 OWNER TO guest");
-List.of(1, 2, 3).forEach(n -> db.run("ALTER MATERIALIZED VIEW up" + n + " OWNER TO guest"));
-db.run("SET ROLE guest");
-assertEquals(read, db.rowsRead("TABLE up3"));
+      db.run("RESET ROLE; ALTER TABLE up0 OWNER TO guest");
+      List.of(1, 2, 3).forEach(n -> db.run("ALTER MATERIALIZED VIEW up" + n + " OWNER TO guest"));
+      db.run("SET ROLE guest");
+      assertEquals(read, db.rowsRead("TABLE up3"));
       db.run("RESET ROLE; BEGIN");
       insert(db, "bigint", 7, 9, 1);
       assertCurrent(db, "*");
