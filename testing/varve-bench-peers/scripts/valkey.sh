@@ -1,6 +1,6 @@
 #!/bin/bash
 # Server benchmarks; docs/benchmarks/server.md describes them.
-# Usage: valkey.sh speed|readers|collections|capacity|scripts, with valkey-server, -cli and -benchmark on the PATH.
+# Usage: valkey.sh speed|commands|readers|collections|capacity|scripts, with valkey-server, -cli and -benchmark on the PATH.
 set -euo pipefail
 
 varve=${VARVE:-$(dirname "$0")/../../../varve}
@@ -223,7 +223,13 @@ scripts() {
   echo "$(median "$work/cpu-$port") $(median "$work/cpu-$peer_port")" | awk '{ printf "%s %.2f\n", $0, $1 / $2 }'
 }
 
+commands() {
+  start_varve 2g
+  start_valkey
+  python3 "$(dirname "$0")/commands.py" "$port" "$peer_port"
+}
+
 case ${1:-} in
-  speed | readers | collections | capacity | scripts) "$1" ;;
-  *) echo "usage: $0 speed|readers|collections|capacity|scripts" >&2 && exit 2 ;;
+  speed | commands | readers | collections | capacity | scripts) "$1" ;;
+  *) echo "usage: $0 speed|commands|readers|collections|capacity|scripts" >&2 && exit 2 ;;
 esac

@@ -43,6 +43,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 final class DurabilityTest {
   private static final int WRITERS = 4;
+  private static final int COUNTERS = 20;
+  private static final String SUM_OF_SCORES =
+"""
+local all, sum = redis.call('ZRANGE', KEYS[1], 0, -1, 'WITHSCORES'), 0
+for i = 2, #all, 2 do sum = sum + all[i] end
+return sum
+""";
   private static final FaultRule.Condition SYNCS =
       FaultRule.kind(FileOperation.Kind.SYNC, FileOperation.Kind.FORCE);
   private static final StoreOptions SMALL =
@@ -219,9 +226,11 @@ final class DurabilityTest {
             "INCR count" + id,
             "RPUSH list" + id + " " + "x".repeat(100),
             "HINCRBY total all 1",
+            "ZINCRBY scores 1 " + "m".repeat(200) + sent * 7919 % 500,
+            "BITFIELD counters INCRBY u32 #" + sent % COUNTERS * 600 + " 1",
             "EXEC");
         if (sent >= 16) {
-          IntStream.range(0, 4).forEach(_ -> client.read());
+          IntStream.range(0, 6).forEach(_ -> client.read());
           acknowledged.set(
               id, ((Reply.Int) ((Reply.Array) client.resp.read()).items().getFirst()).value());
         }
@@ -243,6 +252,13 @@ final class DurabilityTest {
         total += count;
       }
       client.expect("HINCRBY total all 0", Long.toString(total));
+      assertEquals(new Reply.Int(total), client.resp.call("EVAL", SUM_OF_SCORES, "1", "scores"));
+      assertEquals(
+          total,
+          IntStream.range(0, COUNTERS)
+              .mapToObj(i -> client.resp.call("BITFIELD", "counters", "GET", "u32", "#" + i * 600))
+              .mapToLong(reply -> ((Reply.Int) ((Reply.Array) reply).items().getFirst()).value())
+              .sum());
     }
   }
 }

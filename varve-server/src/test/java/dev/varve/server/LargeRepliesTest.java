@@ -75,24 +75,24 @@ final class LargeRepliesTest {
   }
 
   @Test
-  void replayed_journal_counts_toward_the_total_buffer() {
+  void replayed_change_log_counts_toward_the_total_buffer() {
     try (TestServer tight =
         new TestServer(
             "http-port=off",
             "max-request=16KiB",
             "max-client-buffer=64KiB",
             "max-total-buffer=64KiB")) {
-      fillJournal(tight.connect());
+      fillChangeLog(tight.connect());
       String reply = tight.connect().call("ZRANGE k 0 -1");
       assertTrue(reply.matches("-OOM.*max-total-buffer.*"), reply.substring(0, 50));
     }
-    fillJournal(client);
+    fillChangeLog(client);
     client.send("ZRANGE k 0 -1");
     assertEquals(12_000, ((Reply.Array) client.resp.read()).items().size());
     TestServer.await(() -> server.service().bufferBytes() == 0);
   }
 
-  private static void fillJournal(TestClient writer) {
+  private static void fillChangeLog(TestClient writer) {
     for (int from = 0; from < 12_000; from += 100) {
       writer.call(
           IntStream.range(from, from + 100)

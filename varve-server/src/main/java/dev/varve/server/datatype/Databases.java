@@ -1,5 +1,6 @@
 package dev.varve.server.datatype;
 
+import dev.varve.server.shard.FrozenView;
 import dev.varve.server.shard.Scan;
 import dev.varve.server.shard.View;
 import dev.varve.server.tuning.Threshold;
@@ -16,6 +17,9 @@ public final class Databases {
 
   /// The index of a database that clients cannot select. It holds the replies to request ids.
   public static final int INTERNAL = COUNT;
+
+  /// A snapshot keeps about this much of the live values besides the one that it is reading.
+  private static final int SNAPSHOT_LIVE_BYTES = 96 << 10;
 
   final Storage storage;
   KeyListener listener;
@@ -49,6 +53,18 @@ public final class Databases {
     Arrays.setAll(databases, index -> new Database(this, index));
     evictor = new Evictor(this);
     load();
+  }
+
+  /// Opens the databases of a snapshot.
+  ///
+  /// @param replayMemory receives the heap that replayed change logs take in total, as it changes,
+  ///   and may refuse by throwing
+  public static Databases ofSnapshot(
+      FrozenView view, long readLimitBytes, LongConsumer replayMemory) {
+    Databases databases = new Databases(view, KeyListener.NONE, readLimitBytes);
+    databases.limitLiveValues(0, SNAPSHOT_LIVE_BYTES);
+    databases.storage.live.replayMemory = replayMemory;
+    return databases;
   }
 
   private void load() {
@@ -100,20 +116,14 @@ public final class Databases {
     storage.latestAllowed = condition;
   }
 
-  /// Lowers the limits on the bytes of one sorted set's journal, and of all.
-  public void limitJournals(long setBytes, long totalBytes) {
-    storage.journals.limit(setBytes, totalBytes);
+  /// Lowers the limits on the bytes of one value's change log, and on the heap of all live values.
+  public void limitLiveValues(long logBytes, long heapBytes) {
+    storage.live.limit(logBytes, heapBytes);
   }
 
-  /// Keeps only one replayed journal from now on. Before each replay, `memory` receives the heap
-  /// that it will take in place of the previous one, and may refuse by throwing.
-  public void chargeReplays(LongConsumer memory) {
-    storage.journals.replayMemory = memory;
-  }
-
-  /// Returns the heap that the journals of sorted sets take.
-  public long journalBytes() {
-    return storage.journals.heapBytes();
+  /// Returns the heap that the live forms of hot values take.
+  public long liveBytes() {
+    return storage.live.heapBytes();
   }
 
   long now() {
@@ -182,11 +192,11 @@ public final class Databases {
     return storage.clean(step) || left <= 0;
   }
 
-  /// Applies part of an idle sorted set's journal, and returns whether more may remain. Unlike
+  /// Writes back some pages of an idle value, and returns whether more may remain. Unlike
   /// [#maintain], this needs disk space.
-  public boolean applyJournals(long nowMillis) {
+  public boolean writeBack(long nowMillis) {
     begin(nowMillis);
-    return storage.journals.maintain(this);
+    return storage.live.maintain(this);
   }
 
   /// Returns the number of expired keys that were removed since startup or [#resetStatistics].

@@ -38,7 +38,7 @@ public final class Entry {
     fields = live.fields();
     present = type != Type.NONE;
     lapsed = !present && record != null;
-    parts = new Parts(db.storage(), live.id(), live.lastNumber());
+    parts = new Parts(this, live.id(), live.lastNumber(), live.log());
   }
 
   public boolean exists() {
@@ -81,7 +81,7 @@ public final class Entry {
   /// Forgets the parts, so that the next save discards them.
   void dropParts() {
     if (!isInline()) {
-      parts = new Parts(db.storage(), 0, 0);
+      parts = new Parts(this, 0, 0, null);
     }
   }
 
@@ -208,7 +208,7 @@ public final class Entry {
   }
 
   private void saveAs(Entry target, Parts targetParts) {
-    target.parts = targetParts;
+    target.parts = targetParts.moveTo(target);
     target.expiresAt = expiresAt;
     target.fields = fields;
     target.present = false; // As in Redis, a replaced target counts as new.
@@ -294,17 +294,27 @@ public final class Entry {
     // This also converts a long string that an earlier release stored in its record.
     boolean moves = type == Type.STRING && isInline() && Blocks.suit(db.storage(), body.length);
     byte[] saved = moves ? Blocks.write(this, body, 0, null) : body;
-    Header header = new Header(type, expiresAt, fields, parts.id(), parts.lastNumber());
+    Header header =
+        new Header(type, expiresAt, fields, parts.id(), parts.lastNumber(), parts.log());
     byte[] updated = header.encode(saved);
     // Changing an element of a large value often leaves the record as it is.
     if (isInline()
-        || !header.equals(stored)
+        || header.id() != stored.id()
         || !Arrays.equals(updated, record)
         || !db.tuning().allows(Shortcut.UNCHANGED_RECORD)) {
       db.storage().keys.put(storedKey, updated);
     }
     record = updated;
     replaceHeader(header);
+  }
+
+  /// Writes back up to `pages` pages, which no client can notice. Returns whether more remain.
+  boolean checkpoint(int pages) {
+    if (parts.log() != null) {
+      parts.checkpoint(pages);
+      saveQuietly(type, body());
+    }
+    return parts.log() != null;
   }
 
   /// Returns the id of the stored value's parts, even if it has expired.
@@ -320,9 +330,11 @@ public final class Entry {
       db.storage().keys.put(storedKey, replacement);
     }
     Header header = replacement.length == 0 ? Header.ABSENT : Header.of(replacement);
-    if (header.type() == Type.ZSET && replacement[header.length()] == SortedTree.JOURNAL_TAG) {
+    if (header.type() == Type.ZSET && replacement[header.length()] == JournaledTree.TAG) {
       db.storage().upgrade();
-    } else if (header.type() == Type.JSON
+    }
+    if (header.log() != null
+        || header.type() == Type.JSON
         || (header.type() == Type.STRING
             && header.id() != 0
             && Blocks.isBody(replacement.length - header.length()))) {

@@ -36,8 +36,7 @@ final class FieldExpiries {
       return old;
     }
     if (old != 0) {
-      long rank = order.rank(Bytes.prefixed(name, old));
-      order.remove(rank, rank + 1);
+      order.remove(Bytes.prefixed(name, old));
     }
     if (time == 0) {
       times.remove(name);

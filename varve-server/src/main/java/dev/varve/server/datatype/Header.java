@@ -1,17 +1,27 @@
 package dev.varve.server.datatype;
 
+import org.jspecify.annotations.Nullable;
+
 /// The start of a key's stored record. The type's own encoding, the body, follows it.
 ///
 /// @param expiresAt milliseconds since the epoch, or 0 for no expiry
 /// @param id the prefix of the value's parts, or 0 if the body is the whole value
 /// @param lastNumber the highest part number allocated under `id`
-record Header(Type type, long expiresAt, FieldTimes fields, long id, long lastNumber) {
-  static final Header ABSENT = new Header(Type.NONE, 0, FieldTimes.NONE, 0, 0);
+/// @param log null if the stored pages are current
+record Header(
+    Type type,
+    long expiresAt,
+    FieldTimes fields,
+    long id,
+    long lastNumber,
+    ChangeLog.@Nullable Position log) {
+  static final Header ABSENT = new Header(Type.NONE, 0, FieldTimes.NONE, 0, 0, null);
 
   private static final int TYPE_MASK = 0x0f;
   private static final int EXPIRES = 0x10;
   private static final int HAS_PARTS = 0x20;
   private static final int FIELDS_EXPIRE = 0x40;
+  private static final int HAS_LOG = 0x80;
 
   /// When the fields of a hash expire.
   ///
@@ -34,15 +44,20 @@ record Header(Type type, long expiresAt, FieldTimes fields, long id, long lastNu
             ? new FieldTimes(Bytes.longAt(record, fieldsAt), Bytes.longAt(record, fieldsAt + 8))
             : FieldTimes.NONE,
         hasParts ? Bytes.longAt(record, idAt) : 0,
-        hasParts ? Bytes.longAt(record, idAt + 8) : 0);
+        hasParts ? Bytes.longAt(record, idAt + 8) : 0,
+        (record[0] & HAS_LOG) != 0 ? ChangeLog.Position.read(record, idAt + 16) : null);
   }
 
   Header withParts(long newId, long newLastNumber) {
-    return new Header(type, expiresAt, fields, newId, newLastNumber);
+    return new Header(type, expiresAt, fields, newId, newLastNumber, newId == 0 ? null : log);
   }
 
   int length() {
-    return 1 + (expiresAt == 0 ? 0 : 8) + (fields.first == 0 ? 0 : 16) + (id == 0 ? 0 : 16);
+    return 1
+        + (expiresAt == 0 ? 0 : 8)
+        + (fields.first == 0 ? 0 : 16)
+        + (id == 0 ? 0 : 16)
+        + (log == null ? 0 : log.length());
   }
 
   boolean isLiveAt(long now) {
@@ -79,6 +94,10 @@ record Header(Type type, long expiresAt, FieldTimes fields, long id, long lastNu
       flags |= HAS_PARTS;
       Bytes.putLong(record, at, id);
       Bytes.putLong(record, at + 8, lastNumber);
+    }
+    if (log != null) {
+      flags |= HAS_LOG;
+      log.write(record, at + 16);
     }
     record[0] = (byte) flags;
     return record;

@@ -29,6 +29,11 @@ final class ObservedTable implements Table {
   }
 
   @Override
+  public byte @Nullable [] getOnce(byte[] key) {
+    return table.getOnce(key);
+  }
+
+  @Override
   public byte @Nullable [] peek(byte[] key) {
     return table.peek(key);
   }

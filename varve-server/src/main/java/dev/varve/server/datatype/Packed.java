@@ -1,18 +1,29 @@
 package dev.varve.server.datatype;
 
 import java.util.Arrays;
-import java.util.List;
 
-/// An immutable array of byte strings in its stored form: a tag byte, the count, the end offset of
-/// each item, then the items.
-record Packed(byte[] bytes) {
+/// An array of byte strings in its stored form: a tag byte, the count, the end offset of each item,
+/// then the items. It is immutable unless it is a [Page].
+sealed class Packed permits Page {
   private static final int HEADER = 5;
 
   static final Packed EMPTY = new Packed(new byte[HEADER]);
 
-  Packed {
-    assert bytes.length == encodedLength(bytes)
+  /// A page's array may be longer than its content.
+  byte[] bytes;
+
+  Packed(byte[] bytes) {
+    this(bytes, true);
+  }
+
+  Packed(byte[] bytes, boolean checked) {
+    assert !checked || bytes.length == encodedLength(bytes)
         : "an array of " + encodedLength(bytes) + " bytes has " + bytes.length;
+    this.bytes = bytes;
+  }
+
+  byte[] bytes() {
+    return bytes;
   }
 
   private static int encodedLength(byte[] bytes) {
@@ -74,77 +85,58 @@ record Packed(byte[] bytes) {
         bytes, start(index) + skip, start(index + 1), other, 0, other.length);
   }
 
-  /// Returns a copy with one number inside an item replaced.
-  Packed withLong(int index, int offset, long value) {
-    byte[] copy = bytes.clone();
-    Bytes.putLong(copy, start(index) + offset, value);
-    return new Packed(copy);
-  }
-
-  /// Returns a copy with several items inserted and removed.
-  ///
-  /// @param places in ascending order of position: for each of `items` the index before which it is
-  ///   inserted, or the complement of its index if it is removed
-  Packed edit(int[] places, List<byte[]> items) {
-    int newSize = size();
-    int length = offset(newSize);
-    for (int i = 0; i < places.length; i++) {
-      newSize += places[i] < 0 ? -1 : 1;
-      length += places[i] < 0 ? -items.get(i).length : items.get(i).length;
-    }
-    int data = HEADER + Integer.BYTES * newSize;
-    byte[] copy = new byte[data + length];
-    copy[0] = bytes[0];
-    Bytes.putInt(copy, 1, newSize);
-    int slot = HEADER;
-    int end = 0;
-    int next = 0;
-    for (int i = 0; i <= places.length; i++) {
-      int stop = i == places.length ? size() : places[i] < 0 ? ~places[i] : places[i];
-      int shift = end - offset(next);
-      System.arraycopy(bytes, start(next), copy, data + end, offset(stop) - offset(next));
-      end = offset(stop) + shift;
-      for (; next < stop; next++, slot += Integer.BYTES) {
-        Bytes.putInt(copy, slot, offset(next + 1) + shift);
-      }
-      if (i < places.length && places[i] < 0) {
-        next++;
-      } else if (i < places.length) {
-        byte[] item = items.get(i);
-        System.arraycopy(item, 0, copy, data + end, item.length);
-        end += item.length;
-        Bytes.putInt(copy, slot, end);
-        slot += Integer.BYTES;
-      }
-    }
-    return new Packed(copy);
-  }
-
   /// Returns a copy in which `items` replace the items from `from` up to, but excluding, `to`.
   Packed splice(int from, int to, byte[]... items) {
-    int oldSize = size();
-    int newSize = oldSize - (to - from) + items.length;
+    byte[] copy = new byte[splicedLength(from, to, items)];
+    spliceInto(copy, from, to, items);
+    return new Packed(copy);
+  }
+
+  int splicedLength(int from, int to, byte[][] items) {
+    return start(size()) + Integer.BYTES * (items.length - (to - from)) + growth(from, to, items);
+  }
+
+  private int growth(int from, int to, byte[][] items) {
     int growth = offset(from) - offset(to);
     for (byte[] item : items) {
       growth += item.length;
     }
-    int data = HEADER + Integer.BYTES * newSize;
-    byte[] copy = new byte[data + offset(oldSize) + growth];
-    int slot = HEADER + Integer.BYTES * from;
+    return growth;
+  }
+
+  /// Writes the result of [#splice] to `target`, which may be this object's own array.
+  void spliceInto(byte[] target, int from, int to, byte[][] items) {
+    int added = items.length - (to - from);
+    int newSize = size() + added;
+    int growth = growth(from, to, items);
     int end = offset(from);
-    System.arraycopy(bytes, 0, copy, 0, slot);
-    Bytes.putInt(copy, 1, newSize);
-    System.arraycopy(bytes, start(0), copy, data, end);
+    // Two regions move: the later offsets with the earlier items, and the later items.
+    int middle = HEADER + Integer.BYTES * to;
+    int middleLength = start(from) - middle;
+    int rest = start(to);
+    int restLength = start(size()) - rest;
+    int shift = Integer.BYTES * added;
+    int slot = HEADER + Integer.BYTES * from;
+    if (target != bytes) {
+      System.arraycopy(bytes, 0, target, 0, slot);
+    }
+    if (shift <= 0) {
+      System.arraycopy(bytes, middle, target, middle + shift, middleLength);
+    }
+    System.arraycopy(bytes, rest, target, rest + shift + growth, restLength);
+    if (shift > 0) {
+      System.arraycopy(bytes, middle, target, middle + shift, middleLength);
+    }
+    Bytes.putInt(target, 1, newSize);
+    int data = HEADER + Integer.BYTES * newSize;
     for (byte[] item : items) {
-      System.arraycopy(item, 0, copy, data + end, item.length);
+      System.arraycopy(item, 0, target, data + end, item.length);
       end += item.length;
-      Bytes.putInt(copy, slot, end);
+      Bytes.putInt(target, slot, end);
       slot += Integer.BYTES;
     }
-    System.arraycopy(bytes, start(to), copy, data + end, bytes.length - start(to));
-    for (int i = to; i < oldSize; i++, slot += Integer.BYTES) {
-      Bytes.putInt(copy, slot, offset(i + 1) + growth);
+    for (; slot < data; slot += Integer.BYTES) {
+      Bytes.putInt(target, slot, Bytes.intAt(target, slot) + growth);
     }
-    return new Packed(copy);
   }
 }

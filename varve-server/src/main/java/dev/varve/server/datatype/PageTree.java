@@ -1,13 +1,13 @@
 package dev.varve.server.datatype;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.server.tuning.Threshold;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 
 /// A sequence of byte strings in a B+Tree whose inner pages count the items below each child.
 ///
@@ -17,13 +17,13 @@ import java.util.function.ToLongFunction;
 /// The owner stores the root. A page's tag is its level, 0 for a leaf. An item of an inner page is
 /// a link: the child's number, its count and, in a sorted tree, a lower bound of its items. The
 /// bound of a page's first link is ignored.
-final class PageTree {
+final class PageTree implements SortedItems {
   private static final int COUNT_AT = 8;
   private static final int BOUND_AT = 16;
 
   private final Parts parts;
   private final boolean sorted;
-  private Packed root;
+  private Page root;
   private long size;
 
   /// Where a write lands. Splits at either end leave full pages behind.
@@ -36,12 +36,9 @@ final class PageTree {
   /// A child of an inner page, and the number of items in the children before it.
   private record Step(int child, long before) {}
 
-  /// A value and the number of items less than it.
-  record Anchor(byte[] value, long rank) {}
-
   PageTree(Parts parts, Packed root, boolean sorted) {
     this.parts = parts;
-    this.root = root;
+    this.root = new Page(Page.ROOT, root.bytes());
     this.sorted = sorted;
     size = count(root);
   }
@@ -51,88 +48,63 @@ final class PageTree {
     return root;
   }
 
-  long size() {
+  @Override
+  public long size() {
     return size;
   }
 
-  byte[] get(long index) {
-    Packed page = root;
+  @Override
+  public byte[] get(long index) {
+    Page page = root;
     long rest = index;
-    while (page.tag() > 0) {
-      Step step = stepTo(page, rest);
+    for (long total = size; page.tag() > 0; ) {
+      Step step = stepTo(page, total, rest);
       rest -= step.before;
-      page = child(page, step.child);
+      total = count(page, step.child);
+      page = child(page, step.child, false);
     }
     return page.get((int) rest);
   }
 
-  /// Returns the number of items less than `value` in a sorted tree.
-  long rank(byte[] value) {
-    Packed page = root;
+  @Override
+  public long rank(byte[] value) {
+    Page page = root;
     long rank = 0;
-    while (page.tag() > 0) {
-      Step step = stepTo(page, value);
-      rank += step.before;
-      page = child(page, step.child);
+    for (long total = size; page.tag() > 0; ) {
+      int at = search(page, value) - 1;
+      rank += at <= page.size() / 2 ? count(page, 0, at) : total - count(page, at, page.size());
+      total = count(page, at);
+      page = child(page, at, false);
     }
     return rank + search(page, value);
   }
 
-  /// Returns the greatest item or bound of a sorted tree whose rank, plus its `shift`, is at most
-  /// `target`; or the empty value. The sum must not fall as values rise.
-  Anchor anchor(long target, ToLongFunction<byte[]> shift) {
-    Anchor best = new Anchor(Bytes.EMPTY, 0);
-    Packed page = root;
-    long before = 0;
-    while (true) {
-      boolean leaf = page.tag() == 0;
-      int low = leaf ? 0 : 1;
-      int high = page.size();
-      while (low < high) {
-        int middle = (low + high) >>> 1;
-        byte[] value = leaf ? page.get(middle) : bound(page, middle);
-        long rank = before + (leaf ? middle : countBefore(page, middle));
-        if (rank + shift.applyAsLong(value) <= target) {
-          best = new Anchor(value, rank);
-          low = middle + 1;
-        } else {
-          high = middle;
-        }
-      }
-      if (leaf) {
-        return best;
-      }
-      before += countBefore(page, low - 1);
-      page = child(page, low - 1);
-    }
-  }
-
-  /// Visits the items from `from` up to, but excluding, `to` until the visitor returns false.
-  void visit(long from, long to, boolean reverse, Predicate<byte[]> visitor) {
-    if (from < to) {
-      visit(root, from, to, reverse, visitor);
-    }
+  @Override
+  public boolean visit(long from, long to, boolean reverse, Predicate<byte[]> visitor) {
+    return visit(root, size, from, to, reverse, visitor);
   }
 
   private boolean visit(
-      Packed page, long from, long to, boolean reverse, Predicate<byte[]> visitor) {
-    int direction = reverse ? -1 : 1;
-    Step first = stepTo(page, Math.max(0, reverse ? to - 1 : from));
-    long start = first.before;
-    for (int i = first.child; i >= 0 && i < page.size(); i += direction) {
-      if (i != first.child) {
-        start += reverse ? -count(page, i) : count(page, i - 1);
+      Page page, long total, long from, long to, boolean reverse, Predicate<byte[]> visitor) {
+    long low = Math.max(0, from);
+    long high = Math.min(total, to);
+    if (page.tag() == 0) {
+      for (long i = low; i < high; i++) {
+        if (!visitor.test(page.get((int) (reverse ? low + high - 1 - i : i)))) {
+          return false;
+        }
       }
-      if (start >= to || start + count(page, i) <= from) {
-        break;
-      }
-      boolean more =
-          page.tag() == 0
-              ? visitor.test(page.get(i))
-              : visit(child(page, i), from - start, to - start, reverse, visitor);
-      if (!more) {
+      return true;
+    }
+    while (low < high) {
+      Step step = stepTo(page, total, reverse ? high - 1 : low);
+      long count = count(page, step.child);
+      Page child = child(page, step.child, false);
+      if (!visit(child, count, low - step.before, high - step.before, reverse, visitor)) {
         return false;
       }
+      low = reverse ? low : step.before + count;
+      high = reverse ? step.before : high;
     }
     return true;
   }
@@ -152,73 +124,90 @@ final class PageTree {
     return items;
   }
 
-  /// Adds an item that a sorted tree does not contain yet.
-  void add(byte[] item) {
-    insert(rank(item), item);
+  @Override
+  public void add(byte[] item) {
+    insert(0, item);
   }
 
-  /// Inserts an item. In a sorted tree, `index` must be its rank.
+  /// Inserts an item at an index. In a sorted tree, the item alone decides its place.
   void insert(long index, byte[] item) {
-    Place place = index == size ? Place.LAST : index == 0 ? Place.FIRST : Place.INSIDE;
-    setRoot(write(root, index, item, true, place), place);
+    growRoot(write(root, size, index, item, 1, true, true));
     size++;
   }
 
-  /// Replaces an item. In a sorted tree, both must share a prefix that no other item has.
+  /// Replaces an item of a tree that is not sorted.
   void set(long index, byte[] item) {
-    setRoot(write(root, index, item, false, Place.INSIDE), Place.INSIDE);
+    growRoot(write(root, size, index, item, 0, false, false));
   }
 
-  private void setRoot(Packed page, Place place) {
-    root =
-        isOverfull(page)
-            ? Packed.of(page.tag() + 1, split(page, parts.newNumber(), Bytes.EMPTY, place))
-            : page;
+  private void growRoot(Place place) {
+    if (isOverfull(root) || isTooLargeForRecord(root)) {
+      Page child = parts.putPage(parts.newNumber(), root);
+      byte[][] links =
+          isOverfull(child)
+              ? split(child, Bytes.EMPTY, place)
+              : new byte[][] {link(child, Bytes.EMPTY)};
+      root = new Page(Page.ROOT, Packed.of(child.tag() + 1, links).bytes());
+    }
   }
 
-  private Packed write(Packed page, long index, byte[] item, boolean insert, Place place) {
+  /// Every change rewrites the root with the key's record. A hot value therefore keeps a long root
+  /// in a page, whose changes are logged, under a root of one link.
+  private boolean isTooLargeForRecord(Page page) {
+    return parts.log() != null
+        && page.tag() > 0
+        && page.size() > 2
+        && parts.tuning().exceeds(Threshold.LIVE_ROOT_BYTES, page.length());
+  }
+
+  /// Writes an item below a page that has `total` items. The caller splits that page if necessary.
+  ///
+  /// @param added 1 to insert the item, or 0 to replace one
+  /// @param first whether the page is the first of its level
+  /// @param last whether it is the last
+  private Place write(
+      Page page, long total, long index, byte[] item, int added, boolean first, boolean last) {
     if (page.tag() == 0) {
-      Packed leaf = page.splice((int) index, (int) index + (insert ? 0 : 1), item);
-      assert !sorted || isInOrder(leaf, (int) index, item)
-          : "item " + index + " of a leaf is out of order";
-      return leaf;
+      int at = sorted ? search(page, item) : (int) index;
+      parts.replace(page, at, at + 1 - added, item);
+      assert !sorted || isInOrder(page, at, item) : "item " + at + " of a leaf is out of order";
+      return last && at == total ? Place.LAST : first && at == 0 ? Place.FIRST : Place.INSIDE;
     }
-    // An index between two children fits either of them; in a sorted tree the bounds decide.
-    Step step = sorted ? stepTo(page, item) : stepTo(page, index);
+    Step step = sorted ? new Step(search(page, item) - 1, 0) : stepTo(page, total, index);
     int at = step.child;
-    Packed old = child(page, at);
-    Packed changed = write(old, index - step.before, item, insert, place);
-    if (isOverfull(changed)) {
-      return page.splice(at, at + 1, split(changed, number(page, at), bound(page, at), place));
+    Page child = child(page, at, true);
+    boolean isLast = last && at == page.size() - 1;
+    Place place =
+        write(child, count(page, at), index - step.before, item, added, first && at == 0, isLast);
+    if (isOverfull(child)) {
+      parts.replace(page, at, at + 1, split(child, bound(page, at), place));
+    } else if (added != 0) {
+      parts.add(page, page.start(at) + COUNT_AT, added);
     }
-    if (changed != old) {
-      parts.putPage(number(page, at), changed);
-    }
-    return insert ? page.withLong(at, COUNT_AT, count(page, at) + 1) : page;
+    return place;
   }
 
-  private boolean isOverfull(Packed page) {
+  private boolean isOverfull(Page page) {
     return page.size() >= (page.tag() == 0 ? 2 : 4)
-        && parts.tuning().exceeds(Threshold.PAGE_BYTES, page.bytes().length);
+        && parts.tuning().exceeds(Threshold.PAGE_BYTES, page.length());
   }
 
-  /// Stores a page as two and returns the links to them.
-  private byte[][] split(Packed page, long number, byte[] bound, Place place) {
+  /// Moves the end of a page to a new one, and returns the links to both.
+  private byte[][] split(Page page, byte[] bound, Place place) {
     int at =
         switch (place) {
           case FIRST -> 1;
           case INSIDE -> page.size() / 2;
           case LAST -> page.size() - 1;
         };
-    return new byte[][] {
-      link(number, page.splice(at, page.size()), bound),
-      link(parts.newNumber(), page.splice(0, at), sorted ? bound(page, at) : Bytes.EMPTY)
-    };
+    byte[] rightBound = sorted ? bound(page, at) : Bytes.EMPTY;
+    Page right = parts.putPage(parts.newNumber(), page.splice(0, at));
+    parts.replace(page, at, page.size());
+    return new byte[][] {link(page, bound), link(right, rightBound)};
   }
 
-  private byte[] link(long number, Packed page, byte[] bound) {
-    parts.putPage(number, page);
-    return Bytes.prefixed(bound, number, count(page));
+  private static byte[] link(Page page, byte[] bound) {
+    return Bytes.prefixed(bound, page.number, count(page));
   }
 
   /// Returns a link's bound, or the shortest prefix that separates an item from the one before it.
@@ -229,137 +218,103 @@ final class PageTree {
         : Arrays.copyOf(item, Arrays.mismatch(page.get(at - 1), item) + 1);
   }
 
-  /// Removes the items from `from` up to, but excluding, `to`.
-  void remove(long from, long to) {
-    if (from >= to) {
+  @Override
+  public void remove(byte[] item) {
+    remove(root, item);
+    size--;
+    shrinkRoot();
+  }
+
+  @Override
+  public void remove(long from, long to) {
+    if (from < to) {
+      remove(root, size, from, to);
+      size -= to - from;
+      shrinkRoot();
+    }
+  }
+
+  private void remove(Page page, byte[] item) {
+    int at = search(page, item);
+    if (page.tag() > 0) {
+      Page child = child(page, at - 1, true);
+      remove(child, item);
+      recount(page, at - 1, child, 1);
+    } else if (at < page.size() && page.compare(at, 0, item) == 0) {
+      parts.replace(page, at, at + 1);
+    } else {
+      throw new IllegalStateException("a tree lacks an item that its value lists");
+    }
+  }
+
+  private void remove(Page page, long total, long from, long to) {
+    if (page.tag() == 0) {
+      parts.replace(page, (int) from, (int) to);
       return;
     }
-    size -= to - from;
-    setShrunkRoot(remove(root, from, to));
-  }
-
-  private void setShrunkRoot(Packed page) {
-    Packed rest = page;
-    while (rest.tag() > 0 && rest.size() == 1) {
-      long number = number(rest, 0);
-      rest = parts.page(number);
-      parts.deletePage(number);
-    }
-    root = size == 0 ? Packed.EMPTY : rest;
-  }
-
-  private Packed remove(Packed page, long from, long to) {
-    if (page.tag() == 0) {
-      return page.splice((int) from, (int) to);
-    }
-    Packed result = page;
-    for (long left = to - from; left > 0; ) {
-      Step step = stepTo(result, from);
+    for (long done = 0; done < to - from; ) {
+      Step step = stepTo(page, total - done, from);
       int at = step.child;
-      long count = count(result, at);
+      long count = count(page, at);
       long offset = from - step.before;
-      long removed = Math.min(left, count - offset);
+      long removed = Math.min(to - from - done, count - offset);
       if (removed == count) {
-        deleteChild(result, at);
-        result = result.splice(at, at + 1);
+        deleteChild(page, at);
+        parts.replace(page, at, at + 1);
       } else {
-        result = recount(result, at, remove(child(result, at), offset, offset + removed));
+        Page child = child(page, at, true);
+        remove(child, count, offset, offset + removed);
+        recount(page, at, child, removed);
       }
-      left -= removed;
+      done += removed;
     }
-    return result;
   }
 
-  /// Adds and removes ascending items in a sorted tree, and writes each page once.
-  ///
-  /// @param added which of the items are new; the others must exist
-  void apply(List<byte[]> items, BitSet added) {
-    size += 2L * added.cardinality() - items.size();
-    Packed page = apply(root, items, added, 0, items.size());
-    while (isOverfull(page)) {
-      page = Packed.of(page.tag() + 1, storeSplit(page, parts.newNumber(), Bytes.EMPTY));
+  private void shrinkRoot() {
+    if (size == 0) {
+      root = new Page(Page.ROOT, Packed.EMPTY.bytes());
     }
-    setShrunkRoot(page);
-  }
-
-  private Packed apply(Packed page, List<byte[]> items, BitSet added, int from, int to) {
-    if (page.tag() == 0) {
-      int[] places = new int[to - from];
-      for (int i = from; i < to; i++) {
-        int at = search(page, items.get(i));
-        if (added.get(i) == (at < page.size() && page.compare(at, 0, items.get(i)) == 0)) {
-          throw new IllegalStateException("a sorted set's journal does not match its tree");
-        }
-        places[i - from] = added.get(i) ? at : ~at;
+    while (root.tag() > 0 && root.size() == 1) {
+      Page child = child(root, 0, false);
+      if (isTooLargeForRecord(child)) {
+        return;
       }
-      return page.edit(places, items.subList(from, to));
+      root = new Page(Page.ROOT, child.bytes());
+      parts.deletePage(child.number);
     }
-    Packed result = page;
-    for (int end = to; end > from; ) {
-      int at = search(result, items.get(end - 1)) - 1;
-      int start = end - 1;
-      while (start > from && (at == 0 || result.compare(at, BOUND_AT, items.get(start - 1)) <= 0)) {
-        start--;
-      }
-      result = replaceChild(result, at, apply(child(result, at), items, added, start, end));
-      end = start;
+    if (isTooLargeForRecord(root)) {
+      growRoot(Place.INSIDE);
     }
-    return result;
   }
 
-  private Packed replaceChild(Packed parent, int at, Packed child) {
-    if (child.size() == 0) {
-      parts.deletePage(number(parent, at));
-      return parent.splice(at, at + 1);
+  /// Updates the link to a child that has lost items.
+  private void recount(Page parent, int at, Page child, long removed) {
+    if (child.size() == 0 || (child.tag() == 0 && at > 0 && mergeLeft(parent, at, child))) {
+      parts.deletePage(child.number);
+      parts.replace(parent, at, at + 1);
+    } else {
+      parts.add(parent, parent.start(at) + COUNT_AT, -removed);
     }
-    if (isOverfull(child)) {
-      return parent.splice(at, at + 1, storeSplit(child, number(parent, at), bound(parent, at)));
-    }
-    return recount(parent, at, child);
   }
 
-  /// Stores a changed child that still has items, and returns the parent with its new count.
-  private Packed recount(Packed parent, int at, Packed child) {
-    parts.putPage(number(parent, at), child);
-    Packed result = parent.withLong(at, COUNT_AT, count(child));
-    return child.tag() == 0
-            && child.bytes().length <= parts.tuning().get(Threshold.MERGED_LEAF_BYTES)
-            && at > 0
-        ? mergeLeft(result, at, child)
-        : result;
-  }
-
-  /// Stores a page as equal pieces that fit, and returns the links to them.
-  private byte[][] storeSplit(Packed page, long number, byte[] bound) {
-    if (!isOverfull(page)) {
-      return new byte[][] {link(number, page, bound)};
+  /// Copies a small leaf into its left neighbor, and returns whether it fitted.
+  private boolean mergeLeft(Page parent, int at, Page leaf) {
+    if (leaf.length() > parts.tuning().get(Threshold.MERGED_LEAF_BYTES)) {
+      return false;
     }
-    int pieces = Math.ceilDiv(page.bytes().length, parts.tuning().get(Threshold.PAGE_BYTES));
-    int least = page.tag() == 0 ? 1 : 2;
-    int at = Math.clamp((long) page.size() * (pieces / 2) / pieces, least, page.size() - least);
-    byte[][] left = storeSplit(page.splice(at, page.size()), number, bound);
-    byte[][] right = storeSplit(page.splice(0, at), parts.newNumber(), bound(page, at));
-    byte[][] links = Arrays.copyOf(left, left.length + right.length);
-    System.arraycopy(right, 0, links, left.length, right.length);
-    return links;
-  }
-
-  /// Moves a small leaf into its left neighbor if it fits.
-  private Packed mergeLeft(Packed parent, int at, Packed leaf) {
-    Packed left = child(parent, at - 1);
-    if (left.bytes().length + leaf.bytes().length > parts.tuning().get(Threshold.PAGE_BYTES)) {
-      return parent;
+    Page left = child(parent, at - 1, false);
+    if (left.length() + leaf.length() > parts.tuning().get(Threshold.PAGE_BYTES)) {
+      return false;
     }
     assert parts.tuning().marks.hit(Threshold.MERGED_LEAF_BYTES);
-    parts.deletePage(number(parent, at));
-    Packed merged = left.splice(left.size(), left.size(), leaf.items());
-    return parent.splice(
-        at - 1, at + 1, link(number(parent, at - 1), merged, bound(parent, at - 1)));
+    parts.replace(left, left.size(), left.size(), leaf.items());
+    parts.add(parent, parent.start(at - 1) + COUNT_AT, leaf.size());
+    return true;
   }
 
-  private void deleteChild(Packed parent, int at) {
+  private void deleteChild(Page parent, int at) {
     if (parent.tag() > 1) {
-      Packed inner = child(parent, at);
+      Page inner = child(parent, at, false);
       for (int i = 0; i < inner.size(); i++) {
         deleteChild(inner, i);
       }
@@ -367,22 +322,17 @@ final class PageTree {
     parts.deletePage(number(parent, at));
   }
 
-  private static Step stepTo(Packed page, long index) {
-    int at = 0;
-    long before = 0;
-    for (int last = page.size() - 1; at < last; at++) {
-      long after = before + count(page, at);
-      if (after > index) {
-        break;
-      }
-      before = after;
+  /// Finds the child that has an index, from the nearer end of a page with `total` items below it.
+  private static Step stepTo(Page inner, long total, long index) {
+    int at = index > total / 2 ? inner.size() - 1 : 0;
+    long before = at == 0 ? 0 : total - count(inner, at);
+    while (before > index) {
+      before -= count(inner, --at);
+    }
+    for (int last = inner.size() - 1; at < last && before + count(inner, at) <= index; at++) {
+      before += count(inner, at);
     }
     return new Step(at, before);
-  }
-
-  private static Step stepTo(Packed inner, byte[] value) {
-    int at = search(inner, value) - 1;
-    return new Step(at, countBefore(inner, at));
   }
 
   /// Returns the first item not less than `value`, or the first link with a greater bound.
@@ -401,8 +351,8 @@ final class PageTree {
     return low;
   }
 
-  private Packed child(Packed inner, int at) {
-    Packed child = parts.page(number(inner, at));
+  private Page child(Page inner, int at, boolean changing) {
+    Page child = requireNonNull(parts.findPage(number(inner, at), changing), "missing page");
     assert child.tag() == inner.tag() - 1
         : "a page of level " + child.tag() + " is below level " + inner.tag();
     assert count(child) == count(inner, at) && child.size() > 0
@@ -428,16 +378,16 @@ final class PageTree {
   }
 
   private static long count(Packed page) {
-    return page.tag() == 0 ? page.size() : countBefore(page, page.size());
+    return page.tag() == 0 ? page.size() : count(page, 0, page.size());
   }
 
-  private static long count(Packed page, int at) {
-    return page.tag() == 0 ? 1 : page.longAt(at, COUNT_AT);
+  private static long count(Packed inner, int at) {
+    return inner.longAt(at, COUNT_AT);
   }
 
-  private static long countBefore(Packed inner, int end) {
+  private static long count(Packed inner, int from, int to) {
     long total = 0;
-    for (int i = 0; i < end; i++) {
+    for (int i = from; i < to; i++) {
       total += inner.longAt(i, COUNT_AT);
     }
     return total;

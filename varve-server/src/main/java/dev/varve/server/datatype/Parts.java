@@ -5,10 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.kv.KeyRange;
 import dev.varve.server.shard.Scan;
 import dev.varve.server.tuning.Shortcut;
-import dev.varve.server.tuning.Threshold;
 import dev.varve.server.tuning.Tuning;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,20 +16,25 @@ final class Parts {
 
   private static final int LOADED_MAX = 6;
 
+  private final Entry entry;
   private final Storage storage;
   private long id;
   private long lastNumber;
 
-  /// Changed pages, held until [#flush] so that a command writes each page once.
-  private @Nullable Map<Long, Packed> dirty;
+  /// The value's log as last read or saved.
+  private ChangeLog.@Nullable Position log;
+
+  private @Nullable LiveValue live;
 
   /// The pages that were read last, since a command often descends the same path again.
   private @Nullable Loaded loaded;
 
-  private record Loaded(long number, Packed page, int count, @Nullable Loaded earlier) {}
+  private record Loaded(Page page, int count, @Nullable Loaded earlier) {}
 
-  Parts(Storage storage, long id, long lastNumber) {
-    this.storage = storage;
+  Parts(Entry entry, long id, long lastNumber, ChangeLog.@Nullable Position log) {
+    this.entry = entry;
+    this.storage = entry.storage();
+    this.log = log;
     this.id = id;
     this.lastNumber = lastNumber;
   }
@@ -83,45 +85,117 @@ final class Parts {
         KeyRange.of(Bytes.prefixed(fromSuffix, id, number), Bytes.ofLongs(id, number + 1)), false);
   }
 
-  Packed page(long number) {
-    Packed page = dirty == null ? null : dirty.get(number);
+  ChangeLog.@Nullable Position log() {
+    return log;
+  }
+
+  private LiveValue live() {
+    if (live == null) {
+      live = log == null ? new LiveValue(storage, id, null) : storage.live.open(entry, id, log);
+    }
+    return live;
+  }
+
+  Page page(long number) {
+    return requireNonNull(findPage(number, false), "missing page");
+  }
+
+  /// Returns a page or chunk, or null if it does not exist.
+  ///
+  /// @param changing whether the caller will change it
+  @Nullable Page findPage(long number, boolean changing) {
+    Page page = live == null && log == null ? null : live().page(number);
     if (page != null) {
       return page;
     }
     for (Loaded each = loaded; each != null; each = each.earlier) {
-      if (each.number == number && tuning().allows(Shortcut.RECENT_PAGES)) {
+      if (each.page.number == number && tuning().allows(Shortcut.RECENT_PAGES)) {
         return each.page;
       }
     }
-    page = new Packed(requireNonNull(get(number, Bytes.EMPTY), "missing page"));
+    // With a long log, the page stays in the live value, and the read cache needs no second copy.
+    boolean stays = changing && log != null && log.first() < log.last();
+    byte[] key = Bytes.ofLongs(id, number);
+    byte[] stored = stays ? storage.parts.getOnce(key) : storage.parts.get(key);
+    if (stored == null) {
+      return null;
+    }
+    page = new Page(number, stored);
     Loaded earlier = loaded == null || loaded.count == LOADED_MAX ? null : loaded;
-    loaded = new Loaded(number, page, earlier == null ? 1 : earlier.count + 1, earlier);
+    loaded = new Loaded(page, earlier == null ? 1 : earlier.count + 1, earlier);
     return page;
   }
 
-  void putPage(long number, Packed page) {
+  private LiveValue changing(Page page) {
+    LiveValue value = live();
+    if (!value.hasLog() && !value.isDirty(page.number)) {
+      storage.live.countRewrite(entry, id, value);
+    }
+    return value;
+  }
+
+  /// See [Page#replace].
+  void replace(Page page, int from, int to, byte[]... items) {
+    if (page.number != Page.ROOT) {
+      changing(page).replacing(page, from, to, items);
+    }
+    page.replace(from, to, items);
+  }
+
+  /// See [Page#add].
+  void add(Page page, int position, long amount) {
+    if (page.number != Page.ROOT) {
+      changing(page).adding(page, position, amount);
+    }
+    page.add(position, amount);
+  }
+
+  /// See [Page#overwrite].
+  void overwrite(Page page, int position, byte[] data) {
+    changing(page).overwriting(page, position, data);
+    page.overwrite(position, data);
+  }
+
+  Page putPage(long number, Packed content) {
     assert number <= lastNumber : "page " + number + " is not allocated";
-    if (dirty == null) {
-      dirty = new HashMap<>();
-    }
-    if (dirty.put(number, page) == null) {
-      storage.allowance.charge(tuning().get(Threshold.PAGE_BYTES));
-    }
+    Page page = new Page(number, content.bytes());
+    live().put(page);
+    return page;
+  }
+
+  /// Writes a whole chunk at once.
+  void putChunk(long number, byte[] chunk) {
+    live().forget(number);
+    loaded = null;
+    put(number, Bytes.EMPTY, chunk);
   }
 
   void deletePage(long number) {
-    if (dirty != null) {
-      dirty.remove(number);
-    }
+    live().forget(number);
     delete(number, Bytes.EMPTY);
   }
 
+  /// Stores the changes of pages. The caller stores [#log] in the key's record.
   void flush() {
-    if (dirty != null) {
-      dirty.forEach((number, page) -> put(number, Bytes.EMPTY, page.bytes()));
-      dirty = null;
+    if (live != null && !live.isSaved()) {
+      storage.live.save(entry, id, live);
+      log = live.position();
       loaded = null;
     }
+  }
+
+  /// See [LiveValue#checkpoint].
+  void checkpoint(int pages) {
+    live().checkpoint(pages);
+    log = live().position();
+  }
+
+  /// Returns these parts, which must be saved, as those of another key.
+  Parts moveTo(Entry target) {
+    if (log != null) {
+      storage.live.moved(target, id);
+    }
+    return new Parts(target, id, lastNumber, log);
   }
 
   /// Visits the stored key and value of every part.
@@ -142,6 +216,6 @@ final class Parts {
           storage.allowance.charge((long) key.length + value.length);
           storage.parts.put(Bytes.prefixed(Bytes.tail(key, Long.BYTES), copyId), value);
         });
-    return new Parts(storage, copyId, lastNumber);
+    return new Parts(entry, copyId, lastNumber, log);
   }
 }

@@ -1,5 +1,7 @@
 package dev.varve.server.datatype;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -12,13 +14,16 @@ import org.jspecify.annotations.Nullable;
 /// followed by [#save].
 public final class SortedSetValue {
   private final Entry entry;
-  private final SortedTree tree;
+  private SortedItems tree;
   private @Nullable MemberMap scores;
 
   public SortedSetValue(Entry entry) {
     this.entry = entry;
     Packed body = entry.packed(Type.ZSET);
-    tree = new SortedTree(entry, body);
+    tree =
+        body.tag() == JournaledTree.TAG
+            ? new JournaledTree(entry, body)
+            : new PageTree(entry.parts(), body.size() == 0 ? body : new Packed(body.get(0)), true);
     scores = body.size() < 2 ? null : new MemberMap(entry.parts(), new Packed(body.get(1)));
   }
 
@@ -32,7 +37,7 @@ public final class SortedSetValue {
       byte[] stored = scores.get(member);
       return stored == null ? Double.NaN : decodeScore(Bytes.longAt(stored, 0));
     }
-    Packed leaf = tree.pages().root();
+    Packed leaf = root();
     for (int i = 0; i < leaf.size(); i++) {
       if (leaf.compare(i, Long.BYTES, member) == 0) {
         return decodeScore(leaf.longAt(i, 0));
@@ -113,7 +118,7 @@ public final class SortedSetValue {
     tree.add(Bytes.prefixed(member, encodeScore(score)));
     if (scores != null) {
       scores.put(member, Bytes.ofLongs(encodeScore(score)));
-    } else if (tree.pages().root().tag() > 0) {
+    } else if (root().tag() > 0) {
       MemberMap index = new MemberMap(entry.parts(), Packed.EMPTY);
       index.spill();
       visit(0, size(), each -> index.put(each.member(), Bytes.ofLongs(encodeScore(each.score()))));
@@ -152,22 +157,30 @@ public final class SortedSetValue {
     entry.saveOrDelete(Type.ZSET, size(), encode());
   }
 
-  private Packed encode() {
-    assert scores == null
-            ? !tree.hasJournal() && tree.pages().root().tag() == 0
-            : scores.size() == size()
-        : "the scores do not cover a set of " + size();
-    return tree.encode(scores == null ? null : scores.encode());
+  /// Returns the root of a set without a journal.
+  private Packed root() {
+    return ((PageTree) tree).root();
   }
 
-  /// Applies and saves a part of the journal, which no client can notice. Returns whether more
-  /// remains.
-  boolean applyJournal() {
-    if (tree.hasJournal()) {
-      tree.applyJournal();
+  private Packed encode() {
+    assert scores == null ? root().tag() == 0 : scores.size() == size()
+        : "the scores do not cover a set of " + size();
+    if (tree instanceof JournaledTree journaled) {
+      return journaled.encode(requireNonNull(scores).encode());
+    }
+    return scores == null
+        ? Packed.of(0, root().bytes())
+        : Packed.of(0, root().bytes(), scores.encode().bytes());
+  }
+
+  /// Applies and saves up to `count` changes of a journal, which no client can notice. Returns
+  /// whether the journal remains.
+  boolean applyJournal(int count) {
+    if (tree instanceof JournaledTree journaled) {
+      tree = journaled.applySome(count);
       entry.saveQuietly(Type.ZSET, encode().bytes());
     }
-    return tree.hasJournal();
+    return tree instanceof JournaledTree;
   }
 
   /// See [Entry#announce].

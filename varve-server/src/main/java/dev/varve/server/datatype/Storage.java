@@ -26,7 +26,7 @@ final class Storage {
   /// with their first use.
   private static final long SECOND_VERSION = 2;
 
-  /// Adds strings in blocks, and JSON documents. Data gets it with their first use.
+  /// Adds strings in blocks, change logs and JSON documents. Data gets it with their first use.
   private static final long LATEST_VERSION = 3;
 
   private static final byte[] HEADER_KEY = {'h'};
@@ -39,7 +39,7 @@ final class Storage {
   final Table state;
   final Allowance allowance;
   final Tuning tuning;
-  final Journals journals;
+  final LiveValues live;
   final Usage usage = new Usage(this);
 
   BooleanSupplier upgradeAllowed = () -> true;
@@ -52,7 +52,7 @@ final class Storage {
   Storage(View view, Allowance allowance) {
     this.allowance = allowance;
     tuning = view.tuning();
-    journals = new Journals(view);
+    live = new LiveValues(view);
     KeyspaceOptions lsm = KeyspaceOptions.of(EngineKind.LSM);
     keys = new ObservedTable(view.table("keys", lsm));
     parts = new ObservedTable(view.table("parts", lsm));
@@ -140,6 +140,7 @@ final class Storage {
   }
 
   void discardValue(long id) {
+    live.drop(id);
     enqueue(DELETED_VALUE, Bytes.ofLongs(id));
   }
 

@@ -6,6 +6,7 @@ import dev.varve.server.tuning.Threshold;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// A string or bitmap. A missing key reads as empty.
@@ -150,7 +151,8 @@ public final class StringValue {
     }
     written = true;
     int length = Math.max(length(), (int) offset + data.length);
-    if (!entry.storage().tuning.exceeds(Threshold.INLINE_STRING_BYTES, length)) {
+    if (!entry.storage().tuning.exceeds(Threshold.EDITED_STRING_BYTES, length)
+        && !entry.storage().tuning.exceeds(Threshold.INLINE_STRING_BYTES, length)) {
       byte[] value = read(0, length);
       System.arraycopy(data, 0, value, (int) offset, data.length);
       set(value);
@@ -168,6 +170,16 @@ public final class StringValue {
     }
     writeChunks((int) offset, data);
     entry.save(Type.STRING, new Blocks(length, covered, true).encode());
+  }
+
+  /// Overwrites bytes within the string. A [#write] must follow, which saves all of them at once.
+  public void edit(int offset, byte[] data) {
+    if (entry.isInline()) {
+      write(offset, data);
+    } else {
+      splitBlocks(Blocks.of(entry), offset, offset + data.length);
+      writeChunks(offset, data);
+    }
   }
 
   private void splitBlocks(Blocks blocks, int from, int end) {
@@ -190,15 +202,24 @@ public final class StringValue {
   private void writeChunks(int from, byte[] data) {
     int end = from + data.length;
     for (int at = from; at < end; at += span(at, end, CHUNK)) {
-      byte[] old = span(at, end, CHUNK) == CHUNK ? null : chunkAt(at);
-      byte[] chunk = old == null ? new byte[CHUNK] : old.clone();
-      System.arraycopy(data, at - from, chunk, at % CHUNK, span(at, end, CHUNK));
-      entry.parts().put(at / CHUNK, Bytes.EMPTY, chunk);
+      int start = at - from;
+      int size = span(at, end, CHUNK);
+      int position = at % CHUNK;
+      Page old = size == CHUNK ? null : entry.parts().findPage(at / CHUNK, true);
+      if (old == null) {
+        byte[] chunk = new byte[CHUNK];
+        System.arraycopy(data, start, chunk, position, size);
+        entry.parts().putChunk(at / CHUNK, chunk);
+      } else if (!Arrays.equals(old.bytes, position, position + size, data, start, start + size)) {
+        entry.parts().overwrite(old, position, Arrays.copyOfRange(data, start, start + size));
+      }
     }
   }
 
+  /// Returns a chunk's bytes, which are valid until the next write.
   private byte @Nullable [] chunkAt(int offset) {
-    byte[] chunk = entry.parts().get(offset / CHUNK, Bytes.EMPTY);
+    Page page = entry.parts().findPage(offset / CHUNK, false);
+    byte[] chunk = page == null ? null : page.bytes;
     assert chunk == null || chunk.length == CHUNK : "a chunk has " + chunk.length + " bytes";
     return chunk;
   }

@@ -36,7 +36,7 @@ public final class Buffers {
     return account;
   }
 
-  /// Counts the memory of a journal that a streamed reply replays, if it fits. No eviction selects
+  /// Counts the memory of the logs that a streamed reply replays, if it fits. No eviction selects
   /// that memory, so it may take only half of the total.
   public synchronized boolean tryHoldReplay(long bytes) {
     if (bytes > 0

@@ -8,6 +8,7 @@ import dev.varve.server.datatype.Databases;
 import dev.varve.server.datatype.KeyListener;
 import dev.varve.server.datatype.SlotCopy;
 import dev.varve.server.datatype.Slots;
+import dev.varve.server.shard.FrozenView;
 import dev.varve.server.shard.StoreView;
 import dev.varve.server.shard.Table;
 import dev.varve.server.shard.View;
@@ -36,7 +37,7 @@ public final class Image implements AutoCloseable {
 
   Image(Store store, int shard, @Nullable Snapshot snapshot) {
     this.snapshot = snapshot;
-    View view = new StoreView(store, snapshot);
+    View view = snapshot == null ? new StoreView(store) : FrozenView.of(store, snapshot);
     databases = new Databases(view, KeyListener.NONE, Long.MAX_VALUE);
     ownership = new Ownership(view, shard);
     transactions = Participant.table(view);
@@ -45,7 +46,7 @@ public final class Image implements AutoCloseable {
 
   /// Returns the slots that a shard owned at a snapshot.
   public static BitSet slotsAt(Store store, int shard, Snapshot snapshot) {
-    return new Ownership(new StoreView(store, snapshot), shard).slots();
+    return new Ownership(FrozenView.of(store, snapshot), shard).slots();
   }
 
   /// Throws if a shard's data would be lost by merging its keys into shard 0.

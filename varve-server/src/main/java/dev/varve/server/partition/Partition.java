@@ -87,8 +87,8 @@ public final class Partition {
     databases.reserve(key -> !isAvailable(key));
     databases.upgradeOnlyIf(host.sharding()::isUpgraded);
     databases.useLatestFormatOnlyIf(() -> host.sharding().version() >= 3);
-    // Transactions across shards roll back their trial runs, which makes a journal be replayed.
-    databases.limitJournals(256 << 10, 2 << 20);
+    // Transactions across shards roll back their trial runs, which makes a log be replayed.
+    databases.limitLiveValues(256 << 10, 8 << 20);
   }
 
   private final class Changes implements KeyListener {

@@ -110,7 +110,7 @@ final class Busy {
       service.following.check(call);
       if (before == null) {
         snapshot = snapshot == null ? service.shard.view().freeze() : snapshot;
-        before = FrozenContext.open(snapshot, READ_BYTES_MAX);
+        before = Databases.ofSnapshot(snapshot, READ_BYTES_MAX, _ -> {});
       }
       before.begin(System.currentTimeMillis());
       service.lookups.observe(before, command, call.session.touches);

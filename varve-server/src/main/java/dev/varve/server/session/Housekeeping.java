@@ -33,7 +33,7 @@ final class Housekeeping implements AutoCloseable {
   private @Nullable Table probe;
   private long ticks;
 
-  /// The heap of the tracking and access tables and of journals, for the timer's thread.
+  /// The heap of the tracking and access tables and of live values, for the timer's thread.
   private volatile long tableBytes;
 
   private final Set<Shard> cleaning = new HashSet<>();
@@ -79,7 +79,7 @@ final class Housekeeping implements AutoCloseable {
     }
     service.readTallies.record();
     service.blocking.expire();
-    tableBytes = service.tracking.heapBytes() + service.accesses.heapBytes() + journalBytes();
+    tableBytes = service.tracking.heapBytes() + service.accesses.heapBytes() + liveBytes();
     if (++ticks % TICKS_PER_SECOND == 0) {
       service.stats().sample();
       service.disconnections.tick();
@@ -107,12 +107,10 @@ final class Housekeeping implements AutoCloseable {
     }
   }
 
-  private long journalBytes() {
+  private long liveBytes() {
     return service.partitions == null
-        ? service.databases.journalBytes()
-        : service.partitions.all().stream()
-            .mapToLong(each -> each.databases().journalBytes())
-            .sum();
+        ? service.databases.liveBytes()
+        : service.partitions.all().stream().mapToLong(each -> each.databases().liveBytes()).sum();
   }
 
   private void sizeWriteBuffers() {
@@ -170,8 +168,7 @@ final class Housekeeping implements AutoCloseable {
     try {
       more |= shard.view().removing(true, () -> databases.maintain(service.following.expiryTime()));
       // A full disk's reserve is for deletions.
-      more |=
-          shard.lastRejection() == null && databases.applyJournals(service.following.expiryTime());
+      more |= shard.lastRejection() == null && databases.writeBack(service.following.expiryTime());
       cleanupFailed = false;
       service.latency.offer("expire-cycle", System.nanoTime() - began);
     } catch (RuntimeException e) {

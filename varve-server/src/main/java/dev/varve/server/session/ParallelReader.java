@@ -27,7 +27,7 @@ public final class ParallelReader {
   private static final long READ_BYTES_MAX = 1 << 20;
   private static final long TURN_NANOS = 2_000_000;
 
-  /// Each snapshot replays the journal of a sorted set again, which pays only for a short one.
+  /// Each snapshot replays the change log of a hot value again, which pays only for a short one.
   private static final long REPLAY_BYTES_MAX = 16 << 10;
 
   /// After a failed read, this many of the session's next pipelines take the ordinary path.
@@ -147,8 +147,8 @@ public final class ParallelReader {
     release();
     FrozenView view = service.shard.applied();
     try {
-      Databases databases = FrozenContext.open(view, READ_BYTES_MAX);
-      databases.chargeReplays(ParallelReader::requireShortReplay);
+      Databases databases =
+          Databases.ofSnapshot(view, READ_BYTES_MAX, ParallelReader::requireShortReplay);
       Snapshot opened = new Snapshot(view, databases, service.shard.whenAppliedIsDurable());
       snapshot = opened;
       return opened;
@@ -160,7 +160,7 @@ public final class ParallelReader {
 
   private static void requireShortReplay(long bytes) {
     if (bytes > REPLAY_BYTES_MAX) {
-      throw new IllegalStateException("the journal is too long to replay for a snapshot");
+      throw new IllegalStateException("the change log is too long to replay for a snapshot");
     }
   }
 

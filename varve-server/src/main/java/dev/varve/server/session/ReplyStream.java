@@ -16,7 +16,6 @@ import dev.varve.server.wire.ReplyEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A large reply that is read from a snapshot, page by page, as the client receives it.
@@ -28,7 +27,7 @@ public final class ReplyStream implements AutoCloseable {
   private final FrozenView view;
   private final Databases databases;
   private final long now;
-  private final Supplier<Listing> lister;
+  private final BiFunction<View, Databases, Listing> lister;
   private @Nullable Listing listing;
   private final long pageBytes;
   private long sent;
@@ -38,15 +37,16 @@ public final class ReplyStream implements AutoCloseable {
   private ReplyStream(
       Buffers buffers,
       FrozenView view,
-      Databases databases,
-      Supplier<Listing> lister,
-      long pageBytes) {
+      long now,
+      long clientBytes,
+      BiFunction<View, Databases, Listing> lister) {
     this.buffers = buffers;
-    this.databases = databases;
-    now = databases.get(0).now();
     this.view = view;
+    this.now = now;
     this.lister = lister;
-    this.pageBytes = pageBytes;
+    pageBytes = Math.min(view.tuning().get(Threshold.REPLY_PAGE_BYTES), clientBytes / 8);
+    databases = Databases.ofSnapshot(view, clientBytes, this::holdReplay);
+    databases.begin(now);
   }
 
   /// Runs a command. If its reply is large, sets [Call#stream] and returns a placeholder.
@@ -83,16 +83,7 @@ public final class ReplyStream implements AutoCloseable {
     long clientBytes = call.service.config().number(Setting.MAX_CLIENT_BUFFER);
     FrozenView view = call.shard().view().freeze();
     try {
-      Databases databases = FrozenContext.open(view, clientBytes);
-      databases.begin(now);
-      call.stream =
-          new ReplyStream(
-              call.service.buffers,
-              view,
-              databases,
-              () -> lister.apply(view, databases),
-              Math.min(call.service.tuning.get(Threshold.REPLY_PAGE_BYTES), clientBytes / 8));
-      databases.chargeReplays(call.stream::holdReplay);
+      call.stream = new ReplyStream(call.service.buffers, view, now, clientBytes, lister);
     } catch (RuntimeException | Error e) {
       view.close();
       throw e;
@@ -103,8 +94,7 @@ public final class ReplyStream implements AutoCloseable {
     releaseReplay();
     if (!buffers.tryHoldReplay(bytes)) {
       throw new CommandException(
-          "OOM the pending changes of a sorted set do not fit in max-total-buffer; try again"
-              + " later");
+          "OOM the pending changes of a value do not fit in max-total-buffer; try again later");
     }
     replayBytes = bytes;
   }
@@ -119,7 +109,7 @@ public final class ReplyStream implements AutoCloseable {
   /// Returns the listing. The first call may have to read all of its data.
   Listing listing() {
     if (listing == null) {
-      listing = lister.get();
+      listing = lister.apply(view, databases);
     }
     return listing;
   }

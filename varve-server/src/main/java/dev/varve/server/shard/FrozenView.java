@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// A read-only [View] that later writes do not change: a snapshot of the store, under the batches
 /// that had been submitted to it.
 ///
-/// @lifetime must be closed
+/// @lifetime closing it closes the snapshot
 public final class FrozenView implements View, AutoCloseable {
   private final Store store;
   private final StoreReads reads;
@@ -23,12 +23,23 @@ public final class FrozenView implements View, AutoCloseable {
   private final Map<Integer, List<Overlay>> overlays;
 
   /// @param overlays by keyspace id, newest first
-  FrozenView(Store store, Map<Integer, List<Overlay>> overlays, StoreReads reads, Tuning tuning) {
+  FrozenView(
+      Store store,
+      Snapshot snapshot,
+      Map<Integer, List<Overlay>> overlays,
+      StoreReads reads,
+      Tuning tuning) {
     this.tuning = tuning;
     this.store = store;
     this.reads = reads;
     this.overlays = overlays;
-    snapshot = store.snapshot();
+    this.snapshot = snapshot;
+  }
+
+  /// Returns a view of the caller's snapshot.
+  public static FrozenView of(Store store, Snapshot snapshot) {
+    return new FrozenView(
+        store, snapshot, Map.of(), new StoreReads(Tuning.STANDARD), Tuning.STANDARD);
   }
 
   @Override

@@ -38,10 +38,22 @@ final class PendingTable implements Table {
 
   @Override
   public byte @Nullable [] get(byte[] key) {
+    return read(key, true);
+  }
+
+  @Override
+  public byte @Nullable [] getOnce(byte[] key) {
+    return read(key, false);
+  }
+
+  private byte @Nullable [] read(byte[] key, boolean caches) {
     long hash = KeyHash.of(key);
     byte[] value = known(key, hash);
     if (value == null) {
       value = load(key, hash);
+      if (caches && cache != null) {
+        cache.add(cacheOwner, key, hash, value);
+      }
     }
     return value == Overlay.ABSENT ? null : value;
   }
@@ -72,9 +84,7 @@ final class PendingTable implements Table {
     if (value == null) {
       value = Objects.requireNonNullElse(view.read(keyspace, key), Overlay.ABSENT);
     }
-    if (cache != null) {
-      cache.add(cacheOwner, key, hash, value);
-    }
+
     return value;
   }
 

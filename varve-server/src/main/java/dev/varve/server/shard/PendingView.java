@@ -280,7 +280,7 @@ public final class PendingView implements View {
   }
 
   FrozenView freeze(Map<Integer, List<Overlay>> overlays) {
-    return new FrozenView(store, overlays, reads, tuning);
+    return new FrozenView(store, store.snapshot(), overlays, reads, tuning);
   }
 
   void recordTable(PendingTable table) {

@@ -19,8 +19,8 @@ final class ReadCache {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  /// A page of a collection fits.
-  private static final int RECORD_BYTES_MAX = 2304;
+  /// Longer records, such as the chunks of strings, are [LargeEntries].
+  private static final int RECORD_BYTES_MAX = 2048;
 
   private static final int SEGMENT_SHIFT = 16;
   private static final int SEGMENT_BYTES = 1 << SEGMENT_SHIFT;
@@ -41,6 +41,7 @@ final class ReadCache {
   private static final byte[] UNUSED = {};
 
   private final Marks marks;
+  private final LargeEntries large = new LargeEntries();
   private final int segmentsMax;
   private final int slotsMax;
 
@@ -60,18 +61,20 @@ final class ReadCache {
   private long owners;
   private volatile long bytes;
 
-  /// Creates a cache whose records take at most `bytesMax`, but at least 128 KiB.
+  /// Creates a cache whose records take at most `bytesMax`, but at least 128 KiB. Large entries may
+  /// take an eighth of that, and up to half while the segments leave it free.
   ReadCache(long bytesMax, Marks marks) {
     this.marks = marks;
     segmentsMax = Math.clamp(bytesMax >> SEGMENT_SHIFT, 2, 1 << 12);
     slotsMax = Integer.highestOneBit(segmentsMax) * (SEGMENT_BYTES / BYTES_PER_SLOT);
     segments = new byte[2 * Integer.highestOneBit(segmentsMax)][];
     Arrays.fill(segments, UNUSED);
+    measure();
   }
 
   /// Returns the heap bytes in use. Any thread may ask.
   long bytes() {
-    return bytes;
+    return bytes + large.bytes();
   }
 
   /// Returns an unused namespace for keys. A table drops its entries by taking a new one.
@@ -83,7 +86,7 @@ final class ReadCache {
   byte @Nullable [] get(long owner, byte[] key, long hash) {
     int slot = find(owner, key, hash);
     if (slot < 0) {
-      return null;
+      return large.get(owner, key, hash);
     }
     long position = slots[slot] >>> HASH_BITS;
     byte[] segment = segment(position);
@@ -125,6 +128,9 @@ final class ReadCache {
   void update(long owner, byte[] key, long hash, byte[] value) {
     int slot = find(owner, key, hash);
     if (slot < 0) {
+      if (large.remove(hash)) {
+        add(owner, key, hash, value);
+      }
       return;
     }
     long position = slots[slot] >>> HASH_BITS;
@@ -152,6 +158,7 @@ final class ReadCache {
   private void add(long owner, byte[] key, long hash, byte[] value, int space) {
     long size = (long) HEADER + key.length + space;
     if (size > RECORD_BYTES_MAX) {
+      large.add(owner, key, hash, value);
       return;
     }
     if (head + size > end()) {
@@ -180,7 +187,7 @@ final class ReadCache {
       clear();
     }
     head = end();
-    if (segmentCount < segmentsMax && 3 * replacedBytes <= 2 * (head - tail)) {
+    if (segmentCount < segmentsMax - segmentsMax / 8 && 3 * replacedBytes <= 2 * (head - tail)) {
       segments[index(head)] = new byte[SEGMENT_BYTES];
       segmentCount++;
       measure();
@@ -215,6 +222,7 @@ final class ReadCache {
   }
 
   private void measure() {
+    large.setLimit((long) Math.min(segmentsMax / 2, segmentsMax - segmentCount) << SEGMENT_SHIFT);
     bytes = (end() - tail) + (long) Long.BYTES * slots.length;
   }
 

@@ -14,6 +14,11 @@ public interface Table {
   /// Returns the value of `key`, or null.
   byte @Nullable [] get(byte[] key);
 
+  /// Like [#get], for a caller that keeps the value itself, so that the table need not cache it.
+  default byte @Nullable [] getOnce(byte[] key) {
+    return get(key);
+  }
+
   /// Returns the value of `key` if that needs no read of the store, and otherwise null.
   default byte @Nullable [] peek(byte[] key) {
     return null;

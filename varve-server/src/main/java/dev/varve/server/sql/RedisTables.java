@@ -5,10 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.varve.kv.Store;
 import dev.varve.server.command.Args;
 import dev.varve.server.datatype.Databases;
-import dev.varve.server.datatype.KeyListener;
 import dev.varve.server.migration.Bookmarks;
 import dev.varve.server.reply.CommandException;
-import dev.varve.server.shard.StoreView;
+import dev.varve.server.shard.FrozenView;
 import dev.varve.sql.function.RedisAccess.Source;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.SqlException;
@@ -92,7 +91,7 @@ public final class RedisTables {
     Databases databases = open.get(statement);
     if (databases == null) {
       confirm.run();
-      StoreView view = new StoreView(store, statement.snapshot());
+      FrozenView view = FrozenView.of(store, statement.snapshot());
       Bookmarks.Position followed = new Bookmarks(view).position();
       if (followed != null && followed.isPartial()) {
         throw new SqlException(
@@ -100,8 +99,7 @@ public final class RedisTables {
             "the Redis data is being loaded from a followed server; try again");
       }
       // The statement's memory bounds what is read.
-      databases = new Databases(view, KeyListener.NONE, Long.MAX_VALUE);
-      databases.chargeReplays(statement::chargeScratch);
+      databases = Databases.ofSnapshot(view, Long.MAX_VALUE, statement::chargeScratch);
       databases.begin(statement.statementStart().toEpochMilli());
       open.put(statement, databases);
       statement.cleanups().add(() -> open.remove(statement));

@@ -16,6 +16,6 @@ public enum Shortcut {
   UNCHANGED_RECORD,
   /// A long string overwrites the blocks of the one that it replaces.
   REUSED_BLOCKS,
-  /// A busy sorted set logs its changes in a journal.
-  JOURNAL
+  /// A hot value logs the changes of its pages, and writes the pages back later.
+  CHANGE_LOG
 }

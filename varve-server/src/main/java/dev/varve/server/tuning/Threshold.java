@@ -16,26 +16,24 @@ public enum Threshold {
   /// The bytes of a string that its key's record holds. A HyperLogLog fits.
   INLINE_STRING_BYTES(12_304, 0),
 
-  /// The items of a sorted set that gets no journal.
-  UNJOURNALED_ITEMS(511, 0),
-  /// The changes without an idle period after which a larger set starts one.
-  UNJOURNALED_CHANGES(16, 0),
-  /// The bytes of a journal's newest entries, which the key's record holds.
-  JOURNAL_TAIL_BYTES(511, 0),
-  /// The bytes of a journal for each item of its set, above which changes are applied.
-  JOURNAL_BYTES_PER_ITEM(16, 0),
-  /// The time without a change after which a journal is applied and removed.
-  JOURNAL_IDLE_MILLIS(5000, 0),
-  /// The pending changes in a block: an even number, up to 64.
-  JOURNAL_BLOCK_ITEMS(64, 2),
-  /// A full block among at most this many stored items is applied at once. Waiting would gain
-  /// nothing, and reads would have to step over its items.
-  JOURNAL_DENSE_ITEMS(96, 0),
-  /// The neighboring changes that are applied together.
-  JOURNAL_RUN_ITEMS(128, 1),
-  /// The items that a backward read of a set with a journal reads forward at a time.
-  BACKWARD_WINDOW_ITEMS(128, 1),
-
+  /// The bytes of a string, above which a partial write moves it to chunks.
+  EDITED_STRING_BYTES(4096, 0),
+  /// The pages that a value rewrites without an idle period, after which it gets a change log.
+  COLD_REWRITES(16, 0),
+  /// The time without a change after which a value is written back and its log removed.
+  IDLE_VALUE_MILLIS(5000, 0),
+  /// The bytes of a log's newest edits, which the key's record holds.
+  LOG_TAIL_BYTES(768, 0),
+  /// The dirty pages that are all written back when the record is full, as those of a queue are.
+  CHECKPOINT_PAGES(8, 0),
+  /// The bytes of a log for each dirty page, above which the oldest pages are written back.
+  LOG_BYTES_PER_PAGE(1024, 0),
+  /// The bytes of a page with its logged edits, above which it is written back.
+  LOGGED_PAGE_BYTES(6144, 0),
+  /// The bytes of a hot tree's root that its key's record holds.
+  LIVE_ROOT_BYTES(128, 0),
+  /// The bytes of dirty pages that stay in memory.
+  RESIDENT_PAGE_BYTES(128 << 20, 0),
   /// The entries that one step of expiry or cleanup removes.
   CLEANUP_STEP(512, 1),
   /// The bytes that `BITPOS` reads at a time.

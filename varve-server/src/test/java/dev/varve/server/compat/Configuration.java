@@ -1,25 +1,24 @@
 package dev.varve.server.compat;
 
-import static dev.varve.server.tuning.Threshold.BACKWARD_WINDOW_ITEMS;
+import static dev.varve.server.tuning.Threshold.CHECKPOINT_PAGES;
 import static dev.varve.server.tuning.Threshold.CLEANUP_STEP;
+import static dev.varve.server.tuning.Threshold.COLD_REWRITES;
+import static dev.varve.server.tuning.Threshold.IDLE_VALUE_MILLIS;
 import static dev.varve.server.tuning.Threshold.INLINE_MEMBERS;
 import static dev.varve.server.tuning.Threshold.INLINE_MEMBER_BYTES;
 import static dev.varve.server.tuning.Threshold.INLINE_STRING_BYTES;
-import static dev.varve.server.tuning.Threshold.JOURNAL_BLOCK_ITEMS;
-import static dev.varve.server.tuning.Threshold.JOURNAL_DENSE_ITEMS;
-import static dev.varve.server.tuning.Threshold.JOURNAL_IDLE_MILLIS;
-import static dev.varve.server.tuning.Threshold.JOURNAL_RUN_ITEMS;
-import static dev.varve.server.tuning.Threshold.JOURNAL_TAIL_BYTES;
 import static dev.varve.server.tuning.Threshold.KEPT_KEY_BYTES;
 import static dev.varve.server.tuning.Threshold.KEY_SCAN_STEP;
+import static dev.varve.server.tuning.Threshold.LIVE_ROOT_BYTES;
+import static dev.varve.server.tuning.Threshold.LOG_BYTES_PER_PAGE;
+import static dev.varve.server.tuning.Threshold.LOG_TAIL_BYTES;
 import static dev.varve.server.tuning.Threshold.MERGED_LEAF_BYTES;
 import static dev.varve.server.tuning.Threshold.PAGE_BYTES;
 import static dev.varve.server.tuning.Threshold.PARALLEL_READ_LOAD;
 import static dev.varve.server.tuning.Threshold.READ_CACHE_BYTES;
 import static dev.varve.server.tuning.Threshold.REPLY_PAGE_BYTES;
+import static dev.varve.server.tuning.Threshold.RESIDENT_PAGE_BYTES;
 import static dev.varve.server.tuning.Threshold.SLOW_READ_SCORE;
-import static dev.varve.server.tuning.Threshold.UNJOURNALED_CHANGES;
-import static dev.varve.server.tuning.Threshold.UNJOURNALED_ITEMS;
 import static dev.varve.server.tuning.Threshold.WHOLE_REPLY_BYTES;
 
 import dev.varve.server.tuning.Shortcut;
@@ -36,15 +35,17 @@ import java.util.stream.Stream;
 enum Configuration {
   /// Pages of a few items, which split and merge often, and the smallest cache.
   TINY_PAGES,
-  /// Sorted sets keep their changes in a journal from their second page on.
-  JOURNALS,
-  /// Journals are applied and deleted data is removed in the smallest steps, between commands.
+  /// Values log the changes of their pages from the start.
+  CHANGE_LOGS,
+  /// Logs are as short as they can be, and no dirty page stays in memory.
+  EVICTED_PAGES,
+  /// Values are written back, and deleted data is removed in the smallest steps, between commands.
   MAINTENANCE,
   /// Every threshold is at its minimum.
   MINIMUM,
   /// Every reply that can be streamed is, in the smallest pages.
   STREAMED,
-  /// Event loops answer reads from snapshots, which replay the journals.
+  /// Event loops answer reads from snapshots, which replay the change logs.
   PARALLEL_READS,
   /// Every read of the store counts as slow, so its command runs again after a fetch.
   SLOW_DISK,
@@ -63,29 +64,27 @@ enum Configuration {
   Map<Threshold, Integer> forced() {
     return switch (this) {
       case TINY_PAGES -> with(SMALL_PAGES, READ_CACHE_BYTES, INLINE_MEMBER_BYTES);
-      case JOURNALS ->
+      case CHANGE_LOGS ->
           with(
-              Map.of(PAGE_BYTES, 32, JOURNAL_TAIL_BYTES, 40),
-              UNJOURNALED_ITEMS,
-              UNJOURNALED_CHANGES,
-              JOURNAL_BLOCK_ITEMS,
-              JOURNAL_DENSE_ITEMS,
-              BACKWARD_WINDOW_ITEMS);
-      case MAINTENANCE ->
-          with(JOURNALS.forced(), JOURNAL_IDLE_MILLIS, JOURNAL_RUN_ITEMS, CLEANUP_STEP);
+              Map.of(PAGE_BYTES, 32, LOG_TAIL_BYTES, 40, CHECKPOINT_PAGES, 2),
+              COLD_REWRITES,
+              LIVE_ROOT_BYTES);
+      case EVICTED_PAGES -> with(CHANGE_LOGS.forced(), RESIDENT_PAGE_BYTES, LOG_BYTES_PER_PAGE);
+      case MAINTENANCE -> with(CHANGE_LOGS.forced(), IDLE_VALUE_MILLIS, CLEANUP_STEP);
       case MINIMUM -> with(Map.of(), Threshold.values());
       case STREAMED ->
           with(
-              JOURNALS.forced(),
+              CHANGE_LOGS.forced(),
               WHOLE_REPLY_BYTES,
               REPLY_PAGE_BYTES,
               KEPT_KEY_BYTES,
               KEY_SCAN_STEP);
-      case PARALLEL_READS -> with(JOURNALS.forced(), PARALLEL_READ_LOAD);
+      case PARALLEL_READS -> with(CHANGE_LOGS.forced(), PARALLEL_READ_LOAD);
       case SLOW_DISK ->
-          with(JOURNALS.forced(), SLOW_READ_SCORE, INLINE_MEMBERS, INLINE_STRING_BYTES);
-      case NO_SHORTCUTS -> with(SMALL_PAGES, UNJOURNALED_ITEMS, INLINE_MEMBERS);
-      case SSTABLES, BTREE, RESTART -> with(JOURNALS.forced(), INLINE_MEMBERS, INLINE_STRING_BYTES);
+          with(CHANGE_LOGS.forced(), SLOW_READ_SCORE, INLINE_MEMBERS, INLINE_STRING_BYTES);
+      case NO_SHORTCUTS -> with(SMALL_PAGES, COLD_REWRITES, INLINE_MEMBERS);
+      case SSTABLES, BTREE, RESTART ->
+          with(CHANGE_LOGS.forced(), INLINE_MEMBERS, INLINE_STRING_BYTES);
     };
   }
 
@@ -125,14 +124,15 @@ enum Configuration {
     paths.addAll(disabled());
     if (this == MINIMUM) {
       // Other minimums come first: no page is small enough to merge, no map is inline, and no
-      // change stays in a journal.
+      // edit is logged.
       paths.removeAll(
           Set.of(
               MERGED_LEAF_BYTES,
               INLINE_MEMBER_BYTES,
-              JOURNAL_BLOCK_ITEMS,
-              JOURNAL_DENSE_ITEMS,
-              JOURNAL_RUN_ITEMS));
+              LOG_TAIL_BYTES,
+              CHECKPOINT_PAGES,
+              LOG_BYTES_PER_PAGE,
+              RESIDENT_PAGE_BYTES));
     }
     return paths;
   }

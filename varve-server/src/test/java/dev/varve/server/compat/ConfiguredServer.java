@@ -174,7 +174,7 @@ final class ConfiguredServer implements ScriptPlayer.Target, AutoCloseable {
   /// Runs a step of the timer's work, at a time at which no key has expired.
   private static boolean maintain(Databases databases) {
     var _ = databases.maintain(0);
-    return databases.applyJournals(System.currentTimeMillis());
+    return databases.writeBack(System.currentTimeMillis());
   }
 
   private boolean isDurableAfter(Step step, List<Step> section) {

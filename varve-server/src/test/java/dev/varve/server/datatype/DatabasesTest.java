@@ -14,6 +14,7 @@ import dev.varve.server.compat.ReplyText;
 import dev.varve.server.reply.Reply;
 import java.io.IOException;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -257,9 +258,14 @@ class DatabasesTest {
 
   @Test
   void changed_pages_count_toward_the_memory_limit() {
+    shard.databases().useLatestFormatOnlyIf(() -> false);
     repeat(3000, "rpush k x " + "y".repeat(2000));
     assertTrue(shard.run("lrem k 0 x").startsWith("-OOM"));
     expect("6000", "llen k");
+
+    // With a change log, the command holds only its edits.
+    shard.databases().useLatestFormatOnlyIf(() -> true);
+    expect("3000", "lrem k 0 x");
   }
 
   @Test
@@ -272,6 +278,7 @@ class DatabasesTest {
   /// A different checksum means that the stored format changed and may need a new version.
   @Test
   void stored_format_is_stable() {
+    shard.databases().useLatestFormatOnlyIf(() -> false);
     for (String command :
         List.of(
             "set s# v ex #",
@@ -293,6 +300,22 @@ class DatabasesTest {
             table ->
                 table.forEach((key, value) -> checksum.update(Packed.of(0, key, value).bytes())));
     assertEquals(1317760700L, checksum.getValue());
+  }
+
+  @Test
+  void stored_change_log_is_stable() {
+    Edits edits = new Edits();
+    edits.replaced(1, 2, 5, new byte[][] {{7, 8}});
+    edits.added(40, 300, -1);
+    edits.overwritten(0, 4, new byte[] {9});
+    edits.stored(1);
+    ChangeLog.Position log = new ChangeLog.Position(3, 4, 5, edits.from(0));
+    byte[] record = new Header(Type.LIST, 0, Header.FieldTimes.NONE, 1, 2, log).encode(new byte[0]);
+    String numbers = HexFormat.of().formatHex(Bytes.ofLongs(1, 2, 3, 4, 5));
+    assertEquals(
+        "a2" + numbers + "00000011" + "05020301020708" + "a201ac0201" + "03040109" + "04",
+        HexFormat.of().formatHex(record));
+    assertEquals(log, Header.of(record).log());
   }
 
   @ParameterizedTest

@@ -82,7 +82,7 @@ public final class MemoryShard implements View, Context, KeyListener {
 
   /// Finishes expiry and cleanup, and returns the number of data entries left.
   int settle() {
-    while (databases.maintain(now) || databases.applyJournals(now)) {
+    while (databases.maintain(now) || databases.writeBack(now)) {
       undo.clear();
     }
     return Stream.of("keys", "parts", "expiry").mapToInt(name -> tables.get(name).size()).sum();

@@ -18,7 +18,7 @@ class PageTreeTest {
   @CsvSource({"true, 0", "true, 400", "true, 3000", "false, 0", "false, 400"})
   void behaves_like_a_list_and_frees_its_pages(boolean sorted, int sharedPrefix) {
     MemoryShard shard = new MemoryShard();
-    Parts parts = new Parts(shard.databases().storage, 0, 0);
+    Parts parts = shard.databases().get(0).entry(new byte[1]).parts();
     PageTree tree = new PageTree(parts, Packed.EMPTY, sorted);
     List<byte[]> model = new ArrayList<>();
     Random random = new Random(sharedPrefix);

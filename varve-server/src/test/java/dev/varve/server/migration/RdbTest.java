@@ -138,7 +138,7 @@ final class RdbTest {
   void a_server_does_not_start_on_an_interrupted_import() throws IOException {
     Store store = Rdb.store();
     Rdb.load(store, Rdb.of("00 0161 0176"));
-    new Bookmarks(new StoreView(store, null)).setImporting(true);
+    new Bookmarks(new StoreView(store)).setImporting(true);
     assertThrows(UsageException.class, () -> VarveServer.start(store, TestServer.config()));
     Rdb.load(store, Rdb.of("00 0162 0176"));
     try (TestServer server = new TestServer(store, "http-port=off")) {

@@ -2,6 +2,7 @@ package dev.varve.server.command.data;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.server.datatype.StringValue;
 import dev.varve.server.reply.CommandException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -92,19 +93,21 @@ final class HyperLogLog {
     }
   }
 
-  /// Returns the group of four dense registers that has `index`, from the lowest bits up.
-  private int fourRegisters(int index) {
-    int at = HEADER.length + index / 4 * 3;
-    return (encoded[at] & 0xff)
-        | ((encoded[at + 1] & 0xff) << 8)
-        | ((encoded[at + 2] & 0xff) << 16);
+  /// Returns the position of the three bytes that hold a dense register and three others.
+  private static int groupAt(int index) {
+    return HEADER.length + index / 4 * 3;
+  }
+
+  /// Returns the registers of a group, from the lowest bits up.
+  private static int fourRegisters(byte[] bytes, int at) {
+    return (bytes[at] & 0xff) | ((bytes[at + 1] & 0xff) << 8) | ((bytes[at + 2] & 0xff) << 16);
   }
 
   /// Raises each of `registers` to this counter's value.
   private void raise(byte[] registers) {
     if (isDense()) {
       for (int index = 0; index < REGISTERS; index += 4) {
-        int four = fourRegisters(index);
+        int four = fourRegisters(encoded, groupAt(index));
         for (int i = 0; i < 4; i++) {
           registers[index + i] = (byte) Math.max(registers[index + i], (four >> (6 * i)) & 63);
         }
@@ -130,17 +133,62 @@ final class HyperLogLog {
     return new HyperLogLog(encode(registers, dense));
   }
 
-  /// Counts elements and returns whether a register changed.
-  boolean add(List<byte[]> elements) {
-    // Each change of a sparse counter copies it, so many are made in expanded registers.
-    byte[] registers = !isDense() && elements.size() > SPARSE_CHANGES_MAX ? expand() : null;
+  /// Counts elements in a stored counter, which need not exist. Returns whether it changed.
+  static boolean add(StringValue string, List<byte[]> elements) {
+    if (string.length() == DENSE_BYTES
+        && Arrays.equals(
+            string.read(0, ENCODING_AT + 1), 0, ENCODING_AT + 1, HEADER, 0, ENCODING_AT + 1)) {
+      return addDense(string, elements);
+    }
+    HyperLogLog counter = load(string);
+    boolean changed = counter.addSparse(elements) || !string.exists();
+    if (changed) {
+      string.set(counter.encoded);
+    }
+    return changed;
+  }
+
+  static HyperLogLog load(StringValue string) {
+    // No valid encoding reaches 64 KiB, so a longer string is rejected without reading it all.
+    return string.exists()
+        ? new HyperLogLog(string.read(0, Math.min(string.length(), 64 << 10)))
+        : new HyperLogLog();
+  }
+
+  private static int rank(long hash) {
+    return 1 + Math.min(RANK_BITS, Long.numberOfTrailingZeros(hash >>> INDEX_BITS));
+  }
+
+  /// Reads and writes only the bytes of the elements' registers.
+  private static boolean addDense(StringValue string, List<byte[]> elements) {
     boolean changed = false;
     for (byte[] element : elements) {
       long hash = murmurHash64A(element);
       int index = (int) hash & (REGISTERS - 1);
-      int rank = 1 + Math.min(RANK_BITS, Long.numberOfTrailingZeros(hash >>> INDEX_BITS));
+      byte[] group = string.read(groupAt(index), 3);
+      if (raiseDense(group, 0, index, rank(hash))) {
+        string.edit(groupAt(index), group);
+        changed = true;
+      }
+    }
+    if (changed) {
+      string.write(0, HEADER);
+    }
+    return changed;
+  }
+
+  /// Counts elements in a sparse counter, which may become dense. Returns whether it changed.
+  private boolean addSparse(List<byte[]> elements) {
+    // Each change of a sparse counter copies it, so many are made in expanded registers.
+    byte[] registers = elements.size() > SPARSE_CHANGES_MAX ? expand() : null;
+    boolean changed = false;
+    for (byte[] element : elements) {
+      long hash = murmurHash64A(element);
+      int index = (int) hash & (REGISTERS - 1);
+      int rank = rank(hash);
       if (registers == null) {
-        changed |= isDense() ? raiseDense(index, rank) : raiseSparse(index, rank);
+        changed |=
+            isDense() ? raiseDense(encoded, groupAt(index), index, rank) : raiseSparse(index, rank);
       } else if (rank > registers[index]) {
         registers[index] = (byte) rank;
         changed = true;
@@ -158,27 +206,44 @@ final class HyperLogLog {
     return registers;
   }
 
-  private boolean raiseDense(int index, int rank) {
-    int four = fourRegisters(index);
+  private static boolean raiseDense(byte[] bytes, int at, int index, int rank) {
+    int four = fourRegisters(bytes, at);
     int shift = 6 * (index % 4);
     if (((four >> shift) & 63) >= rank) {
       return false;
     }
-    System.arraycopy(HEADER, 0, encoded, 0, HEADER.length);
+
     four = (four & ~(63 << shift)) | (rank << shift);
     for (int i = 0; i < 3; i++) {
-      encoded[HEADER.length + index / 4 * 3 + i] = (byte) (four >> (8 * i));
+      bytes[at + i] = (byte) (four >> (8 * i));
     }
     return true;
   }
 
+  private int sparseRegister(int target) {
+    int index = 0;
+    for (int at = HEADER.length; at < encoded.length; at++) {
+      int code = encoded[at];
+      if (code >= 0x40 && ++at == encoded.length) {
+        break;
+      }
+      index += runLength(code, encoded[at]);
+      if (index > target) {
+        return runValue(code);
+      }
+    }
+    throw corrupt();
+  }
+
   private boolean raiseSparse(int target, int rank) {
+    if (sparseRegister(target) >= rank) {
+      return false;
+    }
     SparseWriter out = new SparseWriter();
-    boolean[] raised = {false};
+
     visitSparse(
         (index, length, value) -> {
-          if (index <= target && target < index + length && value < rank) {
-            raised[0] = true;
+          if (index <= target && target < index + length) {
             out.add(target - index, value);
             out.add(1, rank);
             out.add(index + length - target - 1, value);
@@ -186,17 +251,16 @@ final class HyperLogLog {
             out.add(length, value);
           }
         });
-    if (raised[0]) {
-      byte[] sparse = out.finish();
-      if (sparse == null) {
-        byte[] registers = expand();
-        registers[target] = (byte) rank;
-        encoded = encodeDense(registers);
-      } else {
-        encoded = sparse;
-      }
+
+    byte[] sparse = out.finish();
+    if (sparse == null) {
+      byte[] registers = expand();
+      registers[target] = (byte) rank;
+      encoded = encodeDense(registers);
+    } else {
+      encoded = sparse;
     }
-    return raised[0];
+    return true;
   }
 
   /// Joins neighboring runs, and writes them with the fewest codes.
@@ -267,7 +331,7 @@ final class HyperLogLog {
     int[] histogram = new int[64];
     if (isDense()) {
       for (int index = 0; index < REGISTERS; index += 4) {
-        int four = fourRegisters(index);
+        int four = fourRegisters(encoded, groupAt(index));
         for (int i = 0; i < 4; i++) {
           histogram[(four >> (6 * i)) & 63]++;
         }

@@ -4,6 +4,7 @@ import static dev.varve.server.command.Keys.Access.READ;
 import static dev.varve.server.command.data.Family.READS_ALL;
 import static dev.varve.server.command.data.Family.UPDATES;
 import static dev.varve.server.command.data.Family.WRITES;
+import static dev.varve.server.command.data.HyperLogLog.load;
 
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Context;
@@ -42,10 +43,8 @@ final class HyperLogLogCommands {
 
   private static Reply add(Context context, Args args) {
     StringValue string = StringCommands.open(context, args);
-    HyperLogLog counter = load(string);
-    boolean changed = counter.add(args.from(2)) || !string.exists();
+    boolean changed = HyperLogLog.add(string, args.from(2));
     if (changed) {
-      string.set(counter.encoded());
       string.announce("pfadd");
     }
     return Reply.of(changed);
@@ -64,12 +63,5 @@ final class HyperLogLogCommands {
             args.from(1).stream()
                 .map(key -> load(new StringValue(context.db().entry(key))))
                 .iterator());
-  }
-
-  private static HyperLogLog load(StringValue string) {
-    // No valid encoding reaches 64 KiB, so a longer string is rejected without reading it all.
-    return string.exists()
-        ? new HyperLogLog(string.read(0, Math.min(string.length(), 64 << 10)))
-        : new HyperLogLog();
   }
 }

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.server.tuning.Threshold;
 import dev.varve.server.tuning.Tuning;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -16,10 +18,11 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Compares a sorted set that has a journal with a sorted list.
-class JournalTest {
+/// Compares values that have a change log with simple models.
+class LiveValueTest {
   private static final byte[] KEY = {'z'};
 
   private record Member(double score, String name) {}
@@ -36,7 +39,7 @@ class JournalTest {
   void matches_a_list_through_rollbacks_replays_and_idle_periods(String shape) {
     Random random = new Random(shape.hashCode());
     Databases follower = new Databases(shard, shard, 4 << 20);
-    int journaled = 0;
+    int logged = 0;
     for (int step = 0; step < 9000; step++) {
       String name = "m" + random.nextInt(3000);
       name += shape.equals("long") ? "x".repeat(Math.floorMod(name.hashCode(), 600)) : "";
@@ -62,7 +65,7 @@ class JournalTest {
       }
       if (step % 2500 == 2499) {
         shard.now += 10_000;
-        shard.databases().applyJournals(shard.now);
+        shard.databases().writeBack(shard.now);
       }
       if (step % 5 == 0) {
         assertMatches(shard.databases(), random, 10);
@@ -73,16 +76,16 @@ class JournalTest {
       if (step % 301 == 0) {
         assertMatches(new Databases(shard, shard, 4 << 20), random, 10_000);
       }
-      journaled += hasJournal() ? 1 : 0;
+      logged += hasLog() ? 1 : 0;
     }
-    assertTrue(journaled > 6000, "steps with a journal: " + journaled);
+    assertTrue(logged > 6000, "steps with a log: " + logged);
 
     shard.now += 10_000;
     shard.changedKeys.clear();
     shard.settle();
-    assertFalse(hasJournal());
+    assertFalse(hasLog());
     assertTrue(shard.changedKeys.isEmpty());
-    assertEquals(0, shard.databases().journalBytes());
+    assertEquals(0, shard.databases().liveBytes());
     assertMatches(shard.databases(), random, 10_000);
 
     // Only the record and the two entries of the last member's score are left.
@@ -91,7 +94,7 @@ class JournalTest {
   }
 
   @Test
-  void follower_that_saw_an_undone_change_replays_the_journal() {
+  void follower_that_saw_an_undone_change_replays_the_log() {
     Random random = new Random(1);
     for (int i = 0; i < 1000; i++) {
       put("m" + i, random.nextInt(1000));
@@ -124,12 +127,12 @@ class JournalTest {
   }
 
   @Test
-  void journal_follows_a_renamed_or_copied_set() {
+  void log_follows_a_renamed_or_copied_set() {
     Random random = new Random(3);
     for (int i = 0; i < 1000; i++) {
       put("m" + i, random.nextInt(1000));
     }
-    assertTrue(hasJournal());
+    assertTrue(hasLog());
     String members = shard.run("zrange z 0 -1 withscores");
     shard.run("copy z copied");
     shard.run("rename z renamed");
@@ -144,28 +147,28 @@ class JournalTest {
   }
 
   @Test
-  void journal_needs_the_upgraded_format_and_stays_within_its_limit() {
+  void log_needs_the_upgraded_format_and_stays_within_its_limit() {
     Random random = new Random(4);
-    shard.databases().upgradeOnlyIf(() -> false);
-    shard.databases().limitJournals(1 << 20, 4096);
+    shard.databases().useLatestFormatOnlyIf(() -> false);
+    shard.databases().limitLiveValues(1 << 20, 15_000);
     for (int i = 0; i < 2000; i++) {
       put("m" + i, random.nextInt(1000));
     }
-    assertFalse(hasJournal());
+    assertFalse(hasLog());
     assertFalse(shard.databases().storage.isUpgraded());
 
-    shard.databases().upgradeOnlyIf(() -> true);
+    shard.databases().useLatestFormatOnlyIf(() -> true);
     for (int i = 0; i < 2000; i++) {
       put("m" + i, random.nextInt(1000));
-      assertTrue(shard.databases().journalBytes() < 20_000);
+      assertTrue(shard.databases().liveBytes() < 20_000);
     }
-    assertTrue(hasJournal());
+    assertTrue(hasLog());
     assertTrue(shard.databases().storage.isUpgraded());
     assertMatches(shard.databases(), random, 10_000);
   }
 
   @Test
-  void cleanup_that_may_run_on_a_full_disk_leaves_journals_alone() {
+  void cleanup_that_may_run_on_a_full_disk_leaves_logs_alone() {
     Random random = new Random(5);
     for (int i = 0; i < 1000; i++) {
       put("m" + i, random.nextInt(1000));
@@ -174,11 +177,140 @@ class JournalTest {
     shard.writtenBytes = 0;
     assertFalse(shard.databases().maintain(shard.now));
     assertEquals(0, shard.writtenBytes);
-    assertTrue(hasJournal());
+    assertTrue(hasLog());
   }
 
-  private boolean hasJournal() {
-    return shard.databases().get(0).entry(KEY).packed(Type.ZSET).tag() == SortedTree.JOURNAL_TAG;
+  @ParameterizedTest
+  @CsvSource({
+    "rpush z #-#-#-#, lpop z, lset z 40 #, lrange z 0 -1",
+    "lpush z #-#-#-#, ltrim z 0 -3, lmove z z left right, lrange z 0 -1",
+    "xadd z * f #-#-#, xtrim z maxlen 400, xreadgroup group g c count 2 streams z >, xinfo stream z"
+        + " full count 0",
+    "setbit z # 1, append z #, setrange z 2040 #-#-#, get z",
+    "pfadd z # #a #b #c #d #e, pfadd z #, expire z 1000, get z",
+    "hsetex z ex # fields 1 f# v, hdel z f#, hpersist z fields 1 f#, dump z"
+  })
+  void other_types_match_values_without_a_log(
+      String grow, String shrink, String change, String read) {
+    MemoryShard plain = new MemoryShard();
+    plain.databases().useLatestFormatOnlyIf(() -> false);
+    if (grow.startsWith("xadd")) {
+      List.of(shard, plain).forEach(each -> each.run("xgroup create z g 0 mkstream"));
+    }
+    Random random = new Random(6);
+    for (int step = 0; step < 2500; step++) {
+      String line =
+          List.of(grow, grow, grow, shrink, change)
+              .get(random.nextInt(5))
+              .replace("#", "" + random.nextInt(1000, 400_000));
+      String reply = shard.run(line);
+      if (random.nextInt(40) == 0) {
+        shard.discardLastCommand();
+      } else {
+        assertEquals(plain.run(line), reply, line);
+      }
+      if (step % 250 == 0) {
+        assertEquals(plain.run(read), shard.run(read));
+      }
+    }
+    assertTrue(hasLog());
+    assertTrue(shard.writtenBytes < plain.writtenBytes);
+    shard.now += 10_000;
+    plain.now = shard.now;
+    assertEquals(plain.run(read), shard.run(read));
+    shard.now += 10_000;
+    plain.now = shard.now;
+    shard.settle();
+    assertFalse(hasLog());
+    assertEquals(plain.run(read), shard.run(read));
+  }
+
+  @Test
+  void damaged_edits_are_rejected_without_large_allocations() {
+    Random random = new Random(7);
+    int rejected = 0;
+    for (int i = 0; i < 5000; i++) {
+      byte[] bytes = new byte[random.nextInt(40)];
+      random.nextBytes(bytes);
+      try {
+        int read = 0;
+        for (Edits.Reader edit = new Edits.Reader(ByteBuffer.wrap(bytes)); edit.next(); ) {
+          read += edit.encoded().remaining();
+        }
+        assertEquals(bytes.length, read);
+      } catch (IllegalStateException e) {
+        assertTrue(e.getMessage().contains("invalid edit"));
+        rejected++;
+      }
+    }
+    assertTrue(rejected > 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void journal_of_release_0_2_is_read_changed_and_removed(boolean upgraded) {
+    Random random = new Random(8);
+    shard.databases().useLatestFormatOnlyIf(() -> false);
+    for (int i = 0; i < 1500; i++) {
+      put("m" + i, random.nextInt(1000));
+    }
+    moveChangesToJournal(random);
+    shard.databases().useLatestFormatOnlyIf(() -> upgraded);
+    int step = 0;
+    for (;
+        shard.databases().get(0).entry(KEY).packed(Type.ZSET).tag() == JournaledTree.TAG;
+        step++) {
+      assertMatches(shard.databases(), random, 20);
+      put("m" + random.nextInt(2000), random.nextInt(1000));
+      if (step % 10 == 0) {
+        assertMatches(new Databases(shard, shard, 4 << 20), random, 10_000);
+        shard.run("zremrangebyrank z 700 800");
+        shard.discardLastCommand();
+        int from = random.nextInt(model.size() - 10);
+        removeRange(from, from + 10);
+        assertTrue(shard.databases().writeBack(shard.now));
+      }
+    }
+    assertTrue(step > 100, step + " steps");
+    assertEquals(upgraded, hasLog());
+    assertMatches(shard.databases(), random, 10_000);
+    removeRange(1, model.size());
+    shard.now += 10_000;
+    assertEquals(3, shard.settle());
+  }
+
+  /// Changes the tree, and writes a journal that reverses those changes.
+  private void moveChangesToJournal(Random random) {
+    Entry entry = shard.databases().get(0).entry(KEY);
+    Parts parts = entry.parts();
+    Packed body = entry.packed(Type.ZSET);
+    PageTree tree = new PageTree(parts, new Packed(body.get(0)), true);
+    long journal = parts.newNumber();
+    long chunk = 3;
+    ByteArrayOutputStream tail = new ByteArrayOutputStream();
+    for (int i = 0; i < 800; i++) {
+      byte[] item = tree.get(random.nextLong(tree.size()));
+      boolean added = random.nextBoolean();
+      if (added) {
+        tree.remove(item);
+      } else {
+        item = ByteBuffer.allocate(item.length + 4).put(item).putInt(i).array();
+        tree.add(item);
+      }
+      tail.write(added ? 1 : 0);
+      tail.writeBytes(ByteBuffer.allocate(4 + item.length).putInt(item.length).put(item).array());
+      if (tail.size() >= 512) {
+        parts.put(journal, Bytes.ofLongs(chunk++), tail.toByteArray());
+        tail.reset();
+      }
+    }
+    byte[] root = Bytes.ofLongs(parts.putPage(parts.newNumber(), tree.root()).number, model.size());
+    byte[] position = Bytes.ofLongs(journal, 3, chunk, 77);
+    entry.save(Type.ZSET, Packed.of(1, root, body.get(1), position, tail.toByteArray()).bytes());
+  }
+
+  private boolean hasLog() {
+    return shard.databases().get(0).entry(KEY).parts().log() != null;
   }
 
   private void put(String name, long score) {
@@ -217,7 +349,7 @@ class JournalTest {
     int from = Math.clamp(random.nextInt(-length, model.size()), 0, model.size() - 1);
     int to = Math.min(model.size(), from + length);
     boolean reverse = random.nextBoolean();
-    List<Member> found = set.range(from, to, reverse).stream().map(JournalTest::member).toList();
+    List<Member> found = set.range(from, to, reverse).stream().map(LiveValueTest::member).toList();
     assertEquals(model.subList(from, to), reverse ? found.reversed() : found);
     Member last = model.get(to - 1);
     assertEquals(last, member(set.get(to - 1)));

@@ -1,0 +1,342 @@
+package dev.varve.server.datatype;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.server.tuning.Threshold;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// The pages of one value that differ from the stored ones.
+///
+/// Without a [ChangeLog] they are written back when the command saves the value. With one, the
+/// command stores only its edits, and [LiveValues] keeps this object for the next command.
+final class LiveValue {
+  /// The heap of a dirty page besides its edits and content.
+  private static final int DIRTY_OVERHEAD = 160;
+
+  /// While the log is full, a command writes back a page for this many bytes of its edits.
+  private static final int QUOTA_BYTES = 512;
+
+  /// A page that differs from the stored one.
+  static final class Dirty {
+    /// Null after an eviction or a replay. The stored page and the edits then restore it.
+    @Nullable Page page;
+
+    /// The bytes that [ResidentPages] counts for the page, or 0 if it is not among them.
+    int residentBytes;
+
+    boolean used;
+    private final long number;
+    private final long firstSegment;
+    private final Edits edits = new Edits();
+
+    /// Whether the page has changes that are not logged, so that the command must write it back.
+    private boolean unlogged;
+
+    private Dirty(long number, long firstSegment) {
+      this.number = number;
+      this.firstSegment = firstSegment;
+    }
+  }
+
+  private final Storage storage;
+  private final ResidentPages resident;
+  private final long id;
+
+  /// By page number, in the order of the first edits.
+  private final SequencedMap<Long, Dirty> dirty = new LinkedHashMap<>();
+
+  private final List<Dirty> unlogged = new ArrayList<>();
+  private @Nullable ChangeLog log;
+  private long heapBytes;
+
+  /// Whether there are changes since the last save, as a failed command leaves them.
+  private boolean unsaved;
+
+  /// The number of dirty pages at the last save.
+  private int savedPages;
+
+  LiveValue(Storage storage, long id, @Nullable ChangeLog log) {
+    this.storage = storage;
+    this.resident = storage.live.pages;
+    this.id = id;
+    this.log = log;
+  }
+
+  /// Returns the heap in use, without the content of pages.
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  boolean hasLog() {
+    return log != null;
+  }
+
+  boolean isDirty(long page) {
+    return dirty.containsKey(page);
+  }
+
+  boolean isSaved() {
+    return !unsaved;
+  }
+
+  ChangeLog.@Nullable Position position() {
+    return log == null ? null : log.position();
+  }
+
+  boolean isAt(ChangeLog.Position stored) {
+    return isSaved() && log != null && log.isAt(stored);
+  }
+
+  boolean precedes(ChangeLog.Position stored) {
+    return isSaved() && log != null && log.precedes(stored);
+  }
+
+  /// Reads the log up to a stored position.
+  ///
+  /// @param memory receives [#heapBytes] as it grows, and may throw
+  void follow(ChangeLog.Position stored, LongConsumer memory) {
+    beginChange();
+    requireNonNull(log)
+        .follow(
+            stored,
+            edits -> {
+              replay(edits);
+              memory.accept(heapBytes);
+            });
+    unsaved = false;
+  }
+
+  private void replay(ByteBuffer edits) {
+    for (Edits.Reader edit = new Edits.Reader(edits); edit.next(); ) {
+      if (edit.isStored()) {
+        remove(edit.page());
+      } else {
+        Dirty state = track(edit.page());
+        remember(state, edit.encoded());
+        if (state.page != null) {
+          edit.applyTo(state.page);
+        }
+      }
+    }
+  }
+
+  /// Returns a page, or null if the stored one is current.
+  @Nullable Page page(long number) {
+    Dirty state = dirty.get(number);
+    return state == null ? null : content(state);
+  }
+
+  private Page content(Dirty state) {
+    Page page = state.page;
+    state.used = true;
+    if (page == null) {
+      byte[] stored = storage.parts.getOnce(Bytes.ofLongs(id, state.number));
+      page = new Page(state.number, requireNonNull(stored, "missing page"));
+      for (Edits.Reader edit = new Edits.Reader(state.edits.from(0)); edit.next(); ) {
+        edit.applyTo(page);
+      }
+      resident.keep(state, page);
+    }
+    return page;
+  }
+
+  /// Announces [Page#replace].
+  void replacing(Page page, int from, int to, byte[][] items) {
+    long bytes = 0;
+    for (byte[] item : items) {
+      bytes += item.length;
+    }
+    Dirty state = beginEdit(page, bytes);
+    if (log != null && !state.unlogged) {
+      int start = log.tailBytes();
+      log.tail().replaced(page.number, from, to, items);
+      remember(state, log.tail().from(start));
+    }
+  }
+
+  /// Announces [Page#add].
+  void adding(Page page, int position, long amount) {
+    Dirty state = beginEdit(page, 0);
+    if (log != null && !state.unlogged) {
+      int start = log.tailBytes();
+      log.tail().added(page.number, position, amount);
+      remember(state, log.tail().from(start));
+    }
+  }
+
+  /// Announces [Page#overwrite].
+  void overwriting(Page page, int position, byte[] data) {
+    Dirty state = beginEdit(page, data.length);
+    if (log != null && !state.unlogged) {
+      int start = log.tailBytes();
+      log.tail().overwritten(page.number, position, data);
+      remember(state, log.tail().from(start));
+    }
+  }
+
+  private void beginChange() {
+    if (!unsaved) {
+      unsaved = true;
+      savedPages = dirty.size();
+      if (log != null) {
+        storage.live.view.proceed();
+      }
+    }
+  }
+
+  private Dirty beginEdit(Page page, long editBytes) {
+    beginChange();
+    Dirty state = track(page.number);
+    if (state.unlogged
+        || log == null
+        || storage.tuning.exceeds(
+            Threshold.LOGGED_PAGE_BYTES, editBytes + page.length() + state.edits.length())) {
+      hold(state, page);
+    } else {
+      if (state.edits.length() == 0) {
+        storage.allowance.charge(DIRTY_OVERHEAD);
+      }
+      resident.keep(state, page);
+    }
+    return state;
+  }
+
+  /// Adds or replaces a whole page.
+  void put(Page page) {
+    beginChange();
+    hold(track(page.number), page);
+  }
+
+  private void hold(Dirty state, Page page) {
+    state.page = page;
+    if (!state.unlogged) {
+      resident.remove(state);
+      state.unlogged = true;
+      unlogged.add(state);
+      storage.allowance.charge(storage.tuning.get(Threshold.PAGE_BYTES));
+    }
+  }
+
+  private Dirty track(long number) {
+    Dirty state = dirty.get(number);
+    if (state == null) {
+      state = new Dirty(number, log == null ? 0 : log.last());
+      dirty.put(number, state);
+      heapBytes += DIRTY_OVERHEAD;
+    }
+    return state;
+  }
+
+  private void remember(Dirty state, ByteBuffer edit) {
+    heapBytes -= state.edits.capacity();
+    state.edits.append(edit);
+    heapBytes += state.edits.capacity();
+  }
+
+  /// Drops the changes of a page that the caller writes or deletes.
+  void forget(long number) {
+    if (isDirty(number)) {
+      beginChange();
+      if (remove(number) && log != null) {
+        log.tail().stored(number);
+      }
+    }
+  }
+
+  /// Returns whether the log has edits of the page.
+  private boolean remove(long number) {
+    Dirty state = dirty.remove(number);
+    if (state == null) {
+      return false;
+    }
+    resident.remove(state);
+    state.unlogged = false;
+    heapBytes -= DIRTY_OVERHEAD + state.edits.capacity();
+    return state.edits.length() > 0;
+  }
+
+  private void writeBack(Dirty state) {
+    storage.parts.put(Bytes.ofLongs(id, state.number), content(state).bytes());
+    forget(state.number);
+  }
+
+  private Dirty oldest() {
+    return dirty.firstEntry().getValue();
+  }
+
+  /// Stores the command's changes. The caller stores the [#position].
+  ///
+  /// @param logBytesMax the size of the log above which its oldest pages are written back
+  void save(long logBytesMax) {
+    for (Dirty state : unlogged) {
+      if (state.unlogged) {
+        writeBack(state);
+      }
+    }
+    unlogged.clear();
+    if (log != null) {
+      // More than the command has added, so that a full log shrinks.
+      int quota = 2 + Math.max(0, dirty.size() - savedPages) + log.tailBytes() / QUOTA_BYTES;
+      for (; truncate(log) && quota > 0 && isFull(log, logBytesMax); quota--) {
+        writeBack(oldest());
+      }
+      if (storage.tuning.exceeds(Threshold.LOG_TAIL_BYTES, log.tailBytes())) {
+        emptyTail(log);
+      }
+    }
+    unsaved = false;
+  }
+
+  /// Deletes the segments that no page needs, and returns whether any remain.
+  private boolean truncate(ChangeLog changes) {
+    if (changes.segmentBytes() > 0) {
+      changes.truncate(dirty.isEmpty() ? changes.last() : oldest().firstSegment);
+    }
+    return changes.segmentBytes() > 0;
+  }
+
+  private boolean isFull(ChangeLog changes, long bytesMax) {
+    return changes.segmentBytes() > bytesMax
+        || storage.tuning.exceeds(
+            Threshold.LOG_BYTES_PER_PAGE, changes.segmentBytes() / dirty.size());
+  }
+
+  private void emptyTail(ChangeLog changes) {
+    if (storage.tuning.exceeds(Threshold.CHECKPOINT_PAGES, dirty.size())) {
+      changes.storeTail();
+    } else {
+      while (!dirty.isEmpty()) {
+        writeBack(oldest());
+      }
+      changes.clear();
+    }
+  }
+
+  void startLog() {
+    log = new ChangeLog(storage.parts, id, 0);
+  }
+
+  /// Writes back up to `count` pages, and deletes the log after the last.
+  void checkpoint(int count) {
+    beginChange();
+    for (int i = 0; i < count && !dirty.isEmpty(); i++) {
+      writeBack(oldest());
+    }
+    if (dirty.isEmpty()) {
+      requireNonNull(log).clear();
+      log = null;
+    }
+    save(Long.MAX_VALUE);
+  }
+
+  /// Evicts all pages.
+  void release() {
+    dirty.values().forEach(resident::evict);
+  }
+}
