@@ -28,22 +28,16 @@ record IdTree(PageTree pages) {
     return StreamId.at(pages.get(index), 0);
   }
 
-  private long indexOf(StreamId id) {
-    long index = countBefore(id);
-    return index < size() && idAt(index).equals(id) ? index : -1;
-  }
-
   byte @Nullable [] get(StreamId id) {
-    long index = indexOf(id);
-    return index < 0 ? null : pages.get(index);
+    return pages.find(id.bytes());
   }
 
   boolean remove(StreamId id) {
-    long index = indexOf(id);
-    if (index >= 0) {
-      pages.remove(index, index + 1);
+    byte[] item = get(id);
+    if (item != null) {
+      pages.remove(item);
     }
-    return index >= 0;
+    return item != null;
   }
 
   void clear() {

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// A sequence of byte strings in a B+Tree whose inner pages count the items below each child.
 ///
@@ -107,6 +108,18 @@ final class PageTree implements SortedItems {
       high = reverse ? step.before : high;
     }
     return true;
+  }
+
+  /// Returns the item that starts with `id`, or null, in a sorted tree whose items all differ
+  /// within that length.
+  byte @Nullable [] find(byte[] id) {
+    Page page = root;
+    while (page.tag() > 0) {
+      page = child(page, search(page, id) - 1, false);
+    }
+    int at = search(page, id);
+    byte[] item = at < page.size() ? page.get(at) : null;
+    return item != null && Arrays.equals(item, 0, id.length, id, 0, id.length) ? item : null;
   }
 
   /// Returns a range of decoded items, charged to `allowance`.

@@ -12,6 +12,8 @@ public enum Shortcut {
   RECENT_PAGES,
   /// A write of a member uses the entry that was just read.
   RECENT_MEMBER,
+  /// `PFCOUNT` of an unchanged counter returns the last result.
+  RECENT_ESTIMATE,
   /// A large value's record is not written if it has not changed.
   UNCHANGED_RECORD,
   /// A long string overwrites the blocks of the one that it replaces.

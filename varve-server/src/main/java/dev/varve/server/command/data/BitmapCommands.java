@@ -12,13 +12,14 @@ import dev.varve.server.command.Context;
 import dev.varve.server.command.Keys;
 import dev.varve.server.command.Numbers;
 import dev.varve.server.datatype.Database;
+import dev.varve.server.datatype.Entry;
+import dev.varve.server.datatype.EventClass;
 import dev.varve.server.datatype.StringValue;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.tuning.Threshold;
 import dev.varve.server.tuning.Tuning;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.function.IntBinaryOperator;
 
 /// Bitmap commands. Bit 0 is the most significant bit of a string's first byte.
 final class BitmapCommands {
@@ -192,14 +193,13 @@ final class BitmapCommands {
   private static Reply combine(Context context, Args args) {
     String name = args.word(1);
     // DIFF, DIFF1 and ANDOR combine the first source with the union of the others.
-    IntBinaryOperator withFirst =
+    BitOperation withFirst =
         switch (name) {
-          case "and", "andor" -> (first, rest) -> first & rest;
-          case "or" -> (first, rest) -> first | rest;
-          case "xor", "one" -> (first, rest) -> first ^ rest;
-          case "not" -> (first, rest) -> ~first;
-          case "diff" -> (first, rest) -> first & ~rest;
-          case "diff1" -> (first, rest) -> ~first & rest;
+          case "and", "andor" -> BitOperation.AND;
+          case "or" -> BitOperation.OR;
+          case "xor", "one", "not" -> BitOperation.XOR;
+          case "diff" -> BitOperation.SOURCE_ONLY;
+          case "diff1" -> BitOperation.RESULT_ONLY;
           default -> throw syntax();
         };
     boolean unites = name.startsWith("diff") || name.equals("andor");
@@ -221,26 +221,21 @@ final class BitmapCommands {
     // ONE is XOR without the bits that occur repeatedly.
     byte[] repeated = new byte[name.equals("one") ? length : 0];
     byte[] result = new byte[length];
-    Arrays.fill(result, (byte) (name.equals("and") ? -1 : 0));
+    Arrays.fill(result, (byte) (name.equals("and") || name.equals("not") ? -1 : 0));
     for (int at = args.size() - 1; at >= 3; at--) {
       byte[] source = new StringValue(db.entry(args.get(at))).read(0, length);
       for (int i = 0; i < repeated.length; i++) {
         repeated[i] |= (byte) (source[i] & result[i]);
       }
-      IntBinaryOperator operator = unites && at > 3 ? (a, b) -> a | b : withFirst;
-      for (int i = 0; i < length; i++) {
-        result[i] = (byte) operator.applyAsInt(source[i], result[i]);
-      }
+      (unites && at > 3 ? BitOperation.OR : withFirst).apply(source, result);
     }
-    for (int i = 0; i < repeated.length; i++) {
-      result[i] &= (byte) ~repeated[i];
-    }
+    BitOperation.RESULT_ONLY.apply(repeated, result);
     if (length == 0) {
       KeyCommands.delete(db.entry(args.get(2)));
     } else {
-      StringValue target = new StringValue(db.entry(args.get(2)).reset());
-      target.write(0, result);
-      target.announce("set");
+      Entry target = db.entry(args.get(2));
+      target.setString(result, 0);
+      target.announce(EventClass.STRING, "set");
     }
     return Reply.of(length);
   }

@@ -17,6 +17,7 @@ final class HyperLogLogCommands {
   private HyperLogLogCommands() {}
 
   static void register(Family table) {
+    RecentEstimates estimates = new RecentEstimates();
     table.add(
         "pfadd key [element ...]",
         -2,
@@ -31,7 +32,10 @@ final class HyperLogLogCommands {
         READS_ALL,
         "Estimates the number of distinct elements.",
         (c, a) ->
-            Reply.of((a.size() == 2 ? load(StringCommands.open(c, a)) : union(c, a)).count()));
+            Reply.of(
+                a.size() == 2
+                    ? estimates.count(c.db().tuning(), a.get(1), load(StringCommands.open(c, a)))
+                    : union(c, a).count()));
     table.add(
         "pfmerge destination [key ...]",
         -2,

@@ -88,7 +88,8 @@ enum SetOperation {
         .visit(
             each -> {
               double total = each.score();
-              for (Operand other : operands.subList(1, operands.size())) {
+              for (int i = 1; i < operands.size(); i++) {
+                Operand other = operands.get(i);
                 double score = other.scores().applyAsDouble(each.member());
                 if (Double.isNaN(score)) {
                   return true;
@@ -103,11 +104,13 @@ enum SetOperation {
     operands
         .getFirst()
         .visit(
-            each ->
-                operands.stream()
-                        .skip(1)
-                        .anyMatch(
-                            other -> !Double.isNaN(other.scores().applyAsDouble(each.member())))
-                    || visitor.test(each));
+            each -> {
+              for (int i = 1; i < operands.size(); i++) {
+                if (!Double.isNaN(operands.get(i).scores().applyAsDouble(each.member()))) {
+                  return true;
+                }
+              }
+              return visitor.test(each);
+            });
   }
 }
