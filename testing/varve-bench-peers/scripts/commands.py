@@ -20,6 +20,7 @@ ROUNDS = int(os.environ.get("ROUNDS", "3"))
 WARM_UP = int(os.environ.get("WARM_UP", "4"))
 ROUND_MICROS = 1000 * int(os.environ.get("ROUND_MILLIS", "200"))
 EXPIRY = "expiry of all keys"
+JSON = "one array of numbers"
 
 # For each family: the commands that add element {i}, and the cases. In a case, {n} is the size,
 # {r} and {s} are random below it, {i} counts up from it, and {v} has 100 bytes.
@@ -47,6 +48,7 @@ FAMILIES: list[tuple[str, list[str]]] = [
     ("XADD x {i}-1 f {v}", [
         "XRANGE x {r} + COUNT 10", "XADD x MAXLEN {n} {i}-1 f {v}",
         "XADD x MAXLEN {n} {i}-1 f {v}; XREADGROUP GROUP g c STREAMS x >; XACK x g {i}-1"]),
+    (JSON, ["JSON.GET j $[{r}]", "JSON.NUMINCRBY j $[{r}] 1"]),
 ]
 
 
@@ -64,6 +66,7 @@ class Server:
         self.threads = Path(f"/proc/{int(pid)}/task")
         self.nanos: dict[str, int] = {}
         self.size = self.count = 0
+        self.has_json = b"json.get" in self.run("COMMAND INFO json.get").lower()
 
     def run(self, *commands: str) -> bytes:
         self.socket.sendall(b"".join(map(encode, commands)) + self.END)
@@ -93,12 +96,16 @@ class Server:
     def fill(self, element: str, size: int) -> None:
         self.run("FLUSHALL")
         self.size, self.count = size, 0
-        while self.count < size:
+        if element == JSON and self.has_json:
+            self.run(f"JSON.SET j $ [{','.join(map(str, range(size)))}]")
+        while element != JSON and self.count < size:
             self.run(*self.expand(element, 1000))
 
     def measure(self, case: str) -> float:
         if case == EXPIRY:
             return self.measure_expiry()
+        if case.startswith("JSON") and not self.has_json:
+            return float("nan")
         if "XREADGROUP" in case:
             self.run("XGROUP DESTROY x g", "XGROUP CREATE x g $")
         words = case.count(";") + 1
@@ -128,7 +135,7 @@ def compare(servers: list[Server], case: str) -> str:
     """Measures the servers in turn. The first rounds warm them up."""
     rounds = [[server.measure(case) for server in servers] for _ in range(WARM_UP + ROUNDS)]
     costs = [statistics.median(each) for each in zip(*rounds[WARM_UP:])]
-    return "".join(f" {cost:,.1f} |" for cost in [*costs, costs[0] / costs[-1]])
+    return "".join(f" {cost:,.1f} |" for cost in [*costs, costs[0] / costs[-1]]).replace("nan", "")
 
 
 def main(ports: list[str]) -> None:

@@ -8,11 +8,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The stored [Edits] that a value's pages lack. The newest are in the key's record, and older ones
 /// in numbered segments among the value's parts.
 ///
-/// An object only ever appends, and signs its positions with a random number. A position therefore
+/// An object signs what it appends with a random number, which an undo replaces. A position thus
 /// names one history, and tells whether a copy in memory is current, behind, or was rolled back.
 final class ChangeLog {
   /// The part number of the segments.
@@ -49,10 +50,14 @@ final class ChangeLog {
 
   private final Table parts;
   private final long id;
-  private final long signature = ThreadLocalRandom.current().nextLong();
+  private long signature = ThreadLocalRandom.current().nextLong();
   private final Deque<Integer> segmentLengths = new ArrayDeque<>(0);
   private long segmentBytes;
   private long writer = signature;
+
+  /// The position that this object last took over from the record.
+  private @Nullable Position origin;
+
   private long last;
   private Edits tail = new Edits();
 
@@ -117,7 +122,29 @@ final class ChangeLog {
     while (first() < stored.first) {
       segmentBytes -= segmentLengths.remove();
     }
+    adopt(stored);
+  }
+
+  private void adopt(Position stored) {
     writer = stored.writer;
+    signature = ThreadLocalRandom.current().nextLong();
+    origin = position();
+  }
+
+  /// Returns the edits after an earlier position of this log, or null unless the tail has them all.
+  @Nullable ByteBuffer editsAfter(Position stored) {
+    boolean isEarlier =
+        stored.equals(origin) || (stored.writer == writer && stored.tail.remaining() < tailBytes());
+    return isEarlier && stored.last == last && stored.first == first()
+        ? tail.from(stored.tail.remaining())
+        : null;
+  }
+
+  /// Drops the edits of [#editsAfter].
+  void rewind(Position stored) {
+    tail = new Edits();
+    tail.append(stored.tail);
+    adopt(stored);
   }
 
   /// Moves the newest edits from the record to a segment.

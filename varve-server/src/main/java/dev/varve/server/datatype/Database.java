@@ -277,7 +277,7 @@ public final class Database {
           return position;
         }
         previous = position;
-        Header header = Header.of(scan.value());
+        Header header = Header.timesOf(scan);
         if (header.isLiveAt(now())) {
           visitor.accept(Bytes.tail(stored, KEY_PREFIX), header.type());
         }
@@ -304,8 +304,7 @@ public final class Database {
         if (!more || seen == count) {
           return Bytes.tail(scan.key(), Integer.BYTES);
         }
-        more =
-            visitor.visit(Bytes.tail(scan.key(), KEY_PREFIX), Header.of(scan.value()).expiresAt());
+        more = visitor.visit(Bytes.tail(scan.key(), KEY_PREFIX), Header.timesOf(scan).expiresAt());
       }
     }
     return Bytes.EMPTY;

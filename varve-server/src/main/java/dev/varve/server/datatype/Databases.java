@@ -166,7 +166,7 @@ public final class Databases {
       boolean more = true;
       while (more && scan.next()) {
         more =
-            !Header.of(scan.value()).isLiveAt(now)
+            !Header.timesOf(scan).isLiveAt(now)
                 || visitor.test(Bytes.tail(scan.key(), Database.KEY_PREFIX));
       }
     }

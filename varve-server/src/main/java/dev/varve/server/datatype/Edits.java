@@ -3,8 +3,7 @@ package dev.varve.server.datatype;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// A growing sequence of changes to pages, in the stored form of a [ChangeLog]. Bytes that have
-/// been appended never change.
+/// A growing sequence of changes to pages, in the stored form of a [ChangeLog].
 final class Edits {
   private static final int STORED = 0;
   private static final int REPLACED = 1;
@@ -24,9 +23,13 @@ final class Edits {
     return bytes.length;
   }
 
-  /// Returns the bytes from a position on, without copying them.
+  /// Returns the bytes from a position on, without copying them. Appending leaves them alone.
   ByteBuffer from(int position) {
     return ByteBuffer.wrap(bytes, position, length - position);
+  }
+
+  void dropLast(int count) {
+    length -= count;
   }
 
   byte[] toBytes() {

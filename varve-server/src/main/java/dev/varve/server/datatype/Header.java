@@ -1,5 +1,6 @@
 package dev.varve.server.datatype;
 
+import dev.varve.server.shard.Scan;
 import org.jspecify.annotations.Nullable;
 
 /// The start of a key's stored record. The type's own encoding, the body, follows it.
@@ -32,9 +33,18 @@ record Header(
   }
 
   static Header of(byte[] record) {
+    return read(record, (record[0] & HAS_PARTS) != 0);
+  }
+
+  /// Reads only the type and the times of a scan's current record, which saves copying it.
+  static Header timesOf(Scan scan) {
+    return read(scan.valueStart(1 + 3 * Long.BYTES), false);
+  }
+
+  private static Header read(byte[] record, boolean hasParts) {
     boolean expires = (record[0] & EXPIRES) != 0;
     boolean fieldsExpire = (record[0] & FIELDS_EXPIRE) != 0;
-    boolean hasParts = (record[0] & HAS_PARTS) != 0;
+
     int fieldsAt = expires ? 9 : 1;
     int idAt = fieldsAt + (fieldsExpire ? 16 : 0);
     return new Header(
@@ -45,7 +55,7 @@ record Header(
             : FieldTimes.NONE,
         hasParts ? Bytes.longAt(record, idAt) : 0,
         hasParts ? Bytes.longAt(record, idAt + 8) : 0,
-        (record[0] & HAS_LOG) != 0 ? ChangeLog.Position.read(record, idAt + 16) : null);
+        hasParts && (record[0] & HAS_LOG) != 0 ? ChangeLog.Position.read(record, idAt + 16) : null);
   }
 
   Header withParts(long newId, long newLastNumber) {

@@ -61,6 +61,9 @@ final class LiveValue {
   /// The number of dirty pages at the last save.
   private int savedPages;
 
+  /// The view's epoch at the last change.
+  private long epoch;
+
   LiveValue(Storage storage, long id, @Nullable ChangeLog log) {
     this.storage = storage;
     this.resident = storage.live.pages;
@@ -110,6 +113,35 @@ final class LiveValue {
               memory.accept(heapBytes);
             });
     unsaved = false;
+  }
+
+  /// Undoes the edits of commands whose writes were discarded, as on a full disk. Returns false if
+  /// they wrote back a page or a segment; this object is then of no further use.
+  boolean undo(ChangeLog.Position stored) {
+    ByteBuffer edits =
+        log == null || unsaved || epoch == storage.live.view.epoch()
+            ? null
+            : log.editsAfter(stored);
+    if (edits == null) {
+      return false;
+    }
+    beginChange();
+    for (Edits.Reader edit = new Edits.Reader(edits); edit.next(); ) {
+      if (edit.isStored()) {
+        return false;
+      }
+    }
+    for (Edits.Reader edit = new Edits.Reader(edits); edit.next(); ) {
+      Dirty state = requireNonNull(dirty.get(edit.page()));
+      resident.evict(state);
+      state.edits.dropLast(edit.encoded().remaining());
+      if (state.edits.length() == 0) {
+        remove(state.number);
+      }
+    }
+    requireNonNull(log).rewind(stored);
+    unsaved = false;
+    return true;
   }
 
   private void replay(ByteBuffer edits) {
@@ -184,6 +216,7 @@ final class LiveValue {
     if (!unsaved) {
       unsaved = true;
       savedPages = dirty.size();
+      epoch = storage.live.view.epoch();
       if (log != null) {
         storage.live.view.proceed();
       }

@@ -77,7 +77,7 @@ final class LiveValues {
   LiveValue open(Entry entry, long id, ChangeLog.Position stored) {
     State state = state(entry, id);
     LiveValue value = state.value;
-    if (value != null && value.isAt(stored)) {
+    if (value != null && (value.isAt(stored) || value.undo(stored))) {
       return value;
     }
     if (value == null || !value.precedes(stored)) {

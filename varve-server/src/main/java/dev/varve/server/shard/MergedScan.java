@@ -1,5 +1,6 @@
 package dev.varve.server.shard;
 
+import dev.varve.kv.ByteSlice;
 import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.KeyspaceView;
@@ -85,7 +86,8 @@ final class MergedScan implements Scan {
   /// Returns the first key after the current one; `storedKey` itself on a tie.
   private byte @Nullable [] nextKey() {
     byte[] next = storedKey;
-    for (NavigableMap<byte[], byte[]> entries : written) {
+    for (int i = 0; i < written.size(); i++) {
+      NavigableMap<byte[], byte[]> entries = written.get(i);
       Map.Entry<byte[], byte[]> entry =
           key == null ? entries.firstEntry() : entries.higherEntry(key);
       if (entry != null
@@ -97,8 +99,8 @@ final class MergedScan implements Scan {
   }
 
   private byte @Nullable [] pendingValue(byte[] wanted) {
-    for (Overlay overlay : overlays) {
-      byte[] pending = overlay.get(wanted);
+    for (int i = 0; i < overlays.size(); i++) {
+      byte[] pending = overlays.get(i).get(wanted);
       if (pending != null) {
         return pending;
       }
@@ -117,6 +119,16 @@ final class MergedScan implements Scan {
       value = cursor.value();
     }
     return value;
+  }
+
+  @Override
+  public byte[] valueStart(int count) {
+    if (value != null) {
+      return value;
+    }
+    ByteSlice stored = cursor.borrowValue();
+    return Arrays.copyOfRange(
+        stored.array(), stored.offset(), stored.offset() + Math.min(count, stored.length()));
   }
 
   @Override

@@ -16,6 +16,11 @@ public interface Scan extends AutoCloseable {
   /// Returns the current value.
   byte[] value();
 
+  /// Returns at least the first `count` bytes of the current value, or all of a shorter one.
+  default byte[] valueStart(int count) {
+    return value();
+  }
+
   @Override
   void close();
 }

@@ -226,6 +226,28 @@ class LiveValueTest {
   }
 
   @Test
+  void most_discarded_commands_are_undone_without_a_replay() {
+    Random random = new Random(9);
+    for (int i = 0; i < 5000; i++) {
+      put("m" + i, random.nextInt());
+    }
+    int replays = 0;
+    for (int i = 0; i < 200; i++) {
+      for (int repeats = 0; repeats < 2; repeats++) {
+        shard.run("zadd z " + random.nextInt() + " m" + i);
+        shard.discardLastCommand();
+        shard.reads = 0;
+        assertMatches(shard.databases(), random, 10);
+        // Reloading the databases' counters takes 19 reads.
+        replays += shard.reads > 30 ? 1 : 0;
+      }
+      put("m" + i, random.nextInt());
+    }
+    assertTrue(0 < replays && replays < 200, replays + " replays");
+    assertMatches(shard.databases(), random, 10_000);
+  }
+
+  @Test
   void damaged_edits_are_rejected_without_large_allocations() {
     Random random = new Random(7);
     int rejected = 0;
