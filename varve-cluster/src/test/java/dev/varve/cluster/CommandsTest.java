@@ -100,6 +100,16 @@ final class CommandsTest {
   }
 
   @Test
+  void follower_reads_the_logged_edits_of_a_hot_value() {
+    call(leader, "SETRANGE hot 0 " + "@".repeat(40_000));
+    for (int i = 1; i <= 30; i++) {
+      call(leader, "SETRANGE hot " + i * 1300 + " " + "A".repeat(100));
+      awaitReplicated("" + (40_000 + 100 * i), "BITCOUNT hot");
+    }
+    call(leader, "DEL hot");
+  }
+
+  @Test
   void follower_reads_see_whole_transactions() {
     List<String> keys = IntStream.range(0, 200).mapToObj(key -> "t" + key).toList();
     call(learner, "READONLY");

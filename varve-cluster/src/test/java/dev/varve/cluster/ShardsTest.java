@@ -413,6 +413,25 @@ final class ShardsTest {
   }
 
   @Test
+  void a_hot_value_keeps_its_logged_edits_across_shards_and_moves() {
+    String name = "m".repeat(100);
+    client.call(
+        IntStream.range(0, 600)
+            .mapToObj(i -> " " + i + " " + name + i)
+            .collect(Collectors.joining("", "ZADD a", "")));
+    for (int i = 0; i < 40; i++) {
+      client.call("MULTI", "ZADD a -" + (i + 1) + " " + name + i * 15, "INCR c", "EXEC");
+      if (i == 30) {
+        move(15495, 15495, 1);
+      }
+    }
+    for (int i = 0; i < 40; i++) {
+      assertEquals("" + (39 - i), other.call("ZRANK a " + name + i * 15));
+    }
+    assertEquals("560", other.call("ZCOUNT a 0 +inf"));
+  }
+
+  @Test
   void fields_expire_after_their_slot_has_moved() {
     client.call("HSETEX a PX 500 FIELDS 1 f v");
     move(15495, 15495, 1);
