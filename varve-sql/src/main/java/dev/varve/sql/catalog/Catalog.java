@@ -3,13 +3,13 @@ package dev.varve.sql.catalog;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// All entries at one point in time, indexed by id, name and dependency. A change returns a new
@@ -313,9 +313,11 @@ public final class Catalog {
   }
 
   private static Map<Integer, List<Dependency>> byTarget(@Nullable Entry entry) {
-    return entry == null
-        ? Map.of()
-        : entry.dependencies().stream().collect(Collectors.groupingBy(Dependency::on));
+    Map<Integer, List<Dependency>> grouped = new HashMap<>();
+    for (Dependency each : entry == null ? List.<Dependency>of() : entry.dependencies()) {
+      grouped.computeIfAbsent(each.on(), _ -> new ArrayList<>()).add(each);
+    }
+    return grouped;
   }
 
   private void indexDependencies(

@@ -16,8 +16,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -38,6 +36,8 @@ public final class TaggedRecord {
   private static final int MARKER = 0xff;
 
   private static final int VERSION = 1;
+
+  private record Field(long tag, ByteBuffer payload) {}
 
   private TaggedRecord() {}
 
@@ -85,9 +85,9 @@ public final class TaggedRecord {
       ByteBuffer bytes, LongFunction<@Nullable SqlType> types, Function<Reader, T> decoder) {
     Reader in = new Reader(bytes, types);
     T result = decoder.apply(in);
-    for (long tag : in.unread.keySet()) {
-      if (tag < IGNORABLE) {
-        throw unknown("field " + tag);
+    for (Field field : in.unread) {
+      if (field.tag < IGNORABLE) {
+        throw unknown("field " + field.tag);
       }
     }
     return result;
@@ -220,7 +220,7 @@ public final class TaggedRecord {
 
   /// Reads fields, each once and in any order.
   public static final class Reader {
-    private final Map<Long, List<ByteBuffer>> unread = new TreeMap<>();
+    private final List<Field> unread = new ArrayList<>();
 
     private final LongFunction<@Nullable SqlType> types;
 
@@ -232,9 +232,7 @@ public final class TaggedRecord {
         if (length < 0 || length > bytes.remaining()) {
           throw corrupt("field " + tag + " is cut short");
         }
-        unread
-            .computeIfAbsent(tag, _ -> new ArrayList<>())
-            .add(bytes.slice(bytes.position(), (int) length));
+        unread.add(new Field(tag, bytes.slice(bytes.position(), (int) length)));
         bytes.position(bytes.position() + (int) length);
       }
     }
@@ -251,6 +249,11 @@ public final class TaggedRecord {
       throw corrupt("a number is too long");
     }
 
+    private static long signed(ByteBuffer payload) {
+      long zigzag = varint(payload);
+      return (zigzag >>> 1) ^ -(zigzag & 1);
+    }
+
     private static byte[] array(ByteBuffer payload) {
       byte[] bytes = new byte[payload.remaining()];
       payload.get(bytes);
@@ -258,8 +261,23 @@ public final class TaggedRecord {
     }
 
     private <T> List<T> all(int tag, Function<ByteBuffer, T> decoder) {
-      List<ByteBuffer> found = unread.remove((long) tag);
-      return found == null ? List.of() : List.copyOf(found.stream().map(decoder).toList());
+      List<T> found = null;
+      int kept = 0;
+      for (int i = 0; i < unread.size(); i++) {
+        Field field = unread.get(i);
+        if (field.tag == tag) {
+          found = found == null ? new ArrayList<>(1) : found;
+          found.add(decoder.apply(field.payload));
+        } else {
+          unread.set(kept++, field);
+        }
+      }
+      while (unread.size() > kept) {
+        unread.removeLast();
+      }
+      return found == null
+          ? List.of()
+          : found.size() == 1 ? List.of(found.getFirst()) : List.copyOf(found);
     }
 
     private static <T> @Nullable T single(int tag, List<T> values) {
@@ -299,12 +317,12 @@ public final class TaggedRecord {
 
     /// Returns a list of numbers.
     public List<Long> numbers(int tag) {
-      return all(tag, Reader::varint).stream().map(n -> (n >>> 1) ^ -(n & 1)).toList();
+      return all(tag, Reader::signed);
     }
 
     /// Returns a list of numbers that were written as `Integer`.
     public List<Integer> integers(int tag) {
-      return numbers(tag).stream().map(Long::intValue).toList();
+      return all(tag, payload -> (int) signed(payload));
     }
 
     /// Returns whether a flag is set.

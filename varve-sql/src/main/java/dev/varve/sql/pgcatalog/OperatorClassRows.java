@@ -59,7 +59,7 @@ final class OperatorClassRows {
     all.add(new OperatorClass("gist", "inet_ops", InetType.INET, false));
     all.add(new OperatorClass("spgist", "inet_ops", InetType.INET, true));
     all.add(new OperatorClass("spgist", "text_ops", SqlType.TEXT, true));
-    for (TermClass terms : TermClasses.ALL) {
+    for (TermClass terms : TermClasses.all()) {
       SqlType type =
           Stream.concat(Stream.of(JsonbType.JSONB), TYPES.stream())
               .filter(terms::accepts)

@@ -13,27 +13,37 @@ import org.jspecify.annotations.Nullable;
 
 /// The operator classes of the inverted index.
 public final class TermClasses {
-  /// All classes.
-  public static final List<TermClass> ALL =
-      Stream.concat(
-              Stream.of(
-                  // One on each line.
-                  new ArrayTerms(),
-                  new HstoreTerms(),
-                  new JsonbTerms(true),
-                  new JsonbTerms(false),
-                  new LexemeTerms(),
-                  new LtreeTerms(false),
-                  new LtreeTerms(true),
-                  new TrigramTerms()),
-              ScalarTerms.all().stream())
-          .toList();
+  /// Loads the classes on first use, which an ordered index is not.
+  private static final class Loaded {
+    static final List<TermClass> ALL =
+        Stream.concat(
+                Stream.of(
+                    // One on each line.
+                    new ArrayTerms(),
+                    new HstoreTerms(),
+                    new JsonbTerms(true),
+                    new JsonbTerms(false),
+                    new LexemeTerms(),
+                    new LtreeTerms(false),
+                    new LtreeTerms(true),
+                    new TrigramTerms()),
+                ScalarTerms.all().stream())
+            .toList();
+  }
 
   private TermClasses() {}
 
+  /// Returns all classes.
+  public static List<TermClass> all() {
+    return Loaded.ALL;
+  }
+
   /// Returns the class with a name, or else the default one of a type; null if there is none.
   public static @Nullable TermClass find(String method, @Nullable String name, SqlType type) {
-    for (TermClass each : ALL) {
+    if (method.equals("btree")) {
+      return null;
+    }
+    for (TermClass each : all()) {
       String own = each.name(method);
       if (own != null
           && (name == null ? each.isDefault() && each.accepts(type) : own.equals(name))) {

@@ -4,7 +4,6 @@ import dev.varve.kv.KeyWriter;
 import java.math.BigInteger;
 import java.net.Inet6Address;
 import java.nio.ByteBuffer;
-import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /// `inet` and `cidr`, with values of the class [Inet].
@@ -22,13 +21,6 @@ public final class InetType extends DataType {
 
   private static final int WIRE_IPV6 = 3;
 
-  /// A network comes before its subnets and hosts.
-  private static final Comparator<Inet> ORDER =
-      Comparator.comparingInt(Inet::width)
-          .thenComparing(value -> value.network(value.prefix()).address())
-          .thenComparingInt(Inet::prefix)
-          .thenComparing(Inet::address);
-
   private final boolean network;
 
   private InetType(Identity identity) {
@@ -38,7 +30,18 @@ public final class InetType extends DataType {
 
   @Override
   public int compare(Object a, Object b) {
-    return ORDER.compare((Inet) a, (Inet) b);
+    Inet left = (Inet) a;
+    Inet right = (Inet) b;
+    // A network comes before its subnets and hosts.
+    int order = Integer.compare(left.width(), right.width());
+    order =
+        order != 0
+            ? order
+            : left.network(left.prefix())
+                .address()
+                .compareTo(right.network(right.prefix()).address());
+    order = order != 0 ? order : Integer.compare(left.prefix(), right.prefix());
+    return order != 0 ? order : left.address().compareTo(right.address());
   }
 
   @Override

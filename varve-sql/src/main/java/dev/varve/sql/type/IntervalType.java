@@ -3,15 +3,12 @@ package dev.varve.sql.type;
 import dev.varve.kv.KeyWriter;
 import dev.varve.sql.type.SqlType.Kind;
 import java.nio.ByteBuffer;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// `interval`, with values of the class [Interval]. With modifiers, the [SqlType]'s precision is
 /// the mask of its [IntervalFields], and its scale is the decimal places of the seconds, or -1.
 final class IntervalType extends DataType {
-  private static final Comparator<Interval> ORDER =
-      Comparator.comparingLong(Interval::wholeDays).thenComparingLong(Interval::microsOfDay);
 
   IntervalType() {
     super(Kind.INTERVAL, new Identity("interval", 1186, 1187, 16));
@@ -57,7 +54,10 @@ final class IntervalType extends DataType {
 
   @Override
   public int compare(Object a, Object b) {
-    return ORDER.compare((Interval) a, (Interval) b);
+    Interval left = (Interval) a;
+    Interval right = (Interval) b;
+    int order = Long.compare(left.wholeDays(), right.wholeDays());
+    return order != 0 ? order : Long.compare(left.microsOfDay(), right.microsOfDay());
   }
 
   @Override

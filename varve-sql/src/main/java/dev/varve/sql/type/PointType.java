@@ -5,16 +5,11 @@ import dev.varve.sql.type.SqlType.Kind;
 import dev.varve.sql.type.geometry.Geometry;
 import dev.varve.sql.type.geometry.GeometryType;
 import java.nio.ByteBuffer;
-import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /// `point`, with values of the class [Point]. Clients know it as `point3d`, because PostgreSQL's
 /// `point` has no third coordinate.
 final class PointType extends DataType {
-  private static final Comparator<Point> ORDER =
-      Comparator.comparingDouble(Point::x)
-          .thenComparingDouble(Point::y)
-          .thenComparingDouble(Point::z);
 
   PointType() {
     super(Kind.POINT, new Identity("point3d", 16_001, 16_003, 24), "point", "geom");
@@ -22,7 +17,11 @@ final class PointType extends DataType {
 
   @Override
   public int compare(Object a, Object b) {
-    return ORDER.compare((Point) a, (Point) b);
+    Point left = (Point) a;
+    Point right = (Point) b;
+    int order = Double.compare(left.x(), right.x());
+    order = order != 0 ? order : Double.compare(left.y(), right.y());
+    return order != 0 ? order : Double.compare(left.z(), right.z());
   }
 
   @Override
