@@ -20,91 +20,107 @@ import org.jspecify.annotations.Nullable;
 
 /// The built-in types, by name and by object identifier.
 public final class Types {
-  /// The types besides those of a [Kind]. A name here replaces the same alias of one of those.
-  private static final List<SqlType> OTHERS =
-      List.of(
-          // In alphabetical order, one on each line.
-          BitType.BIT,
-          BitType.VARBIT,
-          BoxType.BOX2D,
-          BoxType.BOX3D,
-          InetType.CIDR,
-          CitextType.CITEXT,
-          GeographyType.GEOGRAPHY,
-          GeometryType.GEOMETRY,
-          HalfVectorType.HALFVEC,
-          HstoreType.HSTORE,
-          InetType.INET,
-          LtreeType.LQUERY,
-          LtreeType.LTREE,
-          LtreeType.LTXTQUERY,
-          MacAddressType.MACADDR,
-          MoneyType.MONEY,
-          NameType.BYTE,
-          CharType.CHAR,
-          JsonbType.JSONB,
-          JsonPathType.JSONPATH,
-          NameType.NAME,
-          NumberListType.INT2VECTOR,
-          NumberListType.OIDVECTOR,
-          ObjectIdType.REGCLASS.type(),
-          ObjectIdType.REGCOLLATION.type(),
-          ObjectIdType.REGNAMESPACE.type(),
-          ObjectIdType.REGOPER.type(),
-          ObjectIdType.REGOPERATOR.type(),
-          ObjectIdType.REGPROC.type(),
-          ObjectIdType.REGPROCEDURE.type(),
-          ObjectIdType.REGROLE.type(),
-          ObjectIdType.REGTYPE.type(),
-          LanguageType.REGCONFIG.type(),
-          LanguageType.REGDICTIONARY.type(),
-          OpaqueType.ACLITEM,
-          OpaqueType.LSN,
-          OpaqueType.NODE_TREE,
-          RoutineType.REFCURSOR,
-          RowType.RECORD,
-          SparseVectorType.SPARSEVEC,
-          TidType.TID,
-          TsQueryType.TSQUERY,
-          TsVectorType.TSVECTOR,
-          TimeTzType.TYPE,
-          UnsignedType.CID,
-          UnsignedType.OID,
-          UnsignedType.XID);
-
   private static final Set<String> VARCHAR =
       Set.of("varchar", "character varying", "char varying", "nvarchar");
 
-  private static final Map<String, DataType> BY_NAME = new TreeMap<>();
-  private static final Map<Integer, DataType> BY_OID = new LinkedHashMap<>();
+  /// The types that have their own [Kind], by name.
+  private static final Map<String, DataType> OF_KINDS = new LinkedHashMap<>();
 
   static {
     for (Kind kind : Kind.values()) {
       if (kind != Kind.NULL && kind != Kind.OTHER) {
-        add(SqlType.of(kind).definition());
+        addNames(OF_KINDS, SqlType.of(kind).definition());
       }
     }
-    OTHERS.forEach(type -> add(type.definition()));
-    RangeType.ALL.forEach(Types::add);
-    RangeType.ALL.forEach(range -> add(range.multirange()));
+  }
+
+  /// Loads the classes of the other types when one is first looked for.
+  private static final class All {
+    private static final List<SqlType> OTHERS =
+        List.of(
+            // In alphabetical order, one on each line.
+            BitType.BIT,
+            BitType.VARBIT,
+            BoxType.BOX2D,
+            BoxType.BOX3D,
+            InetType.CIDR,
+            CitextType.CITEXT,
+            GeographyType.GEOGRAPHY,
+            GeometryType.GEOMETRY,
+            HalfVectorType.HALFVEC,
+            HstoreType.HSTORE,
+            InetType.INET,
+            LtreeType.LQUERY,
+            LtreeType.LTREE,
+            LtreeType.LTXTQUERY,
+            MacAddressType.MACADDR,
+            MoneyType.MONEY,
+            NameType.BYTE,
+            CharType.CHAR,
+            JsonbType.JSONB,
+            JsonPathType.JSONPATH,
+            NameType.NAME,
+            NumberListType.INT2VECTOR,
+            NumberListType.OIDVECTOR,
+            ObjectIdType.REGCLASS.type(),
+            ObjectIdType.REGCOLLATION.type(),
+            ObjectIdType.REGNAMESPACE.type(),
+            ObjectIdType.REGOPER.type(),
+            ObjectIdType.REGOPERATOR.type(),
+            ObjectIdType.REGPROC.type(),
+            ObjectIdType.REGPROCEDURE.type(),
+            ObjectIdType.REGROLE.type(),
+            ObjectIdType.REGTYPE.type(),
+            LanguageType.REGCONFIG.type(),
+            LanguageType.REGDICTIONARY.type(),
+            OpaqueType.ACLITEM,
+            OpaqueType.LSN,
+            OpaqueType.NODE_TREE,
+            RoutineType.REFCURSOR,
+            RowType.RECORD,
+            SparseVectorType.SPARSEVEC,
+            TidType.TID,
+            TsQueryType.TSQUERY,
+            TsVectorType.TSVECTOR,
+            TimeTzType.TYPE,
+            UnsignedType.CID,
+            UnsignedType.OID,
+            UnsignedType.XID);
+
+    static final Map<String, DataType> BY_NAME = new TreeMap<>();
+    static final Map<Integer, DataType> BY_OID = new LinkedHashMap<>();
+
+    static {
+      OF_KINDS.values().forEach(All::add);
+      OTHERS.forEach(type -> add(type.definition()));
+      RangeType.ALL.forEach(All::add);
+      RangeType.ALL.forEach(range -> add(range.multirange()));
+      assert BY_NAME.entrySet().containsAll(OF_KINDS.entrySet()) : "two types have one name";
+    }
+
+    private static void add(DataType type) {
+      BY_OID.put(type.identity().oid(), type);
+      addNames(BY_NAME, type);
+    }
   }
 
   private Types() {}
 
-  private static void add(DataType type) {
-    BY_OID.put(type.identity().oid(), type);
-    BY_NAME.put(type.identity().name(), type);
-    type.names().forEach(name -> BY_NAME.put(name, type));
+  private static void addNames(Map<String, DataType> names, DataType type) {
+    names.put(type.identity().name(), type);
+    for (String name : type.names()) {
+      names.put(name, type);
+    }
   }
 
   /// Returns the built-in types, without their arrays.
   public static List<SqlType> all() {
-    return BY_OID.values().stream().map(DataType::type).toList();
+    return All.BY_OID.values().stream().map(DataType::type).toList();
   }
 
   /// Returns all names and aliases, sorted.
   public static Set<String> names() {
-    return Collections.unmodifiableSet(BY_NAME.keySet());
+    return Collections.unmodifiableSet(All.BY_NAME.keySet());
   }
 
   /// Returns the type with this lower-case name, or null. `_int4` names the array of `int4`.
@@ -112,7 +128,7 @@ public final class Types {
     if (VARCHAR.contains(name)) {
       return SqlType.VARCHAR;
     }
-    DataType type = BY_NAME.get(name);
+    DataType type = OF_KINDS.containsKey(name) ? OF_KINDS.get(name) : All.BY_NAME.get(name);
     if (type != null) {
       return type.type();
     }
@@ -123,11 +139,11 @@ public final class Types {
 
   /// Returns the type or array type with this object identifier, or null.
   public static @Nullable SqlType find(int oid) {
-    DataType type = BY_OID.get(oid);
+    DataType type = All.BY_OID.get(oid);
     if (type != null) {
       return type.type();
     }
-    for (DataType element : BY_OID.values()) {
+    for (DataType element : All.BY_OID.values()) {
       if (oid != 0 && element.identity().arrayOid() == oid) {
         return element.type().array();
       }
