@@ -345,6 +345,7 @@ final class Backend {
     if (failed
         && command != null
         && !(command.statement() instanceof Statement.Rollback
+            || command.statement() instanceof Statement.PrepareTransaction
             || command.statement() instanceof Statement.Commit)) {
       requireNotFailed();
     }
@@ -389,6 +390,9 @@ final class Backend {
         Copy transfer = new Copy(client, out);
         count = copy.in() ? transfer.load(command, in, input, rowBytesMax) : transfer.unload(copy);
       }
+      case Statement.PrepareTransaction _ when failed || !client.inTransaction() -> {
+        return runWithoutRows(client.prepare("ROLLBACK"), Arguments.NONE, true);
+      }
       case Statement.Commit commit when failed -> {
         Command rollback = client.prepare(commit.chain() ? "ROLLBACK AND CHAIN" : "ROLLBACK");
         start(rollback, Arguments.NONE, true).close();
@@ -403,7 +407,9 @@ final class Backend {
     if (statement instanceof Statement.CloseCursor || statement instanceof Statement.Rollback) {
       names.dropClosed();
     }
-    if (statement instanceof Statement.Commit || statement instanceof Statement.Rollback) {
+    if (statement instanceof Statement.Commit
+        || statement instanceof Statement.Rollback
+        || statement instanceof Statement.PrepareTransaction) {
       failed = false;
       if (!(statement instanceof Statement.Rollback rollback && rollback.savepoint() != null)) {
         names.closePortals();

@@ -24,6 +24,9 @@ public final class Tags {
       case Statement.Begin begin -> begin.start() ? "START TRANSACTION" : "BEGIN";
       case Statement.Commit _ -> "COMMIT";
       case Statement.Rollback _ -> "ROLLBACK";
+      case Statement.PrepareTransaction _ -> "PREPARE TRANSACTION";
+      case Statement.FinishPrepared finish ->
+          finish.commit() ? "COMMIT PREPARED" : "ROLLBACK PREPARED";
       case Statement.Savepoint _ -> "SAVEPOINT";
       case Statement.Release _ -> "RELEASE";
       case Statement.SetTransaction _, Statement.SetOption _, Statement.SetSnapshot _ -> "SET";

@@ -180,6 +180,10 @@ record Databases(DdlContext ddl) {
       throw DdlContext.error(
           SqlState.OBJECT_IN_USE, "database", name, "is being accessed by other users");
     }
+    if (ddl.statement().transaction().store().prepared.list().stream()
+        .anyMatch(each -> each.database() == entry.id())) {
+      throw DdlContext.error(SqlState.OBJECT_IN_USE, "database", name, "has prepared transactions");
+    }
     Entry main = AlterDatabase.lock(ddl, new Name(Parser.DATABASE, 0));
     ddl.editor()
         .set(ddl.schema().with(main.with(DatabaseSettings.of(main).withFormerName(name.text()))));

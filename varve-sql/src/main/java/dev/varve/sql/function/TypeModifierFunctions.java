@@ -34,6 +34,7 @@ final class TypeModifierFunctions {
   private TypeModifierFunctions() {}
 
   static void addTo(Builtins table) {
+    InputFunctions.addTo(table);
     add(table, "_pg_char_max_length", "integer", TypeModifierFunctions::length);
     add(table, "_pg_char_octet_length", "integer", TypeModifierFunctions::octets);
     add(table, "_pg_numeric_precision", "integer", TypeModifierFunctions::precision);

@@ -57,6 +57,9 @@ final class Aborts {
     if (!isAborted() || command.statement() instanceof Statement.Rollback) {
       return command;
     }
+    if (command.statement() instanceof Statement.PrepareTransaction) {
+      return session.prepare("ROLLBACK");
+    }
     if (command.statement() instanceof Statement.Commit commit) {
       return session.prepare(commit.chain() ? "ROLLBACK AND CHAIN" : "ROLLBACK");
     }

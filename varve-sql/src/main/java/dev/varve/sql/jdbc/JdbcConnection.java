@@ -49,6 +49,9 @@ final class JdbcConnection extends Unwrappable implements Connection {
   /// The open scrollable results. The session does not know of their memory and files.
   final Set<SqlResult> buffers = ConcurrentHashMap.newKeySet();
 
+  /// What the application holds: this, or the handle of an XA connection.
+  volatile Connection handle = this;
+
   private final Runnable onClose;
   private final AtomicBoolean released = new AtomicBoolean();
   private final Properties clientInfo = new Properties();

@@ -219,7 +219,7 @@ final class JdbcDatabaseMetaData extends RoutineMetaData {
 
   @Override
   public Connection getConnection() {
-    return connection;
+    return connection.handle;
   }
 
   @Override

@@ -478,7 +478,7 @@ class JdbcStatement extends StatementSettings {
 
   @Override
   public Connection getConnection() {
-    return connection;
+    return connection.handle;
   }
 
   @Override

@@ -58,6 +58,7 @@ public final class SystemCatalog implements SystemRows {
     MonitorRows.addTo(this);
     CounterRows.addTo(this);
     StatisticsRows.addTo(this);
+    live("pg_prepared_xacts", PreparedRows::add);
     perEntry("pg_depend", new GroupingKeyRows(functions)::add);
   }
 

@@ -179,6 +179,8 @@ final class Embedded {
       case Statement.Begin _,
           Statement.Commit _,
           Statement.Rollback _,
+          Statement.PrepareTransaction _,
+          Statement.FinishPrepared _,
           Statement.Savepoint _,
           Statement.Release _,
           Statement.Copy _ ->

@@ -14,6 +14,7 @@ import dev.varve.sql.ddl.TableText;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.storage.PreparedTransactions;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Statement;
@@ -58,6 +59,9 @@ record Controls(Session session) {
       case Statement.Rollback(Name savepoint, _) when savepoint != null ->
           transactions.rollbackTo(savepoint.text());
       case Statement.Rollback rollback -> end(transactions::rollback, rollback.chain());
+      case Statement.PrepareTransaction(String name) ->
+          end(() -> transactions.prepare(name), false);
+      case Statement.FinishPrepared finish -> finish(finish);
       case Statement.Savepoint savepoint -> transactions.savepoint(savepoint.name().text());
       case Statement.Release release -> transactions.release(release.name().text());
       case Statement.SetTransaction set when set.session() -> settings().execute(set);
@@ -203,6 +207,30 @@ record Controls(Session session) {
       warn(SqlState.NO_ACTIVE_SQL_TRANSACTION, "there is no transaction in progress");
     }
     end.run();
+  }
+
+  private void finish(Statement.FinishPrepared finish) {
+    SqlTransaction open = session.transactions.open();
+    if (open != null && (open.isStarted() || !session.transactions.implicit)) {
+      throw new SqlException(
+          SqlState.ACTIVE_SQL_TRANSACTION,
+          (finish.commit() ? "COMMIT" : "ROLLBACK") + " PREPARED cannot run in a transaction");
+    }
+    session.store.prepared.finish(finish.name(), finish.commit(), this::requireMayFinish);
+  }
+
+  private void requireMayFinish(PreparedTransactions.Header prepared) {
+    Caller caller = session.interrupts.caller();
+    if (!caller.isAdministrator() && !caller.user().equals(prepared.owner())) {
+      throw new SqlException(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "permission denied: only its owner or an administrator may finish a prepared"
+              + " transaction");
+    }
+    if (prepared.database() != session.activity().database()) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED, "prepared transaction belongs to another database");
+    }
   }
 
   /// @param local the statement's name if it lasts only for a transaction

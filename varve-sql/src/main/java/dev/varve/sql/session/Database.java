@@ -82,6 +82,7 @@ public final class Database implements AutoCloseable {
       } catch (UsageException | DiskFullException _) {
         // The store cannot be written now. Queries ignore these indexes; a later open drops them.
       }
+      tables.prepared.recover();
       tables.maintain();
     }
   }

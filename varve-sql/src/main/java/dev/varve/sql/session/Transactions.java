@@ -106,7 +106,7 @@ final class Transactions {
       }
       try (SqlTransaction own = create()) {
         T result = own.run(lastInsertId, attempt);
-        finish(own);
+        finish(own, null);
         return result;
       }
     } catch (RuntimeException | Error e) {
@@ -218,16 +218,28 @@ final class Transactions {
   void commit() {
     SqlTransaction ending = detach();
     if (ending != null) {
-      finish(ending);
+      finish(ending, null);
     }
   }
 
-  private void finish(SqlTransaction ending) {
+  void prepare(String name) {
+    SqlTransaction ending = detach();
+    if (ending != null) {
+      finish(ending, name);
+    }
+  }
+
+  /// @param prepared the name under which to prepare it, or null to commit it
+  private void finish(SqlTransaction ending, @Nullable String prepared) {
     try {
       ending.runDeferred();
       cursors.beforeCommit();
-      TemporaryObjects.beforeCommit(ending, functions);
-      ending.commit();
+      if (prepared == null) {
+        TemporaryObjects.beforeCommit(ending, functions);
+        ending.commit();
+      } else {
+        store.prepared.prepare(ending, prepared);
+      }
       settings.commit();
       cursors.commit();
       interrupts.activity().ended(true);

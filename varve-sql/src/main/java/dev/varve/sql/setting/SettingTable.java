@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 /// Every setting, under PostgreSQL's name. A new one is a constant here; a statement reads it with
 /// `context.settings().get(CONSTANT)`, which is an array access.
 public final class SettingTable {
+  /// The most prepared transactions of a store.
+  public static final int PREPARED_TRANSACTIONS_MAX = 1000;
+
   private static final Map<String, Setting<?>> BY_NAME =
       new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
@@ -295,7 +298,11 @@ public final class SettingTable {
         new String[] {"lo_compat_privileges", "quote_all_identifiers", "transform_null_equals"}) {
       fixed(name, "off", "off|false");
     }
-    add("max_prepared_transactions", 0, integer(0, 0), READ_ONLY);
+    add(
+        "max_prepared_transactions",
+        PREPARED_TRANSACTIONS_MAX,
+        integer(0, PREPARED_TRANSACTIONS_MAX),
+        READ_ONLY);
     add("superuser_reserved_connections", 0, integer(0, 0), READ_ONLY);
     add("track_activity_query_size", 1L, KILOBYTES, READ_ONLY);
     add("wal_level", "logical", TEXT, READ_ONLY);

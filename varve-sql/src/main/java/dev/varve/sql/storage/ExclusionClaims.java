@@ -1,6 +1,7 @@
 package dev.varve.sql.storage;
 
 import dev.varve.sql.txn.WriteSet;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -43,6 +44,17 @@ final class ExclusionClaims {
     }
     claims.computeIfAbsent(claim.owner, _ -> new ArrayList<>()).add(claim);
     return null;
+  }
+
+  synchronized List<Claim> of(WriteSet owner) {
+    return List.copyOf(claims.getOrDefault(owner, List.of()));
+  }
+
+  /// Adds a claim of a prepared transaction, which may be from before a restart.
+  synchronized void inherit(Claim claim) {
+    lastNumber =
+        Math.max(lastNumber, ByteBuffer.wrap(claim.lock).getLong(claim.lock.length - Long.BYTES));
+    claims.computeIfAbsent(claim.owner, _ -> new ArrayList<>()).add(claim);
   }
 
   synchronized void remove(Claim claim) {

@@ -39,6 +39,9 @@ public interface Feature {
   /// Adds to the batch of a commit, or rejects it. The caller holds the commit lock.
   default void committing(Commit commit) {}
 
+  /// Gives a piece of [Participant#save] to the transaction that commits a prepared one.
+  default void restore(SqlTransaction transaction, Participant.Role role, byte[] piece) {}
+
   /// Called once a schema change is durable.
   default void schemaChanged() {}
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Stores large objects in a space of their own, as `docs/format/sql.md` describes. The lock on an
 /// object's header covers its pages.
 record LargeObjectPages(StatementContext context, int database) implements LargeObjects {
-  private static final Space SPACE = new Space(Integer.MAX_VALUE, EngineKind.LSM);
+  static final Space SPACE = new Space(Integer.MAX_VALUE, EngineKind.LSM);
   private static final long OID_END = 1L << 32;
 
   private static final int HEADER = 0;

@@ -12,6 +12,7 @@ import dev.varve.sql.txn.ModeLock;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +94,10 @@ public final class OpenTables {
             state.lastRollUpChange = commit;
           }
         });
+  }
+
+  Collection<TableRows> all() {
+    return tables.values();
   }
 
   /// Returns whether one of the tables is not spread by slot.

@@ -2,6 +2,7 @@ package dev.varve.sql.storage;
 
 import dev.varve.kv.WriteBatch;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// The state that a feature keeps in one transaction. The transaction takes all participants
@@ -19,6 +20,7 @@ public interface Participant {
     SHARDS,
     CHECKS,
     TRIGGERS,
+    PREPARED,
     APPENDS,
     CHANGES
   }
@@ -58,6 +60,10 @@ public interface Participant {
 
   /// Runs what may still reject the commit. It may run statements.
   default void prepare() {}
+
+  /// Passes on what a prepared transaction must keep besides its write sets, or throws if that is
+  /// impossible. [Feature#restore] receives the pieces.
+  default void save(Consumer<byte[]> pieces) {}
 
   /// Commits its own changes together with `rest`, and returns when they are durable.
   ///

@@ -1,13 +1,17 @@
 package dev.varve.sql.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.txn.WriteSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /// The key ranges that a serializable transaction has read.
 ///
@@ -37,6 +41,36 @@ final class ReadSet {
       known.clear();
       whole.add(space);
     }
+  }
+
+  /// Passes each range with its space.
+  void forEach(BiConsumer<Space, KeyRange> action) {
+    ranges.forEach((space, known) -> known.forEach(range -> action.accept(space, range)));
+    whole.forEach(space -> action.accept(space, Keys.all(space)));
+    rollUpSources.forEach(space -> action.accept(space, Keys.all(space)));
+  }
+
+  /// Returns whether a transaction may have written a key that was read. Writes outside memory
+  /// count for their whole space.
+  boolean isWrittenBy(SqlTransaction writer) {
+    boolean[] found = {false};
+    forEach(
+        (space, range) -> {
+          WriteSet set = writer.findWrites(space);
+          found[0] = found[0] || (set != null && mayWrite(set, range));
+        });
+    return found[0];
+  }
+
+  private static boolean mayWrite(WriteSet set, KeyRange range) {
+    WriteSet.Node node = set.atLeast(requireNonNull(range.from()));
+    while (node != null && range.contains(node.key) && node.version() == null) {
+      node = node.next;
+    }
+    return (node != null && range.contains(node.key))
+        || set.appended != null
+        || set.hasStagedWrites()
+        || set.space.isExclusive(set.owner);
   }
 
   boolean isUnchanged(SqlStore store, ReadView view) {

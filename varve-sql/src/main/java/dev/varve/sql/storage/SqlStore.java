@@ -77,6 +77,7 @@ public final class SqlStore {
   public final AtomicInteger analyses = new AtomicInteger();
 
   final SubmittedCommits pipeline;
+  public final PreparedTransactions prepared = new PreparedTransactions(this);
 
   /// Null unless the role is [ShardRole#COORDINATOR].
   volatile ShardWork.@Nullable Source shards;
@@ -312,6 +313,7 @@ public final class SqlStore {
   public void close() {
     workers.close();
     features.reversed().forEach(Feature::close);
+    prepared.close();
     staged.close();
     columns.close();
     derivedIndexes.close(true);
@@ -399,6 +401,11 @@ public final class SqlStore {
   public SpaceState catalog() {
     return spaces.computeIfAbsent(
         CATALOG, _ -> new SpaceState(this, CATALOG, keyspace(CatalogRecords.NAME)));
+  }
+
+  /// Keeps [#nextId] from returning an id up to this one, and returns the last that is taken.
+  int reserveIds(int last) {
+    return lastId.accumulateAndGet(last, Math::max);
   }
 
   public int nextId() {

@@ -268,6 +268,11 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     return locks;
   }
 
+  /// Returns whether it has used `LISTEN`, `UNLISTEN` or `NOTIFY`, or exported a snapshot.
+  boolean needsSession() {
+    return (signals != null && !signals.isEmpty()) || !exports.isEmpty();
+  }
+
   Signals signals() {
     requireOpen();
     if (signals == null) {
@@ -571,7 +576,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   }
 
   void validateReads() {
-    if (reads != null && view != null && !reads.isUnchanged(store, view)) {
+    if (reads != null
+        && view != null
+        && (!reads.isUnchanged(store, view) || store.prepared.haveRead(this))) {
       throw conflict();
     }
   }

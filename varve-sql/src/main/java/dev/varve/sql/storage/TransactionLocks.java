@@ -7,6 +7,7 @@ import dev.varve.sql.txn.LockWaits;
 import dev.varve.sql.txn.ModeLock;
 import dev.varve.sql.type.Names;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction's table locks and advisory locks. Its row locks are in its write sets.
@@ -40,10 +41,7 @@ public final class TransactionLocks {
       }
       return false;
     }
-    if (mode == LockMode.ACCESS_EXCLUSIVE && !blocksReaders) {
-      blocksReaders = true;
-      transaction.store.readBlockers.incrementAndGet();
-    }
+    blockReaders(mode);
     if (find(state, mode) == null && acquire(state, mode, wait) == null) {
       throw LockWaits.notAvailable("relation " + Names.quote(table.name()));
     }
@@ -122,6 +120,24 @@ public final class TransactionLocks {
   private void refreshSnapshot() {
     if (!transaction.hasFixedSnapshot()) {
       throw transaction.conflict();
+    }
+  }
+
+  /// Returns the modes in which a table is locked.
+  List<LockMode> modes(SpaceState table) {
+    return Stream.of(LockMode.values()).filter(mode -> find(table, mode) != null).toList();
+  }
+
+  /// Takes a lock from a holder that is about to release it.
+  void inherit(SpaceState table, LockMode mode) {
+    blockReaders(mode);
+    holds = Lazy.add(holds, table.tableLock.inherit(transaction.interrupts, mode));
+  }
+
+  private void blockReaders(LockMode mode) {
+    if (mode == LockMode.ACCESS_EXCLUSIVE && !blocksReaders) {
+      blocksReaders = true;
+      transaction.store.readBlockers.incrementAndGet();
     }
   }
 

@@ -100,7 +100,8 @@ record CursorParser(Tokens in, QueryParser queries, Runnable preparable) {
 
   private Statement prepare(int start) {
     if (in.at("transaction") && in.peek(1).kind() == Token.Kind.STRING) {
-      throw in.unsupported("PREPARE TRANSACTION");
+      in.next();
+      return new Statement.PrepareTransaction(in.next().text());
     }
     Name name = in.name();
     List<String> types = in.at("(") ? texts(queries.exprs::type) : List.of();

@@ -14,6 +14,13 @@ record SessionParser(Tokens in) {
     if (in.accept("start", "transaction")) {
       return new Statement.Begin(modes(""), true);
     }
+    boolean commit = in.accept("commit", "prepared");
+    if (commit || in.accept("rollback", "prepared")) {
+      if (in.peek().kind() != Token.Kind.STRING) {
+        throw in.expected("the identifier of a transaction");
+      }
+      return new Statement.FinishPrepared(in.next().text(), commit);
+    }
     if (transactionCommand("commit", "end")) {
       return new Statement.Commit(chain());
     }

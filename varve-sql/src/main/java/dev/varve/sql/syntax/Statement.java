@@ -143,6 +143,12 @@ public sealed interface Statement
   /// `ROLLBACK [TO SAVEPOINT name | AND CHAIN]`.
   record Rollback(@Nullable Name savepoint, boolean chain) implements Control {}
 
+  /// `PREPARE TRANSACTION`.
+  record PrepareTransaction(String name) implements Control {}
+
+  /// `COMMIT PREPARED` or `ROLLBACK PREPARED`.
+  record FinishPrepared(String name, boolean commit) implements Control {}
+
   /// `SET CONSTRAINTS`; without names it means `ALL`.
   record SetConstraints(List<Name> names, boolean deferred) implements Control {}
 

@@ -159,6 +159,18 @@ public final class AdvisoryLocks {
             });
   }
 
+  /// Returns the locks that end with the transaction.
+  public List<Request> ofTransaction() {
+    return List.copyOf(ofTransaction);
+  }
+
+  /// Takes a transaction's lock from a holder that is about to release it.
+  public void inherit(Request request) {
+    LockMode mode = request.shared() ? LockMode.SHARE : LockMode.EXCLUSIVE;
+    held.put(request, new Held(table.retain(owner, request).inherit(owner, mode)));
+    var _ = lock(request, true, false);
+  }
+
   /// Returns the number of the transaction's locks, for [#rollbackTo].
   public int mark() {
     return ofTransaction.size();

@@ -71,6 +71,12 @@ public final class ModeLock {
     return request;
   }
 
+  /// Takes the lock from a holder that is about to release it.
+  public synchronized Hold inherit(LockOwner owner, LockMode mode) {
+    holds.add(new Hold(owner, mode));
+    return holds.getLast();
+  }
+
   /// Takes the lock, and waits for it if necessary.
   public synchronized Hold acquire(LockOwner owner, LockMode mode, LockWaits waits) {
     Hold request = new Hold(owner, mode);

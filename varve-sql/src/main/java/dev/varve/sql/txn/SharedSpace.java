@@ -202,7 +202,8 @@ public abstract class SharedSpace {
 
   private WriteSet.Node grant(WriteSet.Node node, int needed) {
     if (needed != 0) {
-      assert Thread.holdsLock(this) && isGrantable(node, needed) : "granted conflicting locks";
+      assert Thread.holdsLock(this) && (node.set.owner.inheritsLocks || isGrantable(node, needed))
+          : "granted conflicting locks";
       node.set.owner.locked(node);
       node.earlierLocks = (short) (node.earlierLocks << WriteSet.LOCK_BITS | node.locks);
       node.locks = (byte) (node.locks | needed);
@@ -219,6 +220,11 @@ public abstract class SharedSpace {
       }
     }
     return true;
+  }
+
+  /// Returns whether a transaction keeps all other writers out.
+  public synchronized boolean isExclusive(Transaction transaction) {
+    return exclusive == transaction;
   }
 
   private List<LockOwner> exclusiveHolder() {

@@ -68,6 +68,11 @@ public final class Signals {
     }
   }
 
+  /// Returns whether a commit would have no effect.
+  public boolean isEmpty() {
+    return changes.isEmpty() && sent.isEmpty();
+  }
+
   /// Undoes the statements after one.
   public void undoAfter(int statement) {
     changes.removeIf(change -> change.statement > statement);

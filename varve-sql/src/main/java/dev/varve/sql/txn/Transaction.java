@@ -28,6 +28,9 @@ public abstract class Transaction {
   /// False while the transaction gives up on a lock instead of waiting for it.
   public boolean waits = true;
 
+  /// Whether every lock is granted at once, because the transaction stands in for their holder.
+  public boolean inheritsLocks;
+
   /// The number of the current statement, which its writes carry.
   protected int statement;
 
@@ -352,6 +355,9 @@ public abstract class Transaction {
 
   /// Waits for a lock that is taken.
   void await(SharedSpace monitor, long start, Supplier<List<LockOwner>> holders) {
+    if (inheritsLocks) {
+      return;
+    }
     if (!waits) {
       throw LockWaits.notAvailable("a row");
     }

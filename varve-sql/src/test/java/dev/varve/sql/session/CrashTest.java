@@ -119,6 +119,22 @@ class CrashTest {
   private boolean series;
   private boolean keys;
   private boolean types;
+  private boolean prepares;
+
+  /// The number of steps that have been acknowledged as prepared.
+  private volatile int promised;
+
+  @Test
+  void power_cuts_keep_prepared_transactions() {
+    for (int seed = 0; seed < 4; seed++) {
+      CrashTest test = new CrashTest();
+      test.prepares = true;
+      test.series = seed == 1;
+      test.keys = seed == 2;
+      test.types = seed == 3;
+      test.crash(seed, Samples.size(16, 60), Samples.size(9, 1));
+    }
+  }
 
   @Test
   void power_cuts_keep_keys_of_arrays_enums_and_documents_whole() {
@@ -169,7 +185,16 @@ class CrashTest {
         Session session = database.session()) {
       states.add(dump(session));
       for (int step = 0; step < steps; step++) {
+        if (prepares) {
+          session.begin();
+        }
         transaction(session, step, random);
+        if (prepares) {
+          String result = outcome(session, "PREPARE TRANSACTION 'step'");
+          assertTrue(result.matches("|!23505.*|!0A000.*temporary.*"), result);
+          promised = step + 1;
+          run(session, result.isEmpty() ? "COMMIT PREPARED 'step'" : "ROLLBACK");
+        }
         acknowledged = step + 1;
         states.add(dump(session));
         if (step % 25 == 24) {
@@ -185,7 +210,7 @@ class CrashTest {
   private void cut(MemoryFileSystem disk, FileOperation operation, Random random, int oneIn) {
     if (operation.kind().changes() && random.nextInt(oneIn) == 0) {
       CrashImage image = new CrashImage(random.nextLong(), MODES.get(random.nextInt(MODES.size())));
-      int earliest = acknowledged;
+      int earliest = Math.max(acknowledged, promised);
       long seen = handedOut;
       MemoryFileSystem files = disk.crash(image);
       images.add(new Image(files, earliest, acknowledged + 1, seen, image + " at " + operation));
@@ -257,6 +282,9 @@ class CrashTest {
       }
       try (Database database = open(image.files());
           Session session = database.session()) {
+        if (prepares && !run(session, "SELECT gid FROM pg_prepared_xacts").isEmpty()) {
+          run(session, "COMMIT PREPARED 'step'");
+        }
         assertTrue(
             states
                 .subList(image.earliest(), Math.min(image.latest() + 1, states.size()))

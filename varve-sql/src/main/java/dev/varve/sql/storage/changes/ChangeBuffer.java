@@ -1,5 +1,6 @@
 package dev.varve.sql.storage.changes;
 
+import java.util.function.Consumer;
 import static dev.varve.sql.storage.changes.LoggedCommit.CHUNK_BYTES;
 import static java.util.Objects.requireNonNull;
 
@@ -72,8 +73,11 @@ final class ChangeBuffer implements Participant {
   }
 
   ChangeBuffer value(byte @Nullable [] value) {
-    number(value == null ? 0 : value.length + 1);
-    for (int done = 0; value != null && done < value.length; ) {
+    return value == null ? number(0) : number(value.length + 1).append(value);
+}
+
+ChangeBuffer append(byte[] value) {
+for (int done = 0; done < value.length; ) {
       makeSpace();
       int count = Math.min(value.length - done, tail.length - used);
       System.arraycopy(value, done, tail, used, count);
@@ -133,6 +137,14 @@ final class ChangeBuffer implements Participant {
     chunks = full;
     used = mark.length == 0 ? 0 : (int) mark[1];
     described.clear();
+  }
+
+  @Override
+  public void save(Consumer<byte[]> pieces) {
+    for (long chunk = 0; chunk < chunks; chunk++) {
+      pieces.accept(requireNonNull(log.keyspace().get(LogKey.CHUNK.of(stream, chunk))));
+    }
+    pieces.accept(Arrays.copyOf(tail, used));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.varve.sql.storage.changes;
 
+import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.kv.Cursor;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
@@ -224,6 +225,13 @@ public final class ChangeLog implements SlotSource {
         && slots.exist(changes.database)) {
       assigned += LoggedCommit.GAP + changes.length() + LoggedCommit.COMMIT_BYTES;
       changes.addTo(commit.batch(), assigned);
+    }
+  }
+
+  @Override
+  public void restore(SqlTransaction transaction, Participant.Role role, byte[] piece) {
+    if (role == Participant.Role.CHANGES) {
+      ChangeBuffer.of(transaction, transaction.session().activity().database()).append(piece);
     }
   }
 

@@ -8,6 +8,7 @@ import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.shard.ShardOrder;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.Participant;
+import dev.varve.sql.storage.PreparedTransactions;
 import dev.varve.sql.storage.ReadView;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
@@ -28,6 +29,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -154,6 +156,14 @@ public final class Branches implements Participant {
   @Override
   public boolean hasChanges() {
     return changedSlots != null || any(ShardMessage.CHANGED);
+  }
+
+  @Override
+  public void save(Consumer<byte[]> pieces) {
+    if (hasChanges() || locksSlots || any(ShardMessage.DEPENDS | ShardMessage.LOCKS)) {
+      throw PreparedTransactions.unsupported(
+          "changed, locked or serializably read a distributed table");
+    }
   }
 
   @Override
