@@ -130,6 +130,7 @@ public final class EntryCodec {
       case Trigger trigger -> RoutineCodec.write(out, trigger);
       case UserCollation user ->
           out.record(1, user.collation(), UserCollation::write).text(2, user.provider());
+      case EventTrigger trigger -> trigger.write(out);
       case InstalledExtension extension ->
           out.id(1, extension.id())
               .text(2, extension.name())
@@ -184,6 +185,7 @@ public final class EntryCodec {
       case TABLE -> TableCodec.read(in);
       case DATABASE -> DatabaseSettings.read(in);
       case ROLE -> Role.read(in);
+      case EVENT_TRIGGER -> EventTrigger.read(in);
       case PUBLICATION -> Publication.read(in);
       case PUBLICATION_MEMBER -> PublicationMember.read(in);
       case SUBSCRIPTION -> Subscription.read(in);

@@ -68,6 +68,7 @@ public final class Oids {
       case COLLATION -> "pg_collation";
       case ROUTINE -> "pg_proc";
       case TRIGGER -> "pg_trigger";
+      case EVENT_TRIGGER -> "pg_event_trigger";
       case PUBLICATION -> "pg_publication";
       case SUBSCRIPTION -> "pg_subscription";
       case POLICY -> "pg_policy";

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The statements that publications and subscriptions share.
+/// The statements that publications, subscriptions and event triggers share.
 record DatabaseObjects(DdlContext ddl, EntryKind kind) {
   int database() {
     return ddl.schema().path().database();

@@ -45,7 +45,8 @@ public final class DdlExecutor {
 
   /// Runs a statement, and returns the number of rows that `CREATE TABLE AS` inserted.
   public static long run(StatementContext context, FunctionRegistry functions, Ddl statement) {
-    return new DdlExecutor(context, functions).execute(statement);
+    DdlExecutor executor = new DdlExecutor(context, functions);
+    return new EventTriggers(executor.ddl).around(statement, () -> executor.execute(statement));
   }
 
   /// Runs `CREATE TABLE AS EXECUTE`, and returns the number of rows.
@@ -211,6 +212,7 @@ public final class DdlExecutor {
             .filter(i -> i.name().equals(name.text()))
             .findFirst()
             .orElseThrow();
+    DroppedObjects.note(index.id(), DroppedObjects.Cause.NAMED);
     new Constraints(ddl, table.id()).dropIndexAlone(index, drop.cascade());
   }
 

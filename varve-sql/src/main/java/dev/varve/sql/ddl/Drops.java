@@ -48,6 +48,7 @@ final class Drops {
 
   void drop(List<Entry> targets) {
     for (Entry target : targets) {
+      DroppedObjects.note(target.id(), DroppedObjects.Cause.NAMED);
       Entry extension = InstalledExtension.owning(ddl.schema(), target.id());
       if (extension != null && targets.stream().noneMatch(other -> other.id() == extension.id())) {
         throw new SqlException(
@@ -165,6 +166,7 @@ final class Drops {
   private void doomByCascade(Entry entry) {
     if (!ids.contains(entry.id())) {
       cascaded.add(ddl.describe(entry));
+      DroppedObjects.note(entry.id(), DroppedObjects.Cause.CASCADE);
       doom(entry);
     }
   }

@@ -163,7 +163,7 @@ record RoutineDefinitions(DdlContext ddl) {
             text != null
                 ? new Routine.Source(language, limited(text.text()))
                 : statements(create, parameters));
-    if (language.equals("sql") && routine.result().equals(PseudoType.TRIGGER)) {
+    if (language.equals("sql") && PseudoType.isTrigger(routine.result())) {
       throw invalid("a function in SQL cannot return trigger");
     }
     Routine stored = store(home, routine, create.orReplace());

@@ -29,9 +29,6 @@ public record RoutineLookup(Schema schema) {
     List<String> path = reference.path();
     if (path.isEmpty()) {
       SqlType pseudo = name.schema() == null ? PseudoType.ofSignature(name.name()) : null;
-      if (name.name().equals("event_trigger")) {
-        throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "event triggers are not supported");
-      }
       return pseudo != null && !name.array() ? pseudo : schema.type(name);
     }
     List<String> relation = reference.ofRow() ? path : path.subList(0, path.size() - 1);

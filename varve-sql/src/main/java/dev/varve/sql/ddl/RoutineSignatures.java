@@ -55,7 +55,7 @@ record RoutineSignatures(DdlContext ddl) {
           && !type.equals(PseudoType.ANY_COMPATIBLE_ARRAY)) {
         throw invalid("a VARIADIC parameter must be an array");
       }
-      if (type.equals(PseudoType.TRIGGER) || type.equals(RoutineType.VOID)) {
+      if (PseudoType.isTrigger(type) || type.equals(RoutineType.VOID)) {
         throw invalid("a parameter cannot have the type " + type);
       }
       all.add(parameter);
@@ -130,7 +130,7 @@ record RoutineSignatures(DdlContext ddl) {
     if (implied != null && Routine.oid(implied) != Routine.oid(result)) {
       throw invalid("the result type must be " + implied + " because of the OUT parameters");
     }
-    if (result.equals(PseudoType.TRIGGER) && !parameters.isEmpty()) {
+    if (PseudoType.isTrigger(result) && !parameters.isEmpty()) {
       throw invalid("a trigger function cannot have parameters; it finds its arguments in TG_ARGV");
     }
     requireDetermined(result, parameters);

@@ -72,6 +72,7 @@ final class ObjectFunctions {
   private ObjectFunctions() {}
 
   static void addTo(Builtins table) {
+    DropEvent.addTo(table);
     for (Listing listing : LISTINGS) {
       table.add(
           "pg_" + listing.word + "_is_visible(bigint) boolean", a -> isVisible(a, listing), STABLE);

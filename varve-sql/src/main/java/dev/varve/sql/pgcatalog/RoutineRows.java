@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Deferral;
 import dev.varve.sql.catalog.Definition;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EventTrigger;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgRoles;
@@ -44,6 +45,7 @@ final class RoutineRows {
   private RoutineRows() {}
 
   static void addTo(SystemCatalog catalog) {
+    catalog.perEntry("pg_event_trigger", RoutineRows::eventTrigger);
     catalog.fixed(
         "pg_language",
         rows ->
@@ -223,5 +225,19 @@ final class RoutineRows {
                 .collect(Collectors.joining())
                 .getBytes(UTF_8))
         .set("tgqual", trigger.when() == null ? null : trigger.when().text());
+  }
+
+  private static void eventTrigger(Rows rows, Entry entry) {
+    if (entry.definition() instanceof EventTrigger trigger) {
+      rows.add(
+          "oid evtname evtevent evtowner evtfoid evtenabled evttags",
+          Oids.of(entry),
+          trigger.name(),
+          EventTrigger.EVENT,
+          PgRoles.owner(entry),
+          Oids.of(trigger.function()),
+          trigger.enabling().name().substring(0, 1),
+          trigger.tags().isEmpty() ? null : trigger.tags());
+    }
   }
 }

@@ -3,11 +3,13 @@ package dev.varve.sql.routine;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EventTrigger;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Trigger;
 import dev.varve.sql.ddl.RoutineLookup;
+import dev.varve.sql.function.DropEvent;
 import dev.varve.sql.plan.bind.Polymorphism;
 import dev.varve.sql.storage.Routines;
 import dev.varve.sql.syntax.Pl;
@@ -72,7 +74,7 @@ final class PlBody implements Body {
       SqlType result,
       LongConsumer memory) {
     this.routine = routine;
-    this.result = result;
+    this.result = isEventTrigger() ? RoutineType.VOID : result;
     List<List<String>> names = new ArrayList<>();
     for (Routine.Parameter parameter :
         routine == null ? List.<Routine.Parameter>of() : routine.parameters()) {
@@ -94,6 +96,10 @@ final class PlBody implements Body {
         names.add(List.of(variable.substring(0, variable.indexOf(' '))));
         given.add(SqlType.named(variable.substring(variable.indexOf(' ') + 1), List.of()));
       }
+    }
+    if (isEventTrigger()) {
+      names.addAll(List.of(List.of("tg_event"), List.of("tg_tag")));
+      given.addAll(List.of(SqlType.TEXT, SqlType.TEXT));
     }
     program =
         PlParser.parse(
@@ -126,6 +132,10 @@ final class PlBody implements Body {
     if (parameter.mode().isOutput()) {
       outputs.add(given.size() - 1);
     }
+  }
+
+  private boolean isEventTrigger() {
+    return routine != null && routine.result().equals(PseudoType.EVENT_TRIGGER);
   }
 
   boolean isTrigger() {
@@ -209,6 +219,9 @@ final class PlBody implements Body {
       frame.values[found] = false;
       if (call.firing() != null) {
         setTriggerVariables(frame, call.firing(), schema);
+      } else if (isEventTrigger()) {
+        frame.values[found + 1] = EventTrigger.EVENT;
+        frame.values[found + 2] = DropEvent.current().tag();
       }
       return new Interpreter(frame).run();
     } finally {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Definition;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EventTrigger;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Schema;
@@ -434,13 +435,20 @@ public final class RoutineRunner implements Routines {
   }
 
   @Override
+  public void fire(StatementContext caller, EventTrigger trigger) {
+    Entry entry = entry(caller.schema(), trigger.function());
+    Body body = body(caller, (Routine) entry.definition(), List.of(), RoutineType.VOID);
+    var _ = run(caller, entry, on -> body.run(new Body.Call(on, List.of(), null, null)));
+  }
+
+  @Override
   public void validate(StatementContext caller, Routine routine) {
     List<SqlType> types = routine.passed().stream().map(Routine.Parameter::type).toList();
     boolean generic =
         types.stream()
             .anyMatch(type -> Polymorphism.isPlaceholder(type) || type.equals(RowType.RECORD));
     SqlType result =
-        generic || routine.result().equals(PseudoType.TRIGGER)
+        generic || PseudoType.isTrigger(routine.result())
             ? routine.result()
             : RoutineFunctions.resultType(routine);
     Settings.Mark before = caller.settings().mark();

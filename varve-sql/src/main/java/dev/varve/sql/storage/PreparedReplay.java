@@ -54,7 +54,7 @@ final class PreparedReplay {
         store.begin(holds ? Isolation.SERIALIZABLE : Isolation.READ_COMMITTED, false, session);
     transaction.waits = false;
     transaction.inheritsLocks = true;
-transaction.changesRows = true;
+    transaction.changesRows = true;
     var _ = transaction.nextStatement();
   }
 

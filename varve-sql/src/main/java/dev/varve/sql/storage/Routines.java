@@ -1,5 +1,6 @@
 package dev.varve.sql.storage;
 
+import dev.varve.sql.catalog.EventTrigger;
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Trigger;
 import dev.varve.sql.function.Arguments;
@@ -49,6 +50,9 @@ public interface Routines {
 
   /// Runs a trigger's function, and returns the row that it returned.
   @Nullable Object @Nullable [] fire(StatementContext caller, Firing firing);
+
+  /// Runs an event trigger's function.
+  void fire(StatementContext caller, EventTrigger trigger);
 
   /// Throws if the body of a new routine is invalid.
   void validate(StatementContext caller, Routine routine);

@@ -110,6 +110,9 @@ public sealed interface AccessCommand {
   /// A statement about a subscription.
   record OfSubscription(Name name, ReplicationCommand command) implements AccessCommand {}
 
+  /// A statement about an event trigger.
+  record OfEventTrigger(Name name, EventTriggerCommand command) implements AccessCommand {}
+
   /// `REASSIGN OWNED`.
   record ReassignOwned(List<Name> roles, Name to) implements AccessCommand {}
 

@@ -25,12 +25,9 @@ record DumpParser(Tokens in) {
     kind += in.peek(kind).is("trusted") ? 1 : 0;
     kind += in.peek(kind).is("procedural") ? 1 : 0;
     String noun = in.peek(kind).kind() == Token.Kind.WORD ? in.peek(kind).text() : "";
-    if (noun.matches("event|access|transform")) {
+    if (noun.matches("access|transform")) {
       throw in.unsupported(
-          "the kind of object "
-              + (noun.equals("event")
-                  ? "EVENT TRIGGER"
-                  : noun.equals("access") ? "ACCESS METHOD" : "TRANSFORM"));
+          "the kind of object " + (noun.equals("access") ? "ACCESS METHOD" : "TRANSFORM"));
     }
     if (!noun.matches("language|statistics")) {
       return null;

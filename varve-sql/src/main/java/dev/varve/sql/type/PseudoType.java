@@ -32,6 +32,9 @@ public final class PseudoType extends DataType {
   /// The result of a trigger function.
   public static final SqlType TRIGGER = new PseudoType("trigger", 2279).type();
 
+  /// The result of an event trigger's function.
+  public static final SqlType EVENT_TRIGGER = new PseudoType("event_trigger", 3838).type();
+
   /// A range of [#ANY_ELEMENT].
   public static final SqlType ANY_RANGE = new PseudoType("anyrange", 3831).type();
 
@@ -56,13 +59,19 @@ public final class PseudoType extends DataType {
           ANY_RANGE,
           ANY_MULTIRANGE,
           ANY_COMPATIBLE_MULTIRANGE,
-          TRIGGER);
+          TRIGGER,
+          EVENT_TRIGGER);
 
   /// Stands for a quoted literal among the argument types of a call.
   public static final SqlType LITERAL = new PseudoType("unknown", 0).type();
 
   private PseudoType(String name, int oid) {
     super(new Identity(name, oid, 0, -1));
+  }
+
+  /// Returns whether only a trigger of either kind can call a function with this result.
+  public static boolean isTrigger(SqlType type) {
+    return type.equals(TRIGGER) || type.equals(EVENT_TRIGGER);
   }
 
   /// Returns the placeholder with this name, or null.

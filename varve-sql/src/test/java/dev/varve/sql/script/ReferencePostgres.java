@@ -47,7 +47,9 @@ public final class ReferencePostgres implements AutoCloseable {
         "-l",
         "log",
         "-o",
-        "-F -c timezone=UTC -c wal_level=logical -c max_prepared_transactions=9 -h 127.0.0.1 -k '' -p " + port,
+        "-F -c timezone=UTC -c wal_level=logical -c max_prepared_transactions=9 -h 127.0.0.1 -k ''"
+            + " -p "
+            + port,
         "start");
   }
 

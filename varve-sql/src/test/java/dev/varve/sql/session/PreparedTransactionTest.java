@@ -168,12 +168,14 @@ class PreparedTransactionTest {
 
   @Test
   void replication_slots_get_the_changes_at_the_commit() {
-    play("""
+    play(
+        """
         CREATE TABLE t (n int PRIMARY KEY, s text)
         SELECT pg_create_logical_replication_slot('feed', 'test_decoding')
         BEGIN
         INSERT INTO t VALUES (1, repeat('x', 300000))
-        """, """
+        """,
+        """
         INSERT INTO t VALUES (2)
         COMMIT PREPARED 'x'
         SELECT length(data) / 1000 FROM pg_logical_slot_get_changes('feed', NULL, NULL) WHERE data LIKE 'table%' => 0;300

@@ -20,7 +20,7 @@ DROP STATISTICS IF EXISTS public.s => ok
 CREATE OR REPLACE PROCEDURAL LANGUAGE plpgsql => @varve ok
 ALTER PROCEDURAL LANGUAGE plpgsql OWNER TO postgres => @varve ok
 CREATE LANGUAGE plperl => @varve error 0A000
-CREATE EVENT TRIGGER e ON sql_drop EXECUTE FUNCTION f() => @varve error 0A000
+CREATE EVENT TRIGGER e ON table_rewrite EXECUTE FUNCTION f() => @varve error 0A000
 ## indexes in a dump's spelling match the application's
 CREATE TABLE u (email varchar(50), status varchar(10), n bigint, k numeric) => ok
 CREATE UNIQUE INDEX ON u (lower((email)::text)) => ok

@@ -26,7 +26,7 @@ public final class Polymorphism {
 
   /// Returns whether a type is a placeholder, such as `anyelement`.
   public static boolean isPlaceholder(SqlType type) {
-    return type.definition() instanceof PseudoType && !type.equals(PseudoType.TRIGGER);
+    return type.definition() instanceof PseudoType && !PseudoType.isTrigger(type);
   }
 
   /// Returns whether a placeholder is one of the `anycompatible` family.

@@ -71,7 +71,7 @@ public final class RoutineFunctions {
   }
 
   static BoundFunction plain(Routine routine, List<SqlType> types, Polymorphism placeholders) {
-    if (routine.result().equals(PseudoType.TRIGGER)) {
+    if (PseudoType.isTrigger(routine.result())) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED, "trigger functions can only be called as triggers");
     }

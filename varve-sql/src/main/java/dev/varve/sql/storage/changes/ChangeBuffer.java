@@ -1,6 +1,5 @@
 package dev.varve.sql.storage.changes;
 
-import java.util.function.Consumer;
 import static dev.varve.sql.storage.changes.LoggedCommit.CHUNK_BYTES;
 import static java.util.Objects.requireNonNull;
 
@@ -15,6 +14,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -74,10 +74,10 @@ final class ChangeBuffer implements Participant {
 
   ChangeBuffer value(byte @Nullable [] value) {
     return value == null ? number(0) : number(value.length + 1).append(value);
-}
+  }
 
-ChangeBuffer append(byte[] value) {
-for (int done = 0; done < value.length; ) {
+  ChangeBuffer append(byte[] value) {
+    for (int done = 0; done < value.length; ) {
       makeSpace();
       int count = Math.min(value.length - done, tail.length - used);
       System.arraycopy(value, done, tail, used, count);

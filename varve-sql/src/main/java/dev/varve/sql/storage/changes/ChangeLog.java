@@ -1,6 +1,5 @@
 package dev.varve.sql.storage.changes;
 
-import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.kv.Cursor;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
@@ -14,6 +13,7 @@ import dev.varve.sql.storage.CommitAdditions;
 import dev.varve.sql.storage.Participant;
 import dev.varve.sql.storage.SlotSource;
 import dev.varve.sql.storage.SqlStore;
+import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.type.SqlException;
