@@ -45,7 +45,8 @@ final class DdlAudit {
   private static boolean isLoggedInFull(AccessCommand command) {
     return !(command instanceof AccessCommand.SetRole
         || command instanceof AccessCommand.OfPolicy
-        || command instanceof AccessCommand.OfEventTrigger || command instanceof AccessCommand.OfPublication
+        || command instanceof AccessCommand.OfEventTrigger
+        || command instanceof AccessCommand.OfPublication
         || command instanceof AccessCommand.OfSubscription);
   }
 }

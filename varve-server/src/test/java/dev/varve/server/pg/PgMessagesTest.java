@@ -228,6 +228,9 @@ final class PgMessagesTest {
       client.parse("", "SET client_encoding = LATIN1").bind("", "", false).execute("", 0);
       client.parse("", "SELECT ascii($1), 'é'").bind("", "", false, "é").execute("", 0);
       assertEquals("1 2 SET 1 2 [233|é] SELECT 1", client.sync());
+      client.query("SET client_encoding = sql_ascii");
+      assertEquals(
+          "T [Ã©|SQL_ASCII] SELECT 1", client.query("SELECT chr(233), pg_client_encoding()"));
     }
   }
 }

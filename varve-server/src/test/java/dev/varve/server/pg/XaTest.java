@@ -1,8 +1,8 @@
 package dev.varve.server.pg;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -53,11 +53,13 @@ final class XaTest {
               + "/varve?user=default");
       prepare(source);
       recover(source);
-try (Connection plain = source.getConnection(); Statement statement = plain.createStatement()) {
- assertThrows(SQLException.class, () -> statement.execute("BEGIN; SAVEPOINT s; SELECT 1 / 0"));
- statement.execute("PREPARE TRANSACTION 'aborted'");
- assertFalse(statement.executeQuery("SELECT FROM pg_prepared_xacts").next());
-}
+      try (Connection plain = source.getConnection();
+          Statement statement = plain.createStatement()) {
+        assertThrows(
+            SQLException.class, () -> statement.execute("BEGIN; SAVEPOINT s; SELECT 1 / 0"));
+        statement.execute("PREPARE TRANSACTION 'aborted'");
+        assertFalse(statement.executeQuery("SELECT FROM pg_prepared_xacts").next());
+      }
     }
   }
 

@@ -45,7 +45,7 @@ final class DroppedObjects {
   /// Notes the cause for the entry or index with an id, if a trigger will ask.
   static void note(int id, Cause cause) {
     if (WATCHING.isBound()) {
-      WATCHING.get().causes.put(id, cause);
+      WATCHING.get().causes.putIfAbsent(id, cause);
     }
   }
 

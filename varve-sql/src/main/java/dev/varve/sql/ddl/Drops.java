@@ -164,9 +164,11 @@ final class Drops {
   }
 
   private void doomByCascade(Entry entry) {
+    if (!ids.contains(entry.id()) || ids.contains(entry.namespace())) {
+      DroppedObjects.note(entry.id(), DroppedObjects.Cause.CASCADE);
+    }
     if (!ids.contains(entry.id())) {
       cascaded.add(ddl.describe(entry));
-      DroppedObjects.note(entry.id(), DroppedObjects.Cause.CASCADE);
       doom(entry);
     }
   }

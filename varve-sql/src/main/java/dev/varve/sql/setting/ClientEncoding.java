@@ -13,7 +13,9 @@ public enum ClientEncoding {
   KOI8R("KOI8-R"),
   WIN1250("windows-1250"),
   WIN1251("windows-1251"),
-  WIN1252("windows-1252");
+  WIN1252("windows-1252"),
+  /// No conversion, so the bytes are UTF-8. Drivers then leave text undecoded.
+  SQL_ASCII("UTF-8");
 
   static final Setting.Format<ClientEncoding> FORMAT =
       Setting.Format.of(ClientEncoding::named, ClientEncoding::name);
@@ -30,9 +32,9 @@ public enum ClientEncoding {
   }
 
   private static ClientEncoding named(String text) {
-    String name = letters(text).replaceFirst("^(UNICODE|SQLASCII)$", "UTF8");
+    String name = letters(text).replaceFirst("^UNICODE$", "UTF8");
     for (ClientEncoding encoding : values()) {
-      if (name.equals(encoding.name()) || name.equals(letters(encoding.charset))) {
+      if (name.equals(letters(encoding.name())) || name.equals(letters(encoding.charset))) {
         return encoding;
       }
     }

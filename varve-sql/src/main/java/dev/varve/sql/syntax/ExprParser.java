@@ -8,6 +8,7 @@ import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.NumberText;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.TypeContext;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -273,7 +274,10 @@ final class ExprParser {
     if (in.at("-") && in.peek(1).kind() == Kind.NUMBER && !in.peek(2).is("::")) {
       return number(in.next().text(), at);
     }
-    if (in.at("-") || in.at("+") || in.at("~")) {
+    if (in.accept("-")) {
+      return negation(expression(CAST), at);
+    }
+    if (in.at("+") || in.at("~")) {
       return operation(in.next().text(), at, expression(CAST));
     }
     if (in.at("@") || in.at("!!") || in.at("|/") || in.at("||/") || in.at("%%") || in.at("%#")) {
@@ -283,6 +287,16 @@ final class ExprParser {
       return operation("~", at, operation("~", at, expression(CAST)));
     }
     return primary();
+  }
+
+  /// The negation of a literal has the type that holds it.
+  private Expr negation(Expr operand, int at) {
+    if (operand instanceof Expr.Literal(Long value, int _)
+        && (value == Integer.MIN_VALUE || value == Long.MIN_VALUE)) {
+      return new Expr.Literal(
+          value == Long.MIN_VALUE ? BigDecimal.valueOf(value).negate() : (Object) (-value), at);
+    }
+    return operation("-", at, operand);
   }
 
   private Expr primary() {
