@@ -15,7 +15,6 @@ public final class WriteSetContents {
 
   /// A key can come more than once. Its locks then add up, and the later write counts.
   public static void forEach(WriteSet set, Visitor visitor) {
-    set.scan(set.space.keys(), false, Integer.MAX_VALUE).close();
     if (set.appended != null) {
       int locks = set.space.space.columnar() ? 0 : WriteSet.WRITE;
       try (WriteScan scan = set.appended.scan(set.space.keys(), false, Integer.MAX_VALUE)) {
