@@ -19,6 +19,8 @@
     <varve.areas>.*</varve.areas>
     <varve.oneIn>60</varve.oneIn>
     <varve.seed>1</varve.seed>
+    <varve.seconds>60</varve.seconds>
+    <varve.tests>*Test</varve.tests>
   </properties>
 
   <dependencies>
@@ -28,15 +30,12 @@
       <version>1.30.2</version>
     </dependency>
     <dependency>
-      <groupId>org.pitest</groupId>
-      <artifactId>pitest-junit5-plugin</artifactId>
-      <version>1.2.3</version>
-      <scope>runtime</scope>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-params</artifactId>
     </dependency>
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <!-- Has the measured modules built first. -->
@@ -68,6 +67,8 @@
               <arguments>
                 <argument>-Dvarve.oneIn=${varve.oneIn}</argument>
                 <argument>-Dvarve.seed=${varve.seed}</argument>
+                <argument>-Dvarve.seconds=${varve.seconds}</argument>
+                <argument>-Dvarve.tests=${varve.tests}</argument>
                 <argument>-classpath</argument>
                 <classpath/>
                 <argument>dev.varve.mutation.Mutations</argument>

@@ -58,7 +58,7 @@ public final class Mutations {
         Files.readString(target.resolve("test.classpath")).replace(File.pathSeparator, ",");
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    for (String name : List.of("varve.oneIn", "varve.seed", "java.class.path")) {
+    for (String name : List.of("varve.oneIn", "varve.seed", "varve.seconds", "java.class.path")) {
       command.add("-D" + name + "=" + System.getProperty(name));
     }
     command.addAll(
@@ -71,7 +71,10 @@ public final class Mutations {
             areas.stream()
                 .flatMap(area -> area.prefixes().stream())
                 .collect(joining("*,", "--targetClasses=", "*")),
-            "--targetTests=dev." + module.getFileName().toString().replace('-', '.') + ".*Test",
+            "--targetTests=dev."
+                + module.getFileName().toString().replace('-', '.')
+                + "."
+                + System.getProperty("varve.tests"),
             "--excludedTestClasses=" + BLIND_TESTS,
             "--excludedGroups=soak,acceptance",
             "--jvmArgs=-ea,-Xmx1g,-Dvarve.invariants=true,-Duser.timezone=UTC,"

@@ -51,7 +51,7 @@ public final class LogArchiving {
               return listener.onProgress(done);
             },
             store.clock());
-    progress.begin("archive log", 0);
+    progress.begin("archive log", -1);
     BackupInfo archive;
     try {
       archive =
