@@ -46,6 +46,10 @@ final class Aggregates {
         "string_agg group_concat(text, text?) text", AggregateFunction.folding(new Joining()));
     table.add("string_agg(bytea, bytea) bytea", AggregateFunction.of(Aggregates::joinBytes));
     addWindowFunctions(table);
+  }
+
+  /// Adds the aggregates that most applications never load.
+  static void addAnalytic(Builtins table) {
     Statistics.addTo(table);
     OrderedSets.addTo(table);
     Endpoint.addTo(table);

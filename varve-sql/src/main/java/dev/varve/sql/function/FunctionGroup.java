@@ -26,6 +26,7 @@ enum FunctionGroup {
   PRIVILEGE,
   LARGE_OBJECT,
   AGGREGATES,
+  ANALYTIC,
   OPERATOR,
   VECTOR,
   SHAPE,
@@ -80,6 +81,7 @@ enum FunctionGroup {
       case PRIVILEGE -> PrivilegeFunctions.addTo(table);
       case LARGE_OBJECT -> LargeObjectFunctions.addTo(table);
       case AGGREGATES -> Aggregates.addTo(table);
+      case ANALYTIC -> Aggregates.addAnalytic(table);
       case OPERATOR -> OperatorFunctions.addTo(table);
       case VECTOR -> VectorFunctions.addTo(table);
       case SHAPE -> ShapeFunctions.addTo(table);

@@ -91,7 +91,7 @@ final class DecimalType extends DataType {
   @Override
   public long memoryBytes(Object value) {
     int digits = ((BigDecimal) value).precision();
-    return digits <= 18 ? 40 : 104 + digits / 2;
+    return digits <= 18 ? Decimals.SHORT_BYTES : 104 + digits / 2;
   }
 
   @Override

@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
 /// A finite value has a scale of 0 or more. [#NAN] and the infinities are `BigDecimal`s beyond the
 /// range, with a negative scale, so that comparisons, hashes and index keys need no special case.
 public final class Decimals {
+  /// The heap that a value of up to 18 digits takes. Measuring one would initialize `BigDecimal`,
+  /// which delays a JVM's first query.
+  public static final int SHORT_BYTES = 40;
+
   /// The maximum number of digits before the point.
   public static final int WHOLE_DIGITS_MAX = 131_072;
 

@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 /// Copies, compares and hashes the values of vectors that have the same layout. The target of a
 /// copy must not hold codes.
 public final class Vectors {
-  /// The size that an unboxed decimal has if it has to be boxed.
-  private static final long UNBOXED_DECIMAL_BYTES = Values.memoryBytes(BigDecimal.ONE);
-
   /// The first batches of a stream can be too short to be unboxed.
   private static final int LEADING_ROWS = 256;
 
@@ -198,7 +195,8 @@ public final class Vectors {
   public static long bytes(ColumnVector column, int start, int end) {
     long bytes = 14L * (end - start);
     if (column.unboxedScale >= 0) {
-      return bytes + UNBOXED_DECIMAL_BYTES * (end - start);
+      // An unboxed decimal counts with the size that it has if it has to be boxed.
+      return bytes + (long) Decimals.SHORT_BYTES * (end - start);
     }
     Dictionary entries = column.dictionary;
     if (entries != null && entries.utf8() != null) {

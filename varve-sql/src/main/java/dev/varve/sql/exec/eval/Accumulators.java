@@ -7,15 +7,15 @@ import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.function.AggregateFunction.Intrinsic;
 import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
-import java.math.BigDecimal;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// The aggregate functions that take their input in any order.
 final class Accumulators {
-  private static final int DECIMAL_BYTES = (int) Values.memoryBytes(BigDecimal.ONE);
+  private static final int DECIMAL_BYTES = Decimals.SHORT_BYTES;
 
   private Accumulators() {}
 
