@@ -230,7 +230,10 @@ launch() {
   case "$tuning $*" in -XX:TieredStop*' --key-'[fp]*) tuning=-XX:-UsePerfData ;; esac
   case ${small:+small}:$subcommand in
     small:serve) gc= tuning= wants_cache=off ;;
-    small:cluster) gc= tuning=--sun-misc-unsafe-memory-access=allow wants_cache=off ;;
+    # A node's budget follows its heap, and replication would copy a large value again.
+    small:cluster)
+      gc= tuning='--sun-misc-unsafe-memory-access=allow -Xmx128m -Dvarve.largeValue=0' wants_cache=off
+      ;;
     small:*) gc= ;;
   esac
   [ -z "$small" ] || relax_small

@@ -206,6 +206,12 @@ public record StoreOptions(
         HistoryOptions.defaults());
   }
 
+  /// Returns the size up to which a value may exceed the [#memory] until it is flushed. It is the
+  /// system property `varve.largeValue`, or 0.
+  public static ByteSize largeValue() {
+    return ByteSize.parse(System.getProperty("varve.largeValue", "0"));
+  }
+
   static ByteSize defaultMemory(@Nullable String text) {
     ByteSize half = shareOfJvm(1, 2);
     if (text == null) {

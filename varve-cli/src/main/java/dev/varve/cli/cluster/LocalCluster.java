@@ -190,7 +190,9 @@ final class LocalCluster {
     return Stream.concat(
             inherited.stream()
                 .filter(
-                    word -> word.matches("(-XX:|-Xm[nsx]|-Xlog|-Dvarve\\.memory=|-Dio\\.netty).*"))
+                    word ->
+                        word.matches(
+                            "(-XX:|-Xm[nsx]|-Xlog|-Dvarve\\.(memory|largeValue)=|-Dio\\.netty).*"))
                 .filter(word -> !users.contains(word)),
             users.stream())
         .toList();

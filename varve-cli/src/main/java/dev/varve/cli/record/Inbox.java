@@ -30,7 +30,7 @@ final class Inbox {
   Inbox(long heapBytes, long budgetBytes, Tally tally) {
     this.tally = tally;
     messageBytesMax = (int) Math.min(32 << 20, Math.min(heapBytes / 32, budgetBytes / 6));
-    capacity = Math.min(16 << 20, heapBytes / 32);
+    capacity = Math.min(Math.clamp(budgetBytes / 4, 4 << 20, 16 << 20), heapBytes / 32);
     batchBytes = capacity / 4;
   }
 

@@ -157,7 +157,7 @@ public final class CommitPipeline {
       disk.await(bytes, !mayRefuse);
       engine.awaitRoom(bytes, mayRefuse);
       if (mayRefuse) {
-        awaitMemory(bytes);
+        awaitMemory(buffers.required(bytes));
       }
     } catch (VarveException e) {
       requireSound();
@@ -329,7 +329,7 @@ public final class CommitPipeline {
       @Nullable WritePlan plan) {
     requireUsable();
     holds.requireFree(writer);
-    if (!freesSpace && !fits(writer.byteSize()) && !hasRoom(writer)) {
+    if (!freesSpace && !fits(writer.byteSize()) && !hasRoom(writer) && !fitsUntilFlush(writer)) {
       throw outOfMemory(writer.byteSize());
     }
     if (!freesSpace) {
@@ -432,6 +432,18 @@ public final class CommitPipeline {
    */
   private boolean fits(long bytes) {
     return budget.fits(bytes) || budget.fitsSoon(bytes - buffers.borrowable());
+  }
+
+  /// No flush frees what goes to an in-memory engine, so that part must fit.
+  private boolean fitsUntilFlush(MutationWriter writer) {
+    long required = buffers.required(writer.byteSize());
+    return required < writer.byteSize()
+        && fits(
+            Math.max(
+                required,
+                applier.residentBytes(
+                    new MutationReader()
+                        .reset(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end()))));
   }
 
   /** A batch that passes is taken whole, so it must not be a large one. */

@@ -100,6 +100,20 @@ public final class MutationApplier {
     return true;
   }
 
+  /// Returns the size of the puts to in-memory engines.
+  public long residentBytes(MutationReader mutations) {
+    long bytes = 0;
+    while (mutations.next()) {
+      KeyspaceState keyspace = keyspaces.find(mutations.keyspace());
+      if (keyspace != null
+          && mutations.kind() == MutationReader.Kind.PUT
+          && keyspace.options().engine().isResident()) {
+        bytes += (long) mutations.keyLength() + mutations.valueLength();
+      }
+    }
+    return bytes;
+  }
+
   /// Whether [#prepare] may have something to do.
   public boolean prepares() {
     return keyspaces.prepares();

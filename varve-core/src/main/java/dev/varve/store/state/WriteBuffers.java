@@ -5,6 +5,7 @@ import dev.varve.cache.MemoryBudget;
 import dev.varve.engine.Engine;
 import dev.varve.events.Recording;
 import dev.varve.events.StallEvent;
+import dev.varve.kv.StoreOptions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -36,6 +37,9 @@ public final class WriteBuffers {
   private static final int NAPS_PER_SCAN = 8;
 
   private record Buffer(Engine engine, long bytes) {}
+
+  /// A commit holds more than its large value.
+  private final long oversizeMax = 2 * StoreOptions.largeValue().bytes();
 
   private final MemoryBudget budget;
   private final Set<KeyspaceTable> stores = ConcurrentHashMap.newKeySet();
@@ -123,11 +127,17 @@ public final class WriteBuffers {
     return !budget.fits(bytes);
   }
 
+  /// Returns the free memory that a write needs. A [large value][StoreOptions#largeValue] needs
+  /// only a part, and later writers wait for its flush.
+  public long required(long bytes) {
+    return bytes <= oversizeMax ? Math.min(bytes, budget.bytesMax() / 4) : bytes;
+  }
+
   /// Returns by how much a commit may exceed the budget. Writers that waited for the same free
   /// memory cannot wait again once they hold a lane, so they borrow what flushes will free.
   public long borrowable() {
     int shift = stalledAt == flushes.get() ? STALLED_BORROW_SHIFT : BORROW_SHIFT;
-    return Math.min(total(buffers()) + drainingBytes(), budget.bytesMax() >> shift);
+    return Math.min(total(buffers()) + drainingBytes(), (budget.bytesMax() >> shift) + oversizeMax);
   }
 
   /// Returns how large an encoding buffer a store may keep between commits.

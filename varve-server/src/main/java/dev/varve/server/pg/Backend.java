@@ -11,6 +11,7 @@ import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Failures;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.storage.Cancellation;
+import dev.varve.sql.storage.LargeValues;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Splitter;
 import dev.varve.sql.syntax.Statement;
@@ -37,6 +38,7 @@ final class Backend {
   private final InterruptibleInput input;
   private final MessageReader in;
   private final MessageWriter out;
+  private final RequestMemory memory;
   private final NamedObjects names;
   private final Reports reports = new Reports();
   private final Notifier notifier;
@@ -75,7 +77,9 @@ final class Backend {
     objects = new SessionObjects(client);
     functions = new FunctionCalls(client);
     handover = new Handover(service.sql(), client, in, out);
-    names = new NamedObjects(session, client, handover);
+    memory = new RequestMemory(session, client);
+    in.allowLarge(memory);
+    names = new NamedObjects(memory, client, handover);
   }
 
   /// Makes this a replication connection, or throws if the role may not have one.
@@ -131,6 +135,7 @@ final class Backend {
       }
       text = "";
       releaseText();
+      memory.settle();
       if (type == 'Q' || type == 'S' || type == 'F') {
         ready();
       } else {
@@ -206,6 +211,8 @@ final class Backend {
     if (!open) {
       names.closePortals();
     }
+    in.release();
+    memory.settle();
     followEncoding();
     reports.send(client, out);
     boolean listens = !open && client.hasListened();
@@ -386,7 +393,8 @@ final class Backend {
         if (!last || !client.standsAlone(copy)) {
           client.beginImplicit();
         }
-        long rowBytesMax = service.config().number(Setting.MAX_REQUEST);
+        long rowBytesMax =
+            Math.max(service.config().number(Setting.MAX_REQUEST), LargeValues.BYTES_MAX);
         Copy transfer = new Copy(client, out);
         count = copy.in() ? transfer.load(command, in, input, rowBytesMax) : transfer.unload(copy);
       }

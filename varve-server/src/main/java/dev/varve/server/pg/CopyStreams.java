@@ -33,6 +33,7 @@ public final class CopyStreams {
       return Copy.load(session, command, new CopyInput((_, _, _) -> in, UTF_8, rowBytesMax));
     }
     MessageWriter writer = new MessageWriter(new Unframed(out));
+    writer.wholeMessages = true;
     writer.guard(() -> {}, rowBytesMax, _ -> {}, _ -> {});
     boolean nested = session.inTransaction();
     execute(session, nested ? SAVEPOINT : "BEGIN");

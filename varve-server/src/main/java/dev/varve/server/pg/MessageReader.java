@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.sql.copy.CopyOptions;
+import dev.varve.sql.storage.LargeValues;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Utf8;
@@ -19,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// Splits a stream into messages and reads their fields. A field that does not fit its message
 /// causes a [SqlException], and a bad length a [FatalException].
 ///
-/// The buffer grows only as bytes arrive, whatever length a message claims. After the login, a
-/// message that exceeds a limit is skipped, and reading any of its fields throws the reason.
+/// The buffer grows only as bytes arrive, whatever length a message claims, except for
+/// [LargeValues]. After the login, a message that exceeds a limit is skipped, and reading any of
+/// its fields throws the reason.
 final class MessageReader {
   /// The limit on a message before the login.
   static final int LOGIN_BYTES_MAX = 10_000;
@@ -28,9 +30,16 @@ final class MessageReader {
   private static final int BUFFER_BYTES = 8192;
   private static final int BYTES_MAX = 1 << 30;
 
+  /// A message that has proved long gets this much at once, which saves copying an image twice.
+  private static final int LEAP_BYTES = 1 << 20;
+
+  /// The JDK keeps a native buffer of the size of a read.
+  private static final int READ_BYTES_MAX = 128 << 10;
+
   private final InputStream input;
   private LongConsumer memory = _ -> {};
   private long messageBytesMax = LOGIN_BYTES_MAX;
+  private long largeBytesMax;
   private ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
 
   /// The offsets of the next field, of the current message's end and of the buffered input's end.
@@ -59,10 +68,17 @@ final class MessageReader {
     loggedIn = true;
   }
 
+  /// Lets parameters and the data of `COPY` be [LargeValues], and reports the buffer's size to
+  /// another account.
+  void allowLarge(LongConsumer account) {
+    memory = account;
+    largeBytesMax = Math.min(LargeValues.BYTES_MAX, BYTES_MAX);
+  }
+
   /// Reads a message that has no type, as a connection's first do.
   void nextUntyped() throws IOException {
     at = end;
-    body();
+    body(0);
   }
 
   /// Reads a message and returns its type. If the input throws a [SqlException], a later call
@@ -71,7 +87,7 @@ final class MessageReader {
     char type = peek();
     require(1 + Integer.BYTES);
     at++;
-    body();
+    body(type == 'B' || type == 'd' ? largeBytesMax : 0);
     return type;
   }
 
@@ -113,18 +129,18 @@ final class MessageReader {
     return input;
   }
 
-  private void body() throws IOException {
+  private void body(long largeMax) throws IOException {
     require(Integer.BYTES);
     int length = buffer.getInt(at);
     if (length < Integer.BYTES) {
       throw new FatalException(SqlState.PROTOCOL_VIOLATION, "invalid message length " + length);
     }
-    if (length > messageBytesMax) {
+    if (length > Math.max(messageBytesMax, largeMax)) {
       String reason =
           "a message of "
               + length
               + " bytes exceeds the limit of "
-              + messageBytesMax
+              + Math.max(messageBytesMax, largeMax)
               + " (max-request after the login)";
       if (!loggedIn || length > BYTES_MAX) {
         throw new FatalException(SqlState.PROGRAM_LIMIT_EXCEEDED, reason);
@@ -133,6 +149,9 @@ final class MessageReader {
       return;
     }
     try {
+      if (length <= largeMax && length - buffer.capacity() >= LargeValues.BYTES_MIN) {
+        move(length); // Growing in steps would need the memory twice.
+      }
       require(length);
     } catch (SqlException reason) {
       skip(length, reason);
@@ -155,9 +174,12 @@ final class MessageReader {
       if (at > 0 && (at == filled || filled == buffer.capacity())) {
         move(buffer.capacity());
       } else if (filled == buffer.capacity()) {
-        move((int) Math.min(bytes, 2L * filled));
+        move(
+            (int)
+                Math.min(bytes, Math.max(2L * filled, filled < 4 * BUFFER_BYTES ? 0 : LEAP_BYTES)));
       }
-      int count = input.read(buffer.array(), filled, buffer.capacity() - filled);
+      int count =
+          input.read(buffer.array(), filled, Math.min(READ_BYTES_MAX, buffer.capacity() - filled));
       if (count < 0) {
         throw new EOFException();
       }

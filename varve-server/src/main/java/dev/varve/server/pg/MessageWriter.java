@@ -5,11 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.varve.server.sql.TextSize;
 import dev.varve.sql.copy.CopyOptions;
 import dev.varve.sql.setting.Notice;
+import dev.varve.sql.storage.LargeValues;
 import dev.varve.sql.type.SqlException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,19 @@ final class MessageWriter {
     void pass() throws FatalException;
   }
 
+  /// A large value that is sent from its own array, before this position of the buffer.
+  private record Attached(int position, byte[] value, boolean hex) {
+    long size() {
+      return hex ? 2L * value.length : value.length;
+    }
+  }
+
+  private final List<Attached> attached = new ArrayList<>(0);
+
+  /// The bytes attached to the open message, and to the complete ones.
+  private long attachedOpen;
+
+  private long attachedComplete;
   private final OutputStream output;
   private Barrier barrier = () -> {};
   private LongConsumer memory = _ -> {};
@@ -35,6 +51,9 @@ final class MessageWriter {
   private int complete;
 
   private long flushed;
+
+  /// Whether each write to the stream must consist of whole messages.
+  boolean wholeMessages;
 
   /// The client's encoding.
   Charset encoding = UTF_8;
@@ -59,13 +78,23 @@ final class MessageWriter {
 
   /// Starts a message, and drops any that was left incomplete.
   MessageWriter begin(char type) {
-    buffer.position(complete);
+    dropIncomplete();
     reserve(5).put((byte) type).putInt(0);
     return this;
   }
 
+  private void dropIncomplete() {
+    buffer.position(complete);
+    attachedOpen = 0;
+    while (!attached.isEmpty() && attached.getLast().position > complete) {
+      attached.removeLast();
+    }
+  }
+
   void end() {
-    buffer.putInt(complete + 1, buffer.position() - complete - 1);
+    buffer.putInt(complete + 1, (int) (buffer.position() - complete - 1 + attachedOpen));
+    attachedComplete += attachedOpen;
+    attachedOpen = 0;
     complete = buffer.position();
   }
 
@@ -125,6 +154,25 @@ final class MessageWriter {
     } else {
       int32(value.length).bytes(value);
     }
+  }
+
+  /// Adds one of the [LargeValues] with its length but without a copy, or else returns false. Its
+  /// statement has been charged for it, and must stay open until [#flushIfFull].
+  boolean attach(byte[] value, boolean hex) {
+    if (wholeMessages
+        || value.length < LargeValues.BYTES_MIN
+        || LargeValues.BYTES_MAX == 0
+        || attachedOpen + 2L * value.length > 1 << 29) {
+      return false;
+    }
+    if (hex) {
+      int32(2 + 2 * value.length).int8('\\').int8('x');
+    } else {
+      int32(value.length);
+    }
+    attached.add(new Attached(buffer.position(), value, hex));
+    attachedOpen += attached.getLast().size();
+    return true;
   }
 
   /// Adds an error. `position` counts characters from 1, and is 0 if it is unknown.
@@ -188,7 +236,7 @@ final class MessageWriter {
 
   /// Returns the size of all complete messages so far.
   long position() {
-    return flushed + complete;
+    return flushed + complete + attachedComplete;
   }
 
   /// Drops the messages after a position, or returns false if some have been sent.
@@ -205,8 +253,21 @@ final class MessageWriter {
     return output;
   }
 
+  private void send(Attached large) throws IOException {
+    byte[] digits = new byte[large.hex ? 2 * FLUSH_BYTES : 0];
+    for (int at = 0; at < large.value.length; at += FLUSH_BYTES) {
+      int count = Math.min(FLUSH_BYTES, large.value.length - at);
+      if (large.hex) {
+        TextFormat.hex(large.value, at, count, digits, 0);
+        output.write(digits, 0, 2 * count);
+      } else {
+        output.write(large.value, at, count);
+      }
+    }
+  }
+
   void flushIfFull() throws IOException {
-    if (complete >= FLUSH_BYTES) {
+    if (complete + attachedComplete >= FLUSH_BYTES) {
       flush();
     }
   }
@@ -214,8 +275,17 @@ final class MessageWriter {
   void flush() throws IOException {
     if (complete > 0) {
       barrier.pass();
-      output.write(buffer.array(), 0, complete);
-      flushed += complete;
+      dropIncomplete();
+      int sent = 0;
+      for (Attached each : attached) {
+        output.write(buffer.array(), sent, each.position - sent);
+        sent = each.position;
+        send(each);
+      }
+      output.write(buffer.array(), sent, complete - sent);
+      flushed += complete + attachedComplete;
+      attached.clear();
+      attachedComplete = 0;
       complete = 0;
       buffer.clear();
       if (buffer.capacity() > 4 * FLUSH_BYTES) {

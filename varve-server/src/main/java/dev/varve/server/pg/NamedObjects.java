@@ -2,7 +2,6 @@ package dev.varve.server.pg;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.server.session.ExternalSession;
 import dev.varve.server.sql.SessionObjects;
 import dev.varve.server.sql.SqlClient;
 import dev.varve.sql.catalog.PgType;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// [Activity], and the portals as cursors. They are listed here because a follower's connection
 /// outlives its SQL session.
 final class NamedObjects {
-  private final ExternalSession session;
+  private final RequestMemory memory;
   private final SqlClient client;
   private final SessionObjects ofSql;
   private final Handover handover;
@@ -34,8 +33,8 @@ final class NamedObjects {
   /// The named portals that were bound outside a transaction, and have neither run nor a cursor.
   private final Map<String, Portal> waiting = new LinkedHashMap<>();
 
-  NamedObjects(ExternalSession session, SqlClient client, Handover handover) {
-    this.session = session;
+  NamedObjects(RequestMemory memory, SqlClient client, Handover handover) {
+    this.memory = memory;
     this.client = client;
     this.handover = handover;
     ofSql = new SessionObjects(client);
@@ -65,7 +64,7 @@ final class NamedObjects {
   }
 
   void add(String name, PreparedQuery query) {
-    session.charge(query.bytes() + name.length());
+    memory.accept(query.bytes() + name.length());
     statements.put(name, query);
     handover.parsed(name);
   }
@@ -93,7 +92,7 @@ final class NamedObjects {
     handover.forget(name);
     PreparedQuery query = statements.remove(name);
     if (query != null) {
-      session.charge(-query.bytes() - name.length());
+      memory.accept(-query.bytes() - name.length());
     } else if (!name.isEmpty()) {
       ofSql.deallocate(name);
     }
@@ -110,7 +109,7 @@ final class NamedObjects {
   }
 
   void add(String name, Portal portal) {
-    session.charge(bytes(name, portal));
+    memory.accept(bytes(name, portal));
     portals.put(name, portal);
     if (!name.isEmpty()) {
       waiting.put(name, portal);
@@ -204,7 +203,7 @@ final class NamedObjects {
     if (portal != null) {
       waiting.remove(name);
       portal.close();
-      session.charge(-bytes(name, portal));
+      memory.accept(-bytes(name, portal));
     }
   }
 

@@ -73,6 +73,11 @@ record RowFormat(List<ResultColumn> columns, boolean[] binary) {
           actual.get(i).type().isSame(type)
               ? row[i]
               : Casts.assign(row[i], type.unconstrained(), context);
+      if (value instanceof byte[] bytes
+          && (binary[i] || !context.escapesBytes())
+          && out.attach(bytes, !binary[i])) {
+        continue;
+      }
       if (!binary[i] || !(value instanceof byte[])) {
         TextFormat.reserve(out, value);
       }

@@ -6,12 +6,12 @@ import dev.varve.server.sql.TextSize;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /// Converts values to PostgreSQL's text format.
 final class TextFormat {
   private static final int LARGE_BYTES = 32 << 10;
+  private static final byte[] DIGITS = "0123456789abcdef".getBytes(UTF_8);
 
   private TextFormat() {}
 
@@ -34,10 +34,15 @@ final class TextFormat {
     byte[] text = new byte[2 + 2 * bytes.length];
     text[0] = '\\';
     text[1] = 'x';
-    for (int i = 0; i < bytes.length; i++) {
-      text[2 + 2 * i] = (byte) HexFormat.of().toHighHexDigit(bytes[i]);
-      text[3 + 2 * i] = (byte) HexFormat.of().toLowHexDigit(bytes[i]);
-    }
+    hex(bytes, 0, bytes.length, text, 2);
     return text;
+  }
+
+  /// Writes two digits for each of `count` bytes.
+  static void hex(byte[] bytes, int from, int count, byte[] text, int at) {
+    for (int i = 0; i < count; i++) {
+      text[at + 2 * i] = DIGITS[(bytes[from + i] >> 4) & 15];
+      text[at + 2 * i + 1] = DIGITS[bytes[from + i] & 15];
+    }
   }
 }

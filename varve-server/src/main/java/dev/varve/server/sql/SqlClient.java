@@ -491,6 +491,11 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     return activity;
   }
 
+  /// Charges a request's values to the memory of SQL, or releases them if the number is negative.
+  public void hold(long bytes) {
+    (bytes > 0 ? session() : requireNonNull(session)).hold(bytes);
+  }
+
   /// Returns whether notifications may arrive.
   public boolean hasListened() {
     return tables != null && tables.database().channels().hasListened(activity);

@@ -20,6 +20,7 @@ import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.storage.Interrupts;
+import dev.varve.sql.storage.LargeValues;
 import dev.varve.sql.storage.SqlMemory;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
@@ -391,6 +392,17 @@ public final class Session implements AutoCloseable {
   }
 
   private SqlResult start(
+      Prepared plan,
+      StatementContext context,
+      @Nullable Object[] values,
+      Cancellation cancellation) {
+    return LargeValues.areInUse()
+            && plan.columns().stream().anyMatch(column -> column.type().isSame(SqlType.BYTES))
+        ? memory.expectingLargeValue(() -> open(plan, context, values, cancellation))
+        : open(plan, context, values, cancellation);
+  }
+
+  private SqlResult open(
       Prepared plan,
       StatementContext context,
       @Nullable Object[] values,

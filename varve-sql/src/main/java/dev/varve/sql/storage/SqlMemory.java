@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The memory that SQL cannot spill: syntax trees, plans, parameters, large values and uncommitted
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Half of the budget is always granted. More is granted up to [#limit] if the budget has it free,
 /// and to the largest running statement first: statements that grew side by side would all fail.
+/// Where [LargeValues] lends more than that limit, a large charge is borrowed instead.
 ///
 /// @threads safe; an account belongs to its session's thread
 public final class SqlMemory {
@@ -73,6 +75,7 @@ public final class SqlMemory {
   public final class Account {
     private final Interrupts session;
     private @Nullable MemoryReservation reservation;
+    private final LargeValues.Loan loan = LargeValues.SHARED.new Loan();
     private long used;
     private boolean closed;
 
@@ -93,12 +96,55 @@ public final class SqlMemory {
       assert used + bytes >= 0 : "released " + -bytes + " of " + used + " bytes";
       assert bytes <= 0 || session.passes(FaultPoint.CHARGE);
       long excess = used + bytes - FREE_BYTES - reserved;
+      if (loan.bytes > 0 || (bytes >= LargeValues.BYTES_MIN && exceedsBudget(excess))) {
+        setLoan(excess > LargeValues.BYTES_MIN ? excess : 0, bytes);
+        excess -= loan.bytes;
+      }
       if (bytes > 0 && excess > 0) {
         grow(Math.max(excess, STEP_BYTES), used + bytes);
       } else if (bytes < 0 && reserved > 0 && -excess >= Math.min(reserved, STEP_BYTES)) {
         shrink(Math.min(reserved, -excess));
       }
       used += bytes;
+    }
+
+    /// Starts a query that may read a large value. A row is loaded before it is charged, so queries
+    /// that waited only then would each hold one.
+    public <T> T expectingLargeValue(Supplier<T> start) {
+      try {
+        if (!loan.claimAhead(WAIT_NANOS, session::check)) {
+          throw loansAreTaken();
+        }
+        return start.get();
+      } catch (InterruptedException e) {
+        throw interrupted(e);
+      } finally {
+        loan.repay(0);
+      }
+    }
+
+    private boolean exceedsBudget(long more) {
+      return LargeValues.SHARED.capacity > limit && reserved + more > budget / 4;
+    }
+
+    /// A release never waits or fails. What it leaves of a loan, the next charge reserves.
+    private void setLoan(long wanted, long change) {
+      try {
+        if (wanted <= loan.bytes) {
+          loan.repay(loan.bytes - wanted);
+        } else if (change > 0 && !loan.borrow(wanted - loan.bytes, WAIT_NANOS, session::check)) {
+
+          throw loan.isPossible(wanted - loan.bytes)
+              ? loansAreTaken()
+              : refusal(
+                  used + change,
+                  "there is memory for one value of "
+                      + size(LargeValues.BYTES_MAX)
+                      + " (varve.largeValue)");
+        }
+      } catch (InterruptedException e) {
+        throw interrupted(e);
+      }
     }
 
     /// Adds a few bytes without waiting or failing. The next [#charge] reserves them.
@@ -189,8 +235,7 @@ public final class SqlMemory {
       try {
         SqlMemory.this.wait(POLL_MILLIS);
       } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new SqlException(SqlState.QUERY_CANCELED, "interrupted while waiting for memory", e);
+        throw interrupted(e);
       }
       session.memoryWaitNanos += System.nanoTime() - began;
     }
@@ -256,6 +301,18 @@ public final class SqlMemory {
       }
       return reservation;
     }
+  }
+
+  private static SqlException loansAreTaken() {
+    return new SqlException(
+        SqlState.OUT_OF_MEMORY,
+        "another session's transaction or open result holds the memory for large values; try again"
+            + " when it has ended");
+  }
+
+  private static SqlException interrupted(InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new SqlException(SqlState.QUERY_CANCELED, "interrupted while waiting for memory", cause);
   }
 
   private static SqlException refusal(long needed, String reason) {

@@ -187,7 +187,7 @@ public final class StagedCommit {
       long batchBytes = StagedCommits.batchBytes(store);
       long bytes = batchBytes;
       try (WriteScan scan = writes.scan(staging, rest, false, Integer.MAX_VALUE)) {
-        for (int keys = 0; keys < stepKeys; keys++) {
+        for (int keys = 0; keys < stepKeys && bytes > 0; keys++) {
           byte[] key = scan.next();
           if (key == null) {
             break;

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads one at a time
 public abstract class Transaction {
+  private static final long INLINE_COST_MAX = 8 << 20;
+
   /// Memory is reserved in steps of this size, and the first step is free.
   private static final long RESERVATION_STEP = 256 << 10;
 
@@ -217,7 +219,8 @@ public abstract class Transaction {
             .sorted(Comparator.comparingInt(set -> set.space.space.id()))
             .toList();
     assert staged.stream().allMatch(WriteSet::isValid);
-    boolean large = tuning.reaches(Threshold.STAGED_FILE_BYTES, held);
+    // A file keeps values inline, so a scan would hold a huge one for each file.
+    boolean large = largest < INLINE_COST_MAX && tuning.reaches(Threshold.STAGED_FILE_BYTES, held);
     target.stage(staged, written, firstWrite, onlyRemoves(), large);
     keptWrites = new ArrayList<>(keptWrites);
     written.stream().filter(node -> node.set.space.isCatalog()).forEach(keptWrites::add);
