@@ -41,6 +41,15 @@ class ArraysTest(DatabaseTest):
         self.db.append("t", np.array([[2, 2.5], [3, 3.5]]))
         self.assertEqual([(1, 0.5), (2, 2.5), (3, 3.5)], self.rows("SELECT * FROM t"))
 
+    def test_times_that_are_missing_coarse_or_without_a_unit(self) -> None:
+        self.db.execute("CREATE TABLE t (ts timestamp)")
+        self.db.append("t", pd.DataFrame({"ts": []}))
+        self.db.append("t", pd.DataFrame({"ts": [np.nan]}))
+        self.db.append("t", {"ts": np.array(["2026-01-02T03:04"], "datetime64")})
+        with self.assertRaisesRegex(varve.ProgrammingError, "holds bigint"):
+            self.db.append("t", {"ts": [1_800_000_000_000_000_000]})
+        self.assertEqual([(None,), ("2026-01-02 03:04:00",)], self.rows("SELECT ts::text FROM t"))
+
     def test_a_data_frame_returns_unchanged(self) -> None:
         self.db.execute(
             "CREATE TABLE t (ts timestamptz, n bigint, x numeric, s text, d interval, image bytea)"

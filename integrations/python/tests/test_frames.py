@@ -47,7 +47,8 @@ class FramesTest(DatabaseTest):
     def test_a_frame_that_does_not_fit_changes_nothing(self) -> None:
         for engine, frame in ("btree", FRAME * 2), ("rbtree", FRAME):
             self.db.execute(
-                f"DROP TABLE IF EXISTS t; CREATE TABLE t (n int, image bytea) WITH (engine = {engine})"
+                "DROP TABLE IF EXISTS t;"
+                f"CREATE TABLE t (n int, image bytea) WITH (engine = {engine})"
             )
             with self.assertRaises(varve.OperationalError):
                 self.db.execute(INSERT, (1, frame))

@@ -19,7 +19,7 @@ class Cursor(psycopg.Cursor[Any]):
     """A psycopg cursor with a faster ``executemany``."""
 
     #: Fewer rows than this are not worth a look at the catalog. None turns record batches off.
-    batch_rows_min: int | None = 64
+    batch_rows_min: int | None = 128
 
     def executemany(
         self, query: Query, params_seq: Iterable[Params], *, returning: bool = False

@@ -56,7 +56,9 @@ def _table(columns: list[tuple[Any, Any]]) -> pa.RecordBatchReader:
     arrays = []
     for name, values in columns:
         try:
-            arrays.append(_column(values))
+            array = _column(values)
+            # An empty or missing column is float64 in pandas, whatever it stands for.
+            arrays.append(pa.nulls(len(array)) if array.null_count == len(array) else array)
         except (pa.ArrowException, TypeError, ValueError, OverflowError) as error:
             raise DataError(f"cannot convert the column {name!r}: {error}") from error
     if len({len(array) for array in arrays}) != 1:
@@ -89,6 +91,8 @@ def _cell(value: object) -> object:
 
 def _array(values: NDArray[Any]) -> pa.Array | pa.ChunkedArray:
     values = values.astype(values.dtype.newbyteorder("="), copy=False)
+    if values.dtype.str[1:] in ("M8[m]", "M8[h]", "m8[m]", "m8[h]", "m8[D]"):
+        values = values.astype(f"{values.dtype.kind}8[s]")
     if values.ndim == 1:
         # pyarrow would end such a value at its first zero byte.
         return pa.array(values.tolist() if values.dtype.kind == "S" else values)

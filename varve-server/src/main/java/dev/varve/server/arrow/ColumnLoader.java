@@ -56,7 +56,9 @@ final class ColumnLoader {
             ? TypeContext.DEFAULT
             : context;
     conversion = field.codes == null ? choose(field) : Conversion.CAST;
-    if (conversion == Conversion.CAST && !Casts.canCast(from, to)) {
+    // The cast would take seconds or nanoseconds for microseconds.
+    boolean lacksUnit = from.isInteger() && to.isDateTime();
+    if (lacksUnit || (conversion == Conversion.CAST && !Casts.canCast(from, to))) {
       throw new SqlException(
           SqlState.DATATYPE_MISMATCH,
           "column %s has the type %s, but the Arrow field %s holds %s"
