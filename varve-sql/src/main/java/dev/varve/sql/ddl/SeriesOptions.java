@@ -42,6 +42,11 @@ final class SeriesOptions {
   /// Returns the option `partition_column`, or else the first timestamp column.
   private static String hypertableColumn(TableDraft draft, Map<String, String> options) {
     String named = timescale(options, "partition_column");
+    if (named != null
+        && draft.columns.get(draft.position(new Name(named, -1))).type().isInteger()) {
+      throw draft.invalid(
+          "needs a timestamp column to be a hypertable; for nanoseconds, use TIMESERIES");
+    }
     return named != null
         ? named
         : draft.columns.stream()

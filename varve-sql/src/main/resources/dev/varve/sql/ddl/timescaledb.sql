@@ -84,6 +84,11 @@ BEGIN
     IF filled AND migrate_data IS NOT TRUE THEN
       RAISE 'table % is not empty', relation USING ERRCODE = '0A000', HINT = 'Add migrate_data => true.';
     END IF;
+    -- A hypertable's integers can have any unit, and retention would read them as nanoseconds.
+    IF EXISTS (SELECT FROM pg_catalog.pg_attribute
+        WHERE attrelid = relation AND attname = time_column_name AND atttypid = 'bigint'::regtype) THEN
+      RAISE 'the time of a hypertable must be a timestamp' USING ERRCODE = '42P16', HINT = 'For nanoseconds, use TIMESERIES.';
+    END IF;
     EXECUTE format('ALTER TABLE %s SET (timeseries = %L)', relation, time_column_name);
   ELSIF if_not_exists THEN
     RAISE NOTICE 'table % is already a hypertable, skipping', relation;

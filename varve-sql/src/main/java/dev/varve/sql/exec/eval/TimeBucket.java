@@ -7,14 +7,15 @@ import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Interval;
+import dev.varve.sql.type.SeriesTimes;
 import dev.varve.sql.type.SqlType;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// `time_bucket`, `date_bin` and `date_trunc` over unboxed timestamps. The general function
-/// supplies one bucket's start for each batch, and the others follow from the fixed width.
+/// `time_bucket`, `date_bin` and `date_trunc` over unboxed times. The general function supplies one
+/// bucket's start for each batch, and the others follow from the fixed width.
 final class TimeBucket extends Evaluator {
   private static final int DAYS_MAX = 100_000;
 
@@ -43,10 +44,11 @@ final class TimeBucket extends Evaluator {
       Environment environment, Scalar.Call call, Evaluator general, Evaluator[] args) {
     List<SqlType> parameters = call.function().parameterTypes();
     boolean applies =
-        (call.name().equals("time_bucket")
-                || call.name().equals("date_bin")
-                || call.name().equals("date_trunc"))
-            && general.type.isDateTime()
+        (call.name().equals("time_bucket_nanos")
+                || ((call.name().equals("time_bucket")
+                        || call.name().equals("date_bin")
+                        || call.name().equals("date_trunc"))
+                    && general.type.isDateTime()))
             && args[0].invariant
             && args[1].type.kind() == general.type.kind()
             && (args.length == 2
@@ -88,8 +90,8 @@ final class TimeBucket extends Evaluator {
   @Override
   public ColumnVector vector(Batch batch, int[] rows, int count) {
     Object first = invariant || !isMany(count) ? null : value(batch, rows[0]);
-    long micros = first == null ? 0 : micros();
-    if (first == null || micros <= 0) {
+    long ticks = first == null ? 0 : SeriesTimes.fromMicros(micros(), type);
+    if (first == null || ticks <= 0) {
       general.invariant = invariant;
       general.pure = pure;
       return general.vector(batch, rows, count);
@@ -98,11 +100,11 @@ final class TimeBucket extends Evaluator {
     ColumnVector times = time.vector(batch, rows, count);
     ColumnVector out = result(batch);
     int size = rows[count - 1] + 1;
-    if (!times.hasNulls && isNear(start) && isWithin(times.longs, size, start, micros)) {
+    if (!times.hasNulls && isNear(start) && isWithin(times.longs, size, start, ticks)) {
       Arrays.fill(out.longs, 0, size, start);
       return out;
     }
-    return fill(times, rows, count, start, micros, out) ? out : super.vector(batch, rows, count);
+    return fill(times, rows, count, start, ticks, out) ? out : super.vector(batch, rows, count);
   }
 
   private static boolean isNear(long time) {
