@@ -52,6 +52,35 @@ final class SqlClusterTest {
         });
   }
 
+  @Test
+  void a_prepared_transaction_follows_the_leader() throws Exception {
+    SqlNodes nodes = new SqlNodes(root);
+    List<ClusterNode> running = new ArrayList<>();
+    try {
+      running.add(SqlNodes.start(nodes.path(0), nodes.ports.get(0)));
+      nodes.onLeader("DROP TABLE IF EXISTS t; CREATE TABLE t AS SELECT 1 n");
+      nodes.onLeader("BEGIN; UPDATE t SET n = 2; PREPARE TRANSACTION 'x'");
+      without(0)
+          .forEach(node -> running.add(SqlNodes.start(nodes.path(node), nodes.ports.get(node))));
+      ALL.forEach(node -> awaitVoters(nodes, node));
+      lead(nodes, 1);
+      assertEquals("", nodes.onLeader("SELECT n FROM t FOR UPDATE SKIP LOCKED"));
+      Nodes.await(
+          () -> "the transaction stays prepared",
+          () -> {
+            try (Connection leader = nodes.connect(nodes.awaitLeader(ALL))) {
+              SqlNodes.run(leader, "COMMIT PREPARED 'x'");
+              return true;
+            } catch (SQLException e) {
+              return e.getSQLState().equals("42704"); // The last attempt has taken effect.
+            }
+          });
+      assertEquals("2", nodes.onLeader("SELECT n FROM t FOR UPDATE"));
+    } finally {
+      running.parallelStream().forEach(ClusterNode::close);
+    }
+  }
+
   /// The second and third nodes join after the tables exist, so they receive a snapshot.
   @Test
   void tables_and_indexes_follow_the_leader() throws Exception {

@@ -9,6 +9,7 @@ import dev.varve.sql.type.RowValue;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.UnsignedType;
 import dev.varve.sql.type.Values;
 import java.math.BigDecimal;
 import java.util.HashSet;
@@ -74,7 +75,8 @@ final class JsonContainer {
       case Jsonb jsonb -> jsonb;
       case String string -> Jsonb.of(string);
       case Boolean flag -> Jsonb.of(flag);
-      case Long number when type.isInteger() -> Jsonb.of(BigDecimal.valueOf(number));
+      case Long number when type.isInteger() && !(type.definition() instanceof UnsignedType) ->
+          Jsonb.of(BigDecimal.valueOf(number));
       default -> (Jsonb) new JsonWriter(context).value(value, type).finish(JsonbType.JSONB);
     };
   }

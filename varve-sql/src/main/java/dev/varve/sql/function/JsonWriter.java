@@ -12,6 +12,7 @@ import dev.varve.sql.type.RowValue;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.UnsignedType;
 import dev.varve.sql.type.Values;
 import dev.varve.sql.type.geometry.GeoJson;
 import dev.varve.sql.type.geometry.Geometry;
@@ -60,7 +61,10 @@ final class JsonWriter {
       case Geometry shape when !shape.isPlain() -> out.append(GeoJson.cast(shape));
       default -> {
         String text = scalarText(value, type);
-        boolean number = type.isNumeric() && Character.isDigit(text.charAt(text.length() - 1));
+        boolean number =
+            type.isNumeric()
+                && !(type.definition() instanceof UnsignedType)
+                && Character.isDigit(text.charAt(text.length() - 1));
         if (number || value instanceof Boolean) {
           out.append(text);
         } else {

@@ -358,7 +358,8 @@ public final class SettingTable {
         COST,
         """
         seq_page_cost random_page_cost cpu_tuple_cost cpu_index_tuple_cost cpu_operator_cost
-        parallel_setup_cost parallel_tuple_cost jit_above_cost hash_mem_multiplier\
+        parallel_setup_cost parallel_tuple_cost jit_above_cost jit_inline_above_cost
+        jit_optimize_above_cost hash_mem_multiplier\
         """);
     hints(0, integer(0, 1024), "max_parallel_workers max_parallel_maintenance_workers");
     hints(8, integer(1, Integer.MAX_VALUE), "from_collapse_limit join_collapse_limit");

@@ -9,3 +9,7 @@ SELECT pg_input_is_valid('1', 'absent') => error 42704
 ## negated literals
 SELECT - -9223372036854775808, -(-2147483648), pg_typeof(-(-2147483648)) => 9223372036854775808|2147483648|bigint
 SELECT -((-2147483648)::int) => error 22003
+## identifiers are strings in JSON
+SELECT to_json(23::oid), to_jsonb(ARRAY[23::oid]), json_build_object('a', '5'::xid), jsonb_build_array(23::oid), (SELECT to_json(t) FROM (SELECT oid, typelem FROM pg_type WHERE oid = 23) t), (SELECT json_agg(oid) FROM pg_type WHERE oid = 23) => "23"|["23"]|{"a" : "5"}|["23"]|{"oid":"23","typelem":"0"}|["23"]
+## planner hints
+SET jit_optimize_above_cost = -1 => ok
