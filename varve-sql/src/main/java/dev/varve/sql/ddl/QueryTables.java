@@ -133,6 +133,7 @@ record QueryTables(DdlContext ddl) {
       if (!(change instanceof Ddl.RenameTo
           || change instanceof Ddl.RenameColumn
           || change instanceof Ddl.SetOptions
+          || change instanceof Ddl.SetReplicaIdentity
           || change instanceof Ddl.Hint)) {
         throw error(SqlState.WRONG_OBJECT_TYPE, "materialized view", name, "is not a table");
       }

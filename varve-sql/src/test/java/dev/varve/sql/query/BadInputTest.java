@@ -73,6 +73,7 @@ final class BadInputTest {
         "grouping-sets",
         "indexes",
         "merge",
+        "publications",
         "schemas",
         "select",
         "sequences",

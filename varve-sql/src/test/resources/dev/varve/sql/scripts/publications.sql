@@ -27,6 +27,7 @@ SELECT pubname, puballtables, pubinsert, pubupdate, pubdelete, pubtruncate, pubv
 SELECT * FROM pg_publication_tables ORDER BY 1, 2, 3 => everything|public|t|{id,a,b,g}|NULL; everything|s|u|{n}|NULL; p|public|t|{id,a}|(id > 1); p|s|u|{n}|NULL; q|public|t|{id,a,b}|NULL; q|s|u|{n}|NULL
 SELECT pnnspid::regnamespace FROM pg_publication_namespace => s
 SELECT relid::regclass, attrs, pg_get_expr(qual, relid) FROM pg_get_publication_tables(VARIADIC ARRAY['p', 'q']) ORDER BY pubid, relid => t|1 2|(id > 1); s.u|1|NULL; t|1 2 3|NULL; s.u|1|NULL
+SELECT count(relid) FROM (SELECT (pg_get_publication_tables(VARIADIC array_agg(pubname::text))).* FROM pg_publication) t => 6
 SELECT pg_relation_is_publishable('t'), pg_relation_is_publishable('v'), pg_relation_is_publishable('loose') => t|f|f
 ALTER PUBLICATION everything ADD TABLE t => error 55000
 ALTER PUBLICATION p ADD TABLE t => error 42710
@@ -63,6 +64,7 @@ TRUNCATE t => ok
 ALTER TABLE t ALTER a TYPE bigint => ok
 REINDEX TABLE t => ok
 ALTER TABLE t ALTER a DROP NOT NULL => error 42P16
+# Not under COLUMNS, SEGMENTS: the engine is among the options
 SELECT relreplident, reloptions, pg_get_replica_identity_index(oid), (SELECT indexrelid::regclass FROM pg_index WHERE indisreplident) FROM pg_class WHERE relname = 't' => i|NULL|ta|ta
 UPDATE t SET b = 2 => ok
 ALTER PUBLICATION p SET TABLE t WHERE (b > 0) => ok
@@ -195,3 +197,22 @@ SELECT peek('leaves') => B I4e0002740000000131740000000161 I4e000274000000013274
 SELECT peek('root') => B I4e0002740000000132740000000162 I4e0002740000000136740000000163 C B D4b00027400000001326e I4e0002740000000138740000000162 C B U4e0002740000000136740000000164 C B T0100 C
 SELECT peek('leaves, root') => B I4e0002740000000132740000000162 I4e0002740000000136740000000163 C B D4b00027400000001326e I4e0002740000000138740000000162 C B U4e0002740000000136740000000164 C B T0100 C
 SELECT pg_drop_replication_slot('s') => ''
+
+## Subscriptions that do not connect
+CREATE SUBSCRIPTION s CONNECTION 'dbname=x' PUBLICATION a WITH (connect = false, enabled) => error 42601
+CREATE SUBSCRIPTION s CONNECTION 'dbname=x' PUBLICATION a, a WITH (connect = false) => error 42710
+CREATE SUBSCRIPTION s CONNECTION 'dbname=x' PUBLICATION a WITH (connect = false, slot_name = NONE) => ok
+CREATE SUBSCRIPTION s CONNECTION 'dbname=x' PUBLICATION a WITH (connect = false) => error 42710
+ALTER SUBSCRIPTION s ENABLE => error 55000
+ALTER SUBSCRIPTION s CONNECTION 'dbname=y' => ok
+ALTER SUBSCRIPTION s ADD PUBLICATION b, c WITH (refresh = false) => ok
+ALTER SUBSCRIPTION s DROP PUBLICATION a WITH (refresh = false) => ok
+ALTER SUBSCRIPTION s DROP PUBLICATION b, c WITH (refresh = false) => error 42P17
+ALTER SUBSCRIPTION s SET (binary, streaming = off, origin = none, run_as_owner = true) => ok
+ALTER SUBSCRIPTION s SET (create_slot) => error 42601
+ALTER SUBSCRIPTION s SKIP (lsn = '0/0') => error 22023
+ALTER SUBSCRIPTION s SKIP (lsn = '0/12345') => ok
+ALTER SUBSCRIPTION s RENAME TO r => ok
+SELECT subname, subskiplsn, subenabled, subbinary, substream, subrunasowner, subconninfo, subslotname, subpublications, suborigin FROM pg_subscription => r|0/12345|f|t|f|t|dbname=y|NULL|{b,c}|none
+DROP SUBSCRIPTION s => error 42704
+DROP SUBSCRIPTION IF EXISTS r => ok

@@ -430,7 +430,7 @@ final class ExprBinder {
               call.position()));
     }
     if (!arguments.isEmpty() && Composites.is(arguments.getLast(), "variadic")) {
-      return new CallNotations(binder, scope).variadic(name, arguments);
+      return SetReturning.lift(new CallNotations(binder, scope).variadic(name, arguments), scope);
     }
     List<Scalar> args = bindAll(CallNotations.positional(name, arguments));
     if (NearestCalls.handles(name)) {

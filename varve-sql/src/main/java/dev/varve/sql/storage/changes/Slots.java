@@ -145,6 +145,8 @@ public final class Slots {
     add(slot);
     try {
       awaitWriters(session);
+      // One of them may have been prepared meanwhile, and so continues as another.
+      awaitWriters(session);
       return start(slot);
     } finally {
       if (slot.confirmed == 0) {
