@@ -48,7 +48,7 @@ enum Configuration {
   /// The database is closed and opened before each statement, unless a session would lose state.
   REOPEN(Map.of()),
   /// Tables are spread over shards; see [DistributedInterpreter].
-  DISTRIBUTED(Map.of(SENT_LIST_ROWS, 3));
+  DISTRIBUTED(Map.of(SENT_LIST_ROWS, 3, DIVIDED_MEMORY_ROWS, 2));
 
   /// A definition up to its last parenthesis, or up to the `AS` of its query.
   private static final Pattern TABLE =

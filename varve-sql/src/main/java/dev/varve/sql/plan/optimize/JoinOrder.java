@@ -28,10 +28,10 @@ final class JoinOrder {
   private record Edge(
       Scalar condition, long leaves, double selectivity, long wide, double reached) {
     /// If filters leave few rows of a wide key, they are taken to be ones that the other side
-    /// refers to.
+    /// refers to. Both counts are rough, so they may differ by a factor of two.
     double selectivity(Part a, Part b) {
       double rows = ((a.leaves & wide) != 0 ? a : b).candidate.rows();
-      return rows <= reached ? Math.max(selectivity, 1 / reached) : selectivity;
+      return rows <= 2 * reached ? Math.max(selectivity, 1 / Math.max(rows, reached)) : selectivity;
     }
   }
 
