@@ -24,7 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// A broker that sends its backlog without waiting, as Mosquitto 2.0 does after a reconnection.
 @Timeout(600)
 final class MqttBacklogTest {
-  private static final int MESSAGES = 90_000;
+  private static final int MESSAGES = 60_000;
+
+  /// Just above what the recorder may leave unacknowledged. With all 65,535, a recorder without
+  /// that limit would fail only on a busy machine.
+  private static final int IDENTIFIERS = 16_384;
+
   private static final int PUBACK = 0x40;
   private static final int PUBLISH_AGAIN = 0x3a;
 
@@ -77,7 +82,7 @@ final class MqttBacklogTest {
     for (int n = 0; n < MESSAGES; n++) {
       byte[] payload = Integer.toString(n).getBytes(UTF_8);
       out.put(new byte[] {PUBLISH_AGAIN, (byte) (6 + payload.length), 0, 1, 't'});
-      out.putShort((short) (1 + n % 65_535)).put((byte) 0).put(payload);
+      out.putShort((short) (1 + n % IDENTIFIERS)).put((byte) 0).put(payload);
     }
     client.getOutputStream().write(out.array(), 0, out.position());
     return true;
