@@ -62,9 +62,15 @@ public final class Databases {
   public static Databases ofSnapshot(
       FrozenView view, long readLimitBytes, LongConsumer replayMemory) {
     Databases databases = new Databases(view, KeyListener.NONE, readLimitBytes);
-    databases.limitLiveValues(0, SNAPSHOT_LIVE_BYTES);
-    databases.storage.live.replayMemory = replayMemory;
+    databases.chargeReplays(replayMemory);
     return databases;
+  }
+
+  /// Keeps little besides the last replayed value from now on. `memory` receives the heap that
+  /// replays take in total, and may refuse by throwing.
+  public void chargeReplays(LongConsumer memory) {
+    limitLiveValues(0, SNAPSHOT_LIVE_BYTES);
+    storage.live.replayMemory = memory;
   }
 
   private void load() {
@@ -197,6 +203,27 @@ public final class Databases {
   public boolean writeBack(long nowMillis) {
     begin(nowMillis);
     return storage.live.maintain(this);
+  }
+
+  /// @deprecated Use [#writeBack].
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public boolean applyJournals(long nowMillis) {
+    return writeBack(nowMillis);
+  }
+
+  /// @deprecated Use [#liveBytes].
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public long journalBytes() {
+    return liveBytes();
+  }
+
+  /// @deprecated Use [#limitLiveValues].
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public void limitJournals(long setBytes, long totalBytes) {
+    limitLiveValues(setBytes, totalBytes);
   }
 
   /// Returns the number of expired keys that were removed since startup or [#resetStatistics].
