@@ -62,7 +62,10 @@ public final class LargeValues {
   /// start one in a heap that is nearly empty.
   private void shrinkHeapLater() {
     long seen = loans;
-    CompletableFuture.delayedExecutor(QUIET_SECONDS, TimeUnit.SECONDS)
+    CompletableFuture.delayedExecutor(
+            QUIET_SECONDS,
+            TimeUnit.SECONDS,
+            task -> Thread.ofPlatform().daemon().name("varve-shrink").start(task))
         .execute(
             () -> {
               if (isQuietSince(seen)) {
