@@ -225,6 +225,13 @@ public final class UnixSocketTest {
     rejects("longer than 96 bytes", "socket=" + directory.resolve("x".repeat(100)));
     rejects("socket-mode must be", "socket-mode=rw");
     rejects("socket-mode must be", "socket-mode=1000");
-    rejects("has a socket", "port=off", "socket=");
+    rejects("has a socket", "port=off", "socket=", "pg-socket-dir=");
+  }
+
+  @Test
+  void the_postgresql_socket_can_be_the_only_listener() throws IOException {
+    try (var _ = serve("port=off", "socket=")) {
+      assertEquals(List.of(".s.PGSQL.5432"), files());
+    }
   }
 }
