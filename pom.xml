@@ -596,6 +596,7 @@
             <executions>
               <execution>
                 <id>test-class-path</id>
+                <inherited>true</inherited>
                 <phase>package</phase>
                 <goals>
                   <goal>build-classpath</goal>
