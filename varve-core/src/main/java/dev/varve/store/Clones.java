@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 final class Clones {
-  /// It refers to the source, which would otherwise be closed as a leak once nobody else does.
+  /// It refers to the source, which would otherwise be closed as a leak once unreachable.
   private record Origin(OpenStore source, OpenStore copy, CloneImage image) {}
 
   private final Set<OpenStore> open = ConcurrentHashMap.newKeySet();

@@ -168,8 +168,8 @@ public final class VarveServer implements AutoCloseable {
     return service.stats().connectedClients.get() > 0;
   }
 
-  /// If no client is connected, rejects all later ones and returns true. Closing then interrupts
-  /// nobody.
+  /// If no client is connected, rejects all later ones and returns true. Closing then interrupts no
+  /// client.
   public boolean retireIfUnused() {
     return service.retireIfUnused();
   }

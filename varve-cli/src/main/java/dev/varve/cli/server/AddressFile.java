@@ -11,7 +11,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// `run/server.json` in a store's directory, through which local clients find its server. The
-/// contents count only while the server locks the file, so a killed server misleads nobody.
+/// contents count only while the server locks the file, so clients ignore a killed server's.
 ///
 /// @lifetime from after the store has opened until after it has closed, so that a client can wait
 ///   for the directory

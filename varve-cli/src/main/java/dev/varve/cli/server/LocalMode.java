@@ -63,7 +63,7 @@ final class LocalMode implements AutoCloseable {
     }
   }
 
-  /// Starts the wait for a client, and a log file, since nobody reads the server's output.
+  /// Starts the wait for a client, and a log file, since the server's output is not read.
   void start(Path store) {
     usedAt = System.nanoTime();
     if (enabled) {

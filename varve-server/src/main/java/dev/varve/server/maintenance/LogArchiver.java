@@ -33,7 +33,7 @@ final class LogArchiver implements AutoCloseable {
 
   /// Starts archiving.
   ///
-  /// @param directoryLock held by whoever in this server changes the directory
+  /// @param directoryLock serializes archiving with backups and pruning
   LogArchiver(Store store, Path directory, Lock directoryLock, long intervalMillis) {
     this.store = store;
     this.directory = directory;

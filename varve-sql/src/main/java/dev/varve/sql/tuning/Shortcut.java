@@ -46,7 +46,7 @@ public enum Shortcut {
   SEGMENT_HEADERS,
   /// A scan skips the partitions that its conditions exclude.
   PARTITION_PRUNING,
-  /// An online index build locks a table that nobody writes, instead of each row.
+  /// An online index build locks a table without writers, instead of each row.
   LOCKED_BACKFILL,
   /// A lookup by key, or an insert of one row, runs without operators.
   DIRECT_EXECUTION,
