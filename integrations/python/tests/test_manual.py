@@ -13,7 +13,7 @@ CHECKOUT = Path(__file__).resolve().parents[3]
 
 class ManualTest(DatabaseTest):
     def test_each_program_prints_what_its_comments_say(self) -> None:
-        for page in "search/robots.md", "integrations/python.md":
+        for page in "tutorials/robot.md", "integrations/python.md":
             text = (CHECKOUT / "docs" / page).read_text(encoding="utf-8")
             program = "".join(re.findall(r"```python\n(.*?)```", text, re.DOTALL))
             expected = re.findall(r"print\(.*  # (.*)", program)

@@ -48,9 +48,9 @@ final class ReadmeTest {
     for (String page :
         List.of(
             "README.md",
-            "docs/command-line/cli.md",
+            "docs/reference/cli.md",
             "docs/operations/backup.md",
-            "docs/command-line/loading.md")) {
+            "docs/data/loading.md")) {
       for (Matcher line = COMMAND.matcher(Files.readString(Path.of("..", page)));
           line.find();
           seen++) {

@@ -58,8 +58,15 @@ final class ManualTest {
     Path index = ROOT.resolve("docs/README.md");
     List<Path> missing = new ArrayList<>(files("glob:../docs/**.md"));
     assertTrue(missing.remove(index));
-    missing.removeAll(links(index));
-    assertEquals(List.of(), missing, "pages that need a line in docs/README.md");
+    for (Path listed : links(index)) {
+      missing.remove(listed);
+      if (listed.endsWith("README.md")) {
+        List<Path> pages = links(listed);
+        missing.removeIf(
+            page -> page.getParent().equals(listed.getParent()) && pages.contains(page));
+      }
+    }
+    assertEquals(List.of(), missing, "list these in docs/README.md, or in their directory's");
   }
 
   @Test
@@ -81,7 +88,7 @@ final class ManualTest {
 
   @Test
   void every_store_option_is_documented() throws IOException {
-    String page = Files.readString(ROOT.resolve("docs/embedding/options.md"));
+    String page = Files.readString(ROOT.resolve("docs/reference/options.md"));
     for (String name : StoreOptions.names()) {
       assertTrue(page.contains("`" + name + "`"), name);
     }

@@ -93,7 +93,7 @@ class PublicationTest {
   @Test
   void the_example_of_the_manual_runs() throws IOException {
     String[] blocks =
-        Files.readString(Path.of("../docs/search/sync-to-devices.md")).split("```(sql)?", -1);
+        Files.readString(Path.of("../docs/robots/sync-to-devices.md")).split("```(sql)?", -1);
     base.run(blocks[1].strip().split(";\n", -1));
     try (Sync sync = device.open(Node.builder("robot-1").receive("zones", "settings"), link)) {
       assertEquals(List.of(1L, 1L), sync.once().stream().map(TableStatus::sent).toList());

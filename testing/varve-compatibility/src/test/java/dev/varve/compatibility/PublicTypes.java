@@ -21,7 +21,7 @@ final class PublicTypes {
   static final List<String> CORE_PACKAGES =
       List.of("dev.varve", "dev.varve.engine", "dev.varve.fs", "dev.varve.kv");
 
-  static final Path MANUAL = Path.of("../../docs/operations/compatibility.md");
+  static final Path MANUAL = Path.of("../../docs/reference/compatibility.md");
 
   private static final Pattern ROW =
       Pattern.compile("(?m)^\\| `dev\\.varve\\.([\\w.]+)` \\| (`[A-Z].*) \\|$");

@@ -112,7 +112,7 @@ final class ForeignImport {
                         ? "importing from "
                             + product
                             + " needs the varve-import module, which is not installed; see"
-                            + " docs/command-line/import.md"
+                            + " docs/data/import.md"
                         : "unknown product '"
                             + product
                             + "'; "

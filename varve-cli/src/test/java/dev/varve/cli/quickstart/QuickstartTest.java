@@ -113,7 +113,7 @@ final class QuickstartTest {
 
   @Test
   void the_example_in_the_robot_guide_finds_the_mug() throws IOException {
-    String guide = Files.readString(Path.of("../docs/search/robots.md"));
+    String guide = Files.readString(Path.of("../docs/tutorials/robot.md"));
     String script = guide.split("```sql", -1)[1].split("```", -1)[0];
     Ran ran = Ran.varve("-d", temporary.resolve("guide").toString(), "sql", "--csv", script);
     assertEquals(List.of("id,note", "1,red mug on the desk"), ran.lines(), ran.toString());

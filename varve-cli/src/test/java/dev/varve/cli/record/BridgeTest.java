@@ -130,7 +130,7 @@ final class BridgeTest {
   @Test
   void the_first_command_of_the_robot_guide_records() throws Exception {
     String command =
-        Files.readAllLines(Path.of("../docs/search/robots.md")).stream()
+        Files.readAllLines(Path.of("../docs/tutorials/robot.md")).stream()
             .filter(line -> line.startsWith("varve "))
             .findFirst()
             .orElseThrow();

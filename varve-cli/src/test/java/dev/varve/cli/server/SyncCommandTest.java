@@ -159,7 +159,7 @@ final class SyncCommandTest {
 
   @Test
   void the_robot_guide_ends_in_a_fleet_query() throws Exception {
-    String[] blocks = Files.readString(Path.of("../docs/search/robots.md")).split("```sql", -1);
+    String[] blocks = Files.readString(Path.of("../docs/tutorials/robot.md")).split("```sql", -1);
     List<String> scripts = Stream.of(blocks).skip(1).map(b -> b.split("```", -1)[0]).toList();
     onDevice("DROP TABLE imu, seen");
     onDevice(scripts.get(0));

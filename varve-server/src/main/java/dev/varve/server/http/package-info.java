@@ -1,4 +1,4 @@
-/// The HTTP port: metrics, health checks and the workbench. See `docs/server/monitoring.md` and
+/// The HTTP port: metrics, health checks and the workbench. See `docs/operations/monitoring.md` and
 /// `docs/server/workbench.md`.
 @NullMarked
 package dev.varve.server.http;

@@ -15,10 +15,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// Generates `docs/server/commands.md`. Run it with `-Dvarve.rewrite=true` after changing a
-/// command.
+/// Generates `docs/reference/redis-commands.md`. Run it with `-Dvarve.rewrite=true` after changing
+/// a command.
 class CommandReferenceTest {
-  private static final Path PAGE = Path.of("../docs/server/commands.md");
+  private static final Path PAGE = Path.of("../docs/reference/redis-commands.md");
   private static final String INTRODUCTION =
       """
       <!-- Generated from the command table by CommandReferenceTest. -->

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Valkey, or those of `redis8*` from Redis 8. See `docs/internals/scripts.md`.
 class RedisScriptsTest {
   private static final Path SCRIPTS = Path.of("src/test/resources/dev/varve/server/scripts");
-  private static final Path DIFFERENCES = Path.of("../docs/server/redis-compatibility.md");
+  private static final Path DIFFERENCES = Path.of("../docs/reference/redis-compatibility.md");
 
   private static List<String> names() throws IOException {
     try (Stream<Path> files = Files.list(SCRIPTS)) {

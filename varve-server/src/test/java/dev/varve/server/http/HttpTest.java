@@ -43,8 +43,8 @@ import tools.jackson.databind.ObjectMapper;
 class HttpTest {
   private static final String HOST = "Host: localhost";
   private static final String JSON = "Content-Type: application/json";
-  private static final Path ALERTS = Path.of("../docs/server/alerts.yml");
-  private static final Path DASHBOARD = Path.of("../docs/server/grafana-dashboard.json");
+  private static final Path ALERTS = Path.of("../docs/operations/alerts.yml");
+  private static final Path DASHBOARD = Path.of("../docs/operations/grafana-dashboard.json");
 
   @AutoClose private TestServer varve;
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Isolated("sets the JVM's time zone")
 class JdbcScriptsTest {
   private static final Path SCRIPTS = Path.of("src/test/resources/dev/varve/sql/jdbc/scripts");
-  private static final Path DIFFERENCES = Path.of("../docs/sql/jdbc-compatibility.md");
+  private static final Path DIFFERENCES = Path.of("../docs/reference/jdbc-compatibility.md");
   private static final TimeZone ZONE = TimeZone.getDefault();
 
   /// A memory database is dropped with its last connection, so each section finds it empty.

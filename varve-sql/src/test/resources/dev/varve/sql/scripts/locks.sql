@@ -142,9 +142,9 @@ SAVEPOINT s => ok
 DELETE FROM t => ok 2
 LOCK t IN EXCLUSIVE MODE => ok
 SELECT 1 / 0 => error 22012
-# Not under STAGING: staged row locks can outlast a savepoint; see docs/sql/large-transactions.md.
+# Not under STAGING: staged row locks can outlast a savepoint; see docs/sql/transactions.md.
 b: SELECT * FROM t ORDER BY id FOR SHARE NOWAIT => 1; 2
-# Not under STAGING: staged row locks can outlast a savepoint; see docs/sql/large-transactions.md.
+# Not under STAGING: staged row locks can outlast a savepoint; see docs/sql/transactions.md.
 b: SELECT * FROM t ORDER BY id FOR UPDATE SKIP LOCKED => 2
 ROLLBACK => ok
 BEGIN => ok
