@@ -1,3 +1,4 @@
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
@@ -14,21 +15,28 @@ import java.lang.constant.PackageDesc;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.spi.ToolProvider;
+import java.util.zip.CRC32;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
+import link.Linker;
 
-/// Adds a module descriptor, or classes for older JDKs, to a jar that Maven has built.
+/// Completes a jar that Maven has built.
 ///
 /// Usage: `java FinishJar.java JAR TIMESTAMP STEP...`, where a step is one of:
 ///
+/// - `--link`, which must come first, runs the [Linker] for a faster start.
 /// - `--module NAME REQUIRED,...` derives a descriptor from the jar. It exports every package,
 ///   because Varve's other modules use them, and lists the services that the jar loads and
 ///   provides.
@@ -45,9 +53,13 @@ public final class FinishJar {
 
   public static void main(String[] arguments) throws IOException {
     String jar = arguments[0];
+    boolean links = arguments[2].equals("--link");
+    if (links) {
+      link(Path.of(jar), OffsetDateTime.parse(arguments[1]).toLocalDateTime());
+    }
     List<String> update =
         new ArrayList<>(List.of("--update", "--file", jar, "--date", arguments[1]));
-    for (int i = 2; i < arguments.length; i += 3) {
+    for (int i = links ? 3 : 2; i < arguments.length; i += 3) {
       // Each step has its own directory, because javac would read a descriptor in its output.
       Path added =
           Files.createDirectories(Path.of(jar).resolveSibling("jar" + arguments[i].substring(1)));
@@ -60,7 +72,41 @@ public final class FinishJar {
           };
       update.addAll(List.of("-C", added.toString(), file));
     }
-    run("jar", update);
+    if (update.contains("-C")) {
+      run("jar", update);
+    }
+  }
+
+  private static void link(Path jar, LocalDateTime time) throws IOException {
+    Map<String, byte[]> files = new LinkedHashMap<>();
+    try (ZipFile zip = new ZipFile(jar.toFile())) {
+      for (ZipEntry entry : Collections.list(zip.entries())) {
+        files.put(entry.getName(), zip.getInputStream(entry).readAllBytes());
+      }
+    }
+    Linker.link(files);
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
+      for (Map.Entry<String, byte[]> file : files.entrySet()) {
+        ZipEntry entry = new ZipEntry(file.getKey());
+        entry.setTimeLocal(time);
+        if (file.getKey().endsWith(".class")) {
+          leaveUncompressed(entry, file.getValue());
+        }
+        zip.putNextEntry(entry);
+        zip.write(file.getValue());
+      }
+    }
+    Files.write(jar, bytes.toByteArray());
+  }
+
+  /// Inflating a class takes a third as long as defining it.
+  private static void leaveUncompressed(ZipEntry entry, byte[] content) {
+    CRC32 checksum = new CRC32();
+    checksum.update(content);
+    entry.setMethod(ZipEntry.STORED);
+    entry.setSize(content.length);
+    entry.setCrc(checksum.getValue());
   }
 
   /// Returns the name of the class file. The class must have no nested classes.

@@ -150,6 +150,7 @@
                 <argument>../build/FinishJar.java</argument>
                 <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
                 <argument>${project.build.outputTimestamp}</argument>
+                <argument>--link</argument>
                 <argument>--module</argument>
                 <argument>dev.varve.sql</argument>
                 <argument>dev.varve.core,java.sql,org.locationtech.jts,tools.jackson.core</argument>

@@ -19,9 +19,14 @@ public interface RandomSource {
     return bytes;
   }
 
+  /// Returns a source that may start faster, for values that protect nothing.
+  default RandomSource predictable() {
+    return this;
+  }
+
   /// Random bits that nobody outside can foretell.
   static RandomSource secure() {
-    return SecureBits::next;
+    return SecureBits.INSTANCE;
   }
 
   /// The same bits for the same seed, in the order of the calls.

@@ -102,7 +102,7 @@ public final class Log implements AutoCloseable {
     this.history =
         new LogHistory(
             options.history(),
-            recovered.lanes().stream().mapToLong(RecoveredLane::keptAfter).max().orElse(0));
+            recovered.lanes().stream().map(RecoveredLane::keptAfter).reduce(0L, Math::max));
     this.space = new LogSpace(env, lanes, makers, history);
     this.group =
         new SyncGroup(

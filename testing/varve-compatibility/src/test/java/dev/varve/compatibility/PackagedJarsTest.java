@@ -6,13 +6,24 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.TypeCheckInstruction;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,6 +116,50 @@ final class PackagedJarsTest {
     tool(
         "jlink", "-p", lib, "--add-modules", "app,dev.varve.sql,dev.varve.zstd", "--output", image);
     expectResult(image);
+  }
+
+  @Test
+  void linked_classes_pass_the_verifier_and_may_call_their_lambdas() throws Exception {
+    for (String name : List.of(DRIVER, "dev.varve.Varve")) {
+      int lambdas = 0;
+      try (ZipFile jar = new ZipFile(jarOf(name).toFile())) {
+        for (ZipEntry entry : Collections.list(jar.entries())) {
+          if (entry.getName().startsWith("dev/") && entry.getName().endsWith(".class")) {
+            ClassModel model = ClassFile.of().parse(jar.getInputStream(entry).readAllBytes());
+            String binary = model.thisClass().asInternalName().replace('/', '.');
+            Class<?> type = Class.forName(binary, false, getClass().getClassLoader());
+            // This makes the JVM verify the class.
+            var _ = type.getDeclaredConstructors();
+            if (binary.contains("$$Lambda")) {
+              resolveCalls(model, MethodHandles.privateLookupIn(type, MethodHandles.lookup()));
+              lambdas++;
+            }
+          }
+        }
+      }
+      assertTrue(lambdas > 0, name);
+    }
+  }
+
+  private static void resolveCalls(ClassModel model, MethodHandles.Lookup caller)
+      throws ReflectiveOperationException {
+    for (MethodModel method : model.methods()) {
+      for (CodeElement step : method.code().orElseThrow()) {
+        if (step instanceof TypeCheckInstruction cast) {
+          var _ = cast.type().asSymbol().resolveConstantDesc(caller);
+        } else if (step instanceof InvokeInstruction call
+            && call.opcode() != Opcode.INVOKESPECIAL) {
+          Class<?> owner = call.owner().asSymbol().resolveConstantDesc(caller);
+          MethodType type = call.typeSymbol().resolveConstantDesc(caller);
+          if (owner.getName().startsWith("dev.")) {
+            var _ =
+                call.opcode() == Opcode.INVOKESTATIC
+                    ? caller.findStatic(owner, call.name().stringValue(), type)
+                    : caller.findVirtual(owner, call.name().stringValue(), type);
+          }
+        }
+      }
+    }
   }
 
   @Test

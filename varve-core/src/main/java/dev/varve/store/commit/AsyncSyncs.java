@@ -1,7 +1,6 @@
 package dev.varve.store.commit;
 
 import dev.varve.kv.UsageException;
-import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -23,7 +22,7 @@ public final class AsyncSyncs {
 
   // Guarded by this.
   private final PriorityQueue<Waiter> waiters =
-      new PriorityQueue<>(Comparator.comparingLong(Waiter::sequence));
+      new PriorityQueue<>((a, b) -> Long.compare(a.sequence(), b.sequence()));
   private long requested;
   private boolean closed;
 

@@ -1,5 +1,6 @@
 package dev.varve.store.state;
 
+import dev.varve.base.RandomSource;
 import dev.varve.crypto.StoreCipher;
 import dev.varve.format.DataKeyFile;
 import dev.varve.format.Envelope;
@@ -105,7 +106,9 @@ public final class DataKeys {
   ///
   /// @throws IOException if an I/O error occurs
   public StoreId create() throws IOException {
-    StoreId plain = StoreId.draw(environment.random());
+    RandomSource random = environment.random();
+    boolean unseen = environment.ephemeral() && environment.keys() == null;
+    StoreId plain = StoreId.draw(unseen ? random.predictable() : random);
     EncryptionKey key = masterKey();
     if (key == null) {
       return plain;

@@ -1,7 +1,6 @@
 package dev.varve.store.state;
 
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +48,7 @@ public final class KeyspaceTable {
 
   private synchronized List<KeyspaceState> sort() {
     List<KeyspaceState> all =
-        byId.values().stream().sorted(Comparator.comparingInt(KeyspaceState::id)).toList();
+        byId.values().stream().sorted((a, b) -> Integer.compare(a.id(), b.id())).toList();
     sorted = all;
     return all;
   }

@@ -172,7 +172,11 @@ public final class WriteBuffers {
   }
 
   private static long total(List<Buffer> buffers) {
-    return buffers.stream().mapToLong(Buffer::bytes).sum();
+    long bytes = 0;
+    for (Buffer buffer : buffers) {
+      bytes += buffer.bytes();
+    }
+    return bytes;
   }
 
   private List<Buffer> buffers() {

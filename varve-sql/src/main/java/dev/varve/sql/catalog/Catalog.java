@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// A changed catalog remembers the committed one from which it started. Its changes can therefore
 /// be listed, and [moved][#onto] to a catalog that another transaction has committed since.
 public final class Catalog {
+  private static final Grants PUBLIC_USAGE =
+      Grants.NONE.grant(Securable.SCHEMA, Grants.PUBLIC, Set.of(Privilege.USAGE));
+
   /// A name within a schema. Types have names of their own.
   public record Key(int namespace, boolean type, String name) implements Comparable<Key> {
     @Override
@@ -71,8 +74,8 @@ public final class Catalog {
 
   /// Returns the catalog of a new database: the schema `public`, which everyone may use.
   public static Catalog initial() {
-    Grants usage = Grants.NONE.grant(Securable.SCHEMA, Grants.PUBLIC, Set.of(Privilege.USAGE));
-    return of(List.of(new Entry(Namespace.PUBLIC, Namespace.ROOT).with(usage)));
+
+    return of(List.of(new Entry(Namespace.PUBLIC, Namespace.ROOT).with(PUBLIC_USAGE)));
   }
 
   /// Returns the entry with this id, or null.

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A database: a set of schemas that only its own sessions see. Roles belong to all databases.
@@ -81,11 +80,10 @@ public record DatabaseSettings(
 
   /// Returns all databases.
   public static List<Entry> all(Catalog catalog) {
-    return Stream.concat(
-            Stream.of(entry(catalog, ID)),
-            catalog.entries().stream()
-                .filter(entry -> entry.kind() == EntryKind.DATABASE && entry.id() != ID))
-        .toList();
+    List<Entry> all = new ArrayList<>(catalog.entries());
+    all.removeIf(entry -> entry.kind() != EntryKind.DATABASE || entry.id() == ID);
+    all.addFirst(entry(catalog, ID));
+    return all;
   }
 
   /// Returns a copy with other settings.

@@ -2,7 +2,6 @@ package dev.varve.sql.catalog;
 
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A class of objects that have the same privileges. Names are stored.
@@ -30,9 +29,8 @@ public enum Securable {
   }
 
   private static Set<Privilege> privileges(String letters) {
-    return Stream.of(Privilege.values())
-        .filter(each -> letters.indexOf(each.letter()) >= 0)
-        .collect(Collectors.toUnmodifiableSet());
+    return Set.copyOf(
+        Stream.of(Privilege.values()).filter(each -> letters.indexOf(each.letter()) >= 0).toList());
   }
 
   /// Returns the class of a kind of entry.

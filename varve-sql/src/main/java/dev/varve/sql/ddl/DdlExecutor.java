@@ -69,7 +69,9 @@ public final class DdlExecutor {
         statement instanceof Ddl.Alter alter
             ? alter.only()
             : statement instanceof Ddl.CreateIndex create && create.only();
-    new Inheritance(ddl, before, only).settle();
+    if (!ddl.schema().catalog().partitions().isEmpty()) {
+      new Inheritance(ddl, before, only).settle();
+    }
     Publications.of(ddl.schema().catalog()).validate();
     return rows;
   }

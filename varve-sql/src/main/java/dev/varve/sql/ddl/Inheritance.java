@@ -49,9 +49,6 @@ record Inheritance(DdlContext ddl, Catalog before, boolean only) {
   }
 
   void settle() {
-    if (partitions().isEmpty()) {
-      return;
-    }
     List<Catalog.Change> changes = ddl.schema().catalog().changesSince(before);
     Set<Integer> changed = new TreeSet<>();
     for (Catalog.Change change : changes) {

@@ -125,9 +125,7 @@ record PartitionDefinitions(TableDraft draft) {
   /// Rejects what a partitioned table or a partition cannot have.
   void validate() {
     PartitionKey key = draft.partitionKey;
-    if (key == null && draft.bound == null) {
-      return;
-    }
+
     if (draft.series != null || draft.distribution != null) {
       throw unsupported(
           "a time series or distributed table cannot be partitioned or be a partition");

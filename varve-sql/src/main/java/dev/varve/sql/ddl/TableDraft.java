@@ -104,7 +104,9 @@ final class TableDraft {
   Table save() {
     SeriesOptions.validate(this);
     Distributing.validate(this);
-    new PartitionDefinitions(this).validate();
+    if (partitionKey != null || bound != null) {
+      new PartitionDefinitions(this).validate();
+    }
     Table saved = ddl.put(namespace, build());
     Entry entry = ddl.schema().entry(saved.id());
     Hints hints = entry.hints();

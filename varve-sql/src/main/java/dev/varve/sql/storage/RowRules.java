@@ -18,7 +18,6 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Values;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -111,7 +110,7 @@ public final class RowRules {
     checks =
         table.checks().stream()
             .filter(check -> check.validity().enforced())
-            .sorted(Comparator.comparing(Check::name))
+            .sorted((a, b) -> a.name().compareTo(b.name()))
             .toArray(Check[]::new);
     conditions =
         Stream.of(checks)

@@ -1,5 +1,7 @@
 package dev.varve.sql.syntax;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -156,6 +158,12 @@ public final class Parser {
   }
 
   private Statement statement() {
+    if (in.at("select") || in.at("insert") || in.at("update") || in.at("delete") || in.at("with")) {
+      return queryOrDml(true);
+    }
+    if (in.at("create") && (in.peek(1).is("table") || in.peek(1).is("index"))) {
+      return requireNonNull(new CatalogParser(in, queries).statement());
+    }
     if (in.at("explain")) {
       return explain(in.next().start());
     }

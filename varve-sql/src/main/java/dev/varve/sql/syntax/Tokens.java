@@ -148,7 +148,7 @@ final class Tokens {
   }
 
   static Set<String> words(String text) {
-    return Set.of(text.split("\\s+", -1));
+    return Set.copyOf(List.of(text.replace('\n', ' ').split(" ", -1)));
   }
 
   Token peek() {

@@ -1,6 +1,5 @@
 package dev.varve.sql.tuning;
 
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 
@@ -14,15 +13,14 @@ public final class Tuning {
   public static final Tuning STANDARD = new Tuning(Map.of(), Set.of());
 
   public final Marks marks = new Marks();
-  private final int[] thresholds;
+  private final int[] thresholds = new int[Threshold.values().length];
   private final boolean[] disabled = new boolean[Shortcut.values().length];
 
   /// Creates a tuning that differs from the standard one as given, and has no marks yet.
   public Tuning(Map<Threshold, Integer> forced, Set<Shortcut> off) {
-    thresholds =
-        Arrays.stream(Threshold.values())
-            .mapToInt(each -> forced.getOrDefault(each, each.standard))
-            .toArray();
+    for (Threshold each : Threshold.values()) {
+      thresholds[each.ordinal()] = forced.getOrDefault(each, each.standard);
+    }
     off.forEach(shortcut -> disabled[shortcut.ordinal()] = true);
   }
 

@@ -40,7 +40,9 @@ public record Collation(int id, String name, String locale, boolean deterministi
   private static final int UNICODE_OID = 963;
   private static final int FIRST_LOCALE_OID = 12_360;
 
-  private static final Map<String, Collation> BUILT_IN = load();
+  private static final class BuiltIn {
+    static final Map<String, Collation> ALL = load();
+  }
 
   private static Map<String, Collation> load() {
     Map<String, Collation> all = new LinkedHashMap<>();
@@ -61,12 +63,12 @@ public record Collation(int id, String name, String locale, boolean deterministi
 
   /// Returns the built-in collations.
   public static List<Collation> builtIn() {
-    return List.copyOf(BUILT_IN.values());
+    return List.copyOf(BuiltIn.ALL.values());
   }
 
   /// Returns the built-in collation with this name, or null.
   public static @Nullable Collation named(String name) {
-    return BUILT_IN.get(name);
+    return BuiltIn.ALL.get(name);
   }
 
   /// Returns the collation of a string type or of its elements, or null for any other type.

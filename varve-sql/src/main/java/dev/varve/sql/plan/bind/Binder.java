@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.StoredQuery;
@@ -224,7 +225,9 @@ public final class Binder {
   }
 
   Command bindChange(Statement.Dml dml, Scope enclosing) {
-    Command instead = InsteadBinder.bind(this, dml, enclosing);
+    Entry target = resolver.relation(dml.target().name());
+    Command instead =
+        target.kind() == EntryKind.VIEW ? InsteadBinder.bind(this, dml, target, enclosing) : null;
     instead = instead != null ? instead : SettingsUpdate.bind(this, dml, enclosing);
     return instead != null ? instead : new DmlBinder(this, dml, enclosing).bind();
   }

@@ -2,7 +2,6 @@ package dev.varve.sql.plan.bind;
 
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
-import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.plan.Command;
@@ -34,11 +33,9 @@ import org.jspecify.annotations.Nullable;
 record InsteadBinder(
     Binder binder, Statement.Dml statement, Entry entry, Scope outer, @Nullable Relation copied) {
   /// Returns null if the statement's target has no such trigger.
-  static @Nullable Command bind(Binder binder, Statement.Dml statement, Scope enclosing) {
-    Entry entry = binder.resolver.relation(statement.target().name());
-    if (entry.kind() != EntryKind.VIEW
-        || statement instanceof Statement.Merge
-        || !handles(binder, entry.id(), event(statement))) {
+  static @Nullable Command bind(
+      Binder binder, Statement.Dml statement, Entry entry, Scope enclosing) {
+    if (statement instanceof Statement.Merge || !handles(binder, entry.id(), event(statement))) {
       return null;
     }
     return new InsteadBinder(

@@ -92,7 +92,8 @@ final class QueryBinder {
   }
 
   Scope with(List<Query.CommonTable> tables, Scope outer) {
-    return new WithBinder(binder, new Scope(outer, List.of())).bind(tables);
+    Scope scope = new Scope(outer, List.of());
+    return tables.isEmpty() ? scope : new WithBinder(binder, scope).bind(tables);
   }
 
   Relation body(Query.Body body, List<Query.Order> order, Scope scope) {

@@ -33,6 +33,10 @@ public final class Outboxes implements Feature {
 
   @Override
   public void committing(Commit commit) {
+    if (commit.changes().isEmpty()
+        || commit.changes().stream().allMatch(change -> change.before() == null)) {
+      return;
+    }
     SqlStore store = commit.transaction().store();
     SyncName.followChanges(store, commit.batch(), commit.changes(), commit.lastId());
     SyncedTable.followChanges(store, commit.batch(), commit.changes(), commit.staged());

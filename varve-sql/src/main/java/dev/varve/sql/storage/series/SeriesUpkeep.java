@@ -24,7 +24,9 @@ public final class SeriesUpkeep implements Feature {
   @Override
   public void committing(Commit commit) {
     rollUps.committing(commit.transaction(), commit.batch(), commit.schema());
-    LatestRows.committing(commit.transaction());
+    if (!commit.transaction().tables().seriesChanges().isEmpty()) {
+      LatestRows.committing(commit.transaction());
+    }
     ExpiryClock.carryOver(store, commit.batch(), commit.changes());
   }
 
