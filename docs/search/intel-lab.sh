@@ -1,5 +1,5 @@
 #!/bin/sh
-# Draws the picture in robots.md from the Intel Research Lab log (Dirk Hähnel, Radish, CC BY 3.0).
+# Draws the picture in spatial.md from the Intel Research Lab log (Dirk Hähnel, Radish, CC BY 3.0).
 # Usage: sh intel-lab.sh intel.clf[.gz] NEW_DIR > intel-lab.svg
 set -eu
 log=$1
