@@ -132,7 +132,7 @@ final class OperationsTest {
 
   @Test
   void manual_describes_every_setting() throws IOException {
-    String manual = Files.readString(Path.of("../docs/server/server.md"));
+    String manual = Files.readString(Path.of("../docs/reference/server-settings.md"));
     assertEquals(
         List.of(),
         Arrays.stream(Setting.values())

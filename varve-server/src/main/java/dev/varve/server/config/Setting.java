@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// A server setting. `docs/server/server.md` describes each one.
+/// A server setting. `docs/reference/server-settings.md` describes each one.
 public enum Setting {
   BIND(Kind.TEXT, "127.0.0.1"),
   PORT(Kind.PORT_OR_OFF, "6379"),

@@ -8,11 +8,13 @@ import dev.varve.server.command.server.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /// Generates `docs/reference/redis-commands.md`. Run it with `-Dvarve.rewrite=true` after changing
@@ -22,29 +24,37 @@ class CommandReferenceTest {
   private static final String INTRODUCTION =
       """
       <!-- Generated from the command table by CommandReferenceTest. -->
-      # Command reference
+      # Redis commands
 
-      Commands behave as in Redis 7.2, with [these differences](redis-compatibility.md).
+      These commands behave as in [Redis](https://redis.io/commands/), apart from some \
+      [differences](redis-compatibility.md). `COMMAND DOCS name` returns the syntax and a summary \
+      of any command, and `COMMAND INFO name` its ACL categories.
       """;
+  private static final String OWN =
+      "(kv|sql|varve|site)\\b.*|cluster\\|(?!count|forget|getkeys|info|keyslot|links|my|nodes|replicas|shards|slaves|slots).*";
 
   @Test
   void reference_matches_the_command_table() throws IOException {
-    Map<String, String> sections =
-        Commands.all().commands().stream()
-            .filter(command -> !command.name().endsWith("|help"))
-            .collect(
-                Collectors.groupingBy(
-                    CommandReferenceTest::section,
-                    TreeMap::new,
-                    Collectors.mapping(CommandReferenceTest::row, Collectors.joining())));
+    Map<String, Map<String, List<String>>> sections = new TreeMap<>();
+    StringBuilder own = new StringBuilder("\n## Varve's own commands\n\n");
+    for (Command<?> command : Commands.all().commands()) {
+      List<String> words = List.of(command.name().toUpperCase(Locale.ROOT).split("\\|", -1));
+      if (words.contains("HELP")) {
+        continue;
+      }
+      if (command.name().matches(OWN)) {
+        String usage = String.join(" ", words) + " " + command.syntax();
+        own.append("- `" + usage.strip() + "`: " + command.summary() + "\n");
+      } else {
+        sections
+            .computeIfAbsent(section(command), _ -> new TreeMap<>())
+            .computeIfAbsent(words.getFirst(), _ -> new ArrayList<>())
+            .addAll(words.subList(1, words.size()));
+      }
+    }
     StringBuilder page = new StringBuilder(INTRODUCTION);
-    sections.forEach(
-        (title, rows) ->
-            page.append(
-                "\n## "
-                    + title
-                    + "\n\n| Command | Effect | ACL categories |\n|---|---|---|\n"
-                    + rows));
+    sections.forEach((title, names) -> page.append("\n## " + title + "\n\n" + list(names) + "\n"));
+    page.append(own);
     if (Boolean.getBoolean("varve.rewrite")) {
       Files.writeString(PAGE, page);
     }
@@ -53,9 +63,6 @@ class CommandReferenceTest {
   }
 
   private static String section(Command<?> command) {
-    if (command.name().matches("(kv|sql|varve)\\b.*")) {
-      return "Varve extensions";
-    }
     return command.name().startsWith("sort")
         ? "Keys"
         : command.categories().stream()
@@ -86,19 +93,12 @@ class CommandReferenceTest {
     };
   }
 
-  private static String row(Command<?> command) {
-    String usage =
-        command.name().toUpperCase(Locale.ROOT).replace('|', ' ') + " " + command.syntax();
-    String categories =
-        command.categories().stream()
-            .map(each -> each.name().toLowerCase(Locale.ROOT))
-            .collect(Collectors.joining(" "));
-    return "| `"
-        + usage.strip().replace("|", "\\|")
-        + "` | "
-        + command.summary()
-        + " | "
-        + categories
-        + " |\n";
+  private static String list(Map<String, List<String>> subcommands) {
+    StringJoiner list = new StringJoiner(", ");
+    subcommands.forEach(
+        (name, subs) ->
+            list.add(
+                "`" + name + (subs.isEmpty() ? "`" : "` (`" + String.join("`, `", subs) + "`)")));
+    return list.toString();
   }
 }
