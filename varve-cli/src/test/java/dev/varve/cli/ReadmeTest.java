@@ -13,9 +13,11 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,7 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// from the unpacked archive.
 final class ReadmeTest {
   private static final Pattern COMMAND =
-      Pattern.compile("^(?:\\./)?varve (?:-d \\S+ )?(\\w+)(.*)$", Pattern.MULTILINE);
+      Pattern.compile(
+          "^(?:\\./)?varve (?:(?:-d|--server) \\S+ )?((?:cluster |site )?\\w[\\w-]*)(.*)$",
+          Pattern.MULTILINE);
 
   @Test
   void the_java_example_prints_what_readme_says(@TempDir Path directory) {
@@ -44,24 +48,24 @@ final class ReadmeTest {
 
   @Test
   void every_documented_command_and_option_exists() throws IOException {
-    int seen = 0;
-    for (String page :
-        List.of(
-            "README.md",
-            "docs/reference/cli.md",
-            "docs/operations/backup.md",
-            "docs/data/loading.md")) {
-      for (Matcher line = COMMAND.matcher(Files.readString(Path.of("..", page)));
-          line.find();
-          seen++) {
-        Ran help = Ran.varve(line.group(1), "--help");
-        assertEquals(0, help.code(), line.group());
-        Matcher options = Pattern.compile("--[a-z0-9-]+").matcher(line.group(2));
-        while (options.find()) {
-          assertTrue(help.text().contains(options.group()), line.group());
-        }
+    StringBuilder manual = new StringBuilder(Files.readString(Path.of("../README.md")));
+    try (Stream<Path> files = Files.walk(Path.of("../docs"))) {
+      for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
+        manual.append(Files.readString(page));
       }
     }
-    assertTrue(seen > 15, seen + " commands");
+    Map<String, Ran> helps = new HashMap<>();
+    int seen = 0;
+    for (Matcher line = COMMAND.matcher(manual); line.find(); seen++) {
+      Ran help =
+          helps.computeIfAbsent(
+              line.group(1), name -> Ran.varve((name + " --help").split(" ", -1)));
+      assertEquals(0, help.code(), line.group());
+      Matcher options = Pattern.compile("--[a-z0-9-]+").matcher(line.group(2));
+      while (options.find()) {
+        assertTrue(help.text().contains(options.group()), line.group());
+      }
+    }
+    assertTrue(seen > 50, seen + " commands");
   }
 }

@@ -25,6 +25,13 @@ public final class Running implements AutoCloseable {
             () -> Main.run(arguments, streams, interruption), task -> new Thread(task).start());
   }
 
+  /// Waits until the command has printed a result or has ended.
+  public void awaitOutput() throws InterruptedException {
+    while (out.size() == 0 && !code.isDone()) {
+      Thread.sleep(10);
+    }
+  }
+
   /// Acts as Ctrl-C does, and waits for the end.
   public Ran stop() {
     interruption.ask();

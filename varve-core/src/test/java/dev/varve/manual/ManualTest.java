@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,7 +20,11 @@ import org.junit.jupiter.api.Test;
 final class ManualTest {
   private static final Path ROOT = Path.of("..");
   private static final Pattern SNIPPET = Pattern.compile("```java\\R(.*?)```", Pattern.DOTALL);
-  private static final Pattern LINK = Pattern.compile("]\\(([\\w./-]+)(#[\\w-]+)?\\)");
+  private static final Pattern LINK = Pattern.compile("]\\(([\\w./-]*)(#[\\w-]+)?\\)");
+  private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
+
+  /// `ManualOutputTest` compiles and runs the programs of this page.
+  private static final Path JAVA_TUTORIAL = ROOT.resolve("docs/tutorials/java.md");
 
   @Test
   void every_java_snippet_appears_in_a_test() throws IOException {
@@ -31,7 +36,7 @@ final class ManualTest {
     int count = 0;
     for (Path page : files("glob:**.md")) {
       for (Matcher snippet = SNIPPET.matcher(Files.readString(page)); snippet.find(); count++) {
-        if (tests.indexOf(withoutSpace(snippet.group(1))) < 0) {
+        if (!page.equals(JAVA_TUTORIAL) && tests.indexOf(withoutSpace(snippet.group(1))) < 0) {
           untested.add(page + ": " + snippet.group(1).lines().findFirst().orElse(""));
         }
       }
@@ -41,12 +46,14 @@ final class ManualTest {
   }
 
   @Test
-  void every_relative_link_resolves() throws IOException {
+  void every_relative_link_and_its_anchor_resolve() throws IOException {
     List<String> broken = new ArrayList<>();
     for (Path page : files("glob:**.md")) {
       for (Matcher link = LINK.matcher(Files.readString(page)); link.find(); ) {
-        if (!Files.exists(page.resolveSibling(link.group(1)))) {
-          broken.add(page + ": " + link.group(1));
+        Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
+        if (!Files.exists(target)
+            || (link.group(2) != null && !anchors(target).contains(link.group(2)))) {
+          broken.add(page + ": " + link.group());
         }
       }
     }
@@ -94,9 +101,20 @@ final class ManualTest {
     }
   }
 
+  /// Returns the anchors that GitHub gives to a page's headings.
+  private static List<String> anchors(Path page) throws IOException {
+    return HEADING
+        .matcher(Files.readString(page).replaceAll("(?ms)^```.*?^```", ""))
+        .results()
+        .map(heading -> heading.group(1).toLowerCase(Locale.ROOT))
+        .map(title -> "#" + title.replaceAll("[^\\w -]", "").replace(' ', '-'))
+        .toList();
+  }
+
   private static List<Path> links(Path page) throws IOException {
     return LINK.matcher(Files.readString(page))
         .results()
+        .filter(link -> !link.group(1).isEmpty())
         .map(link -> page.resolveSibling(link.group(1)).normalize())
         .toList();
   }

@@ -112,14 +112,6 @@ final class QuickstartTest {
   }
 
   @Test
-  void the_example_in_the_robot_guide_finds_the_mug() throws IOException {
-    String guide = Files.readString(Path.of("../docs/tutorials/robot.md"));
-    String script = guide.split("```sql", -1)[1].split("```", -1)[0];
-    Ran ran = Ran.varve("-d", temporary.resolve("guide").toString(), "sql", "--csv", script);
-    assertEquals(List.of("id,note", "1,red mug on the desk"), ran.lines(), ran.toString());
-  }
-
-  @Test
   void a_store_with_other_data_is_left_alone() {
     String store = temporary.resolve("other").toString();
     Ran.varve("-d", store, "put", "-k", "runways", "mine", "1");

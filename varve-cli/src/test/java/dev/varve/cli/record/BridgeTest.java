@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.cli.Ran;
 import dev.varve.cli.Running;
+import dev.varve.cli.Transcript;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -56,6 +57,11 @@ final class BridgeTest {
 
   private static byte[] vector(int subscription, long second) {
     return cdr(subscription, second, 24).putDouble(1).putDouble(2).putDouble(9.81).array();
+  }
+
+  /// A stamp, two empty frame names, and 85 doubles that start with the position.
+  private static byte[] odometry(long second, double x) {
+    return cdr(1, second, 24 + 85 * 8).putLong(0).putLong(1).putLong(1).putDouble(x).array();
   }
 
   @Test
@@ -128,27 +134,24 @@ final class BridgeTest {
   }
 
   @Test
-  void the_first_command_of_the_robot_guide_records() throws Exception {
-    String command =
-        Files.readAllLines(Path.of("../docs/tutorials/robot.md")).stream()
-            .filter(line -> line.startsWith("varve "))
-            .findFirst()
-            .orElseThrow();
-    try (FakeBridge bridge = new FakeBridge("foxglove.websocket.v1");
-        Running recorder =
-            varve(
-                command
-                    .replaceFirst("varve -d robot (record) ws://\\S+", "$1 " + bridge.url())
-                    .replace("'", ""))) {
-      bridge.accept();
-      bridge.send(VECTOR.formatted(1, "/odom"));
-      bridge.await("\"channelId\":1");
-      bridge.send(vector(1, 1));
-      bridge.send(VECTOR.formatted(2, "/camera/left"));
-      bridge.await("\"channelId\":2");
-      assertEquals(0, recorder.stop().code());
+  void the_robot_tutorial_runs_from_the_recording_to_the_fleet_query() throws Exception {
+    try (Transcript tutorial = new Transcript("tutorials/robot.md", "robot", directory)) {
+      try (FakeBridge bridge = new FakeBridge("foxglove.websocket.v1");
+          Running _ = tutorial.startRecorder(bridge.url())) {
+        bridge.accept();
+        bridge.send(
+            VECTOR
+                .formatted(1, "/odom")
+                .replace("geometry_msgs/msg/Vector3", "nav_msgs/msg/Odometry"));
+        bridge.await("\"channelId\":1");
+        for (int second = 1; second <= 3; second++) {
+          bridge.send(odometry(second, second * 0.25));
+        }
+        bridge.send(VECTOR.formatted(2, "/camera/left"));
+        bridge.await("\"channelId\":2");
+      }
+      tutorial.check();
     }
-    assertEquals(List.of("9.81"), rows("SELECT z FROM odom"));
   }
 
   @Test

@@ -23,7 +23,6 @@ import dev.varve.sync.Sync;
 import dev.varve.sync.TableStatus;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -155,26 +154,6 @@ final class SyncCommandTest {
       assertFails(
           ExitCode.FAILED, "cannot sync with the base", once(PASSWORD, host, "--timeout", "1"));
     }
-  }
-
-  @Test
-  void the_robot_guide_ends_in_a_fleet_query() throws Exception {
-    String[] blocks = Files.readString(Path.of("../docs/tutorials/robot.md")).split("```sql", -1);
-    List<String> scripts = Stream.of(blocks).skip(1).map(b -> b.split("```", -1)[0]).toList();
-    onDevice("DROP TABLE imu, seen");
-    onDevice(scripts.get(0));
-    onDevice(scripts.get(1));
-    onBase("DROP USER r1");
-    String host = "127.0.0.1:" + serve(ServerConfig.defaults());
-    String admin = "127.0.0.1:" + server.port();
-    assertEquals(ExitCode.DONE, Ran.varve("--server", admin, "sql", scripts.get(2)).code());
-    assertEquals(ExitCode.DONE, once(PASSWORD, host, "--as", "robot-1").code());
-
-    String answer = Ran.varve("--server", admin, "sql", "--csv", scripts.get(3)).text();
-    assertTrue(
-        answer.matches(
-            "(?s)device,note\\s+robot-1,red mug on the desk\\s+device.*robot-1,imu,0,0,.*"),
-        answer);
   }
 
   @Test
