@@ -56,6 +56,8 @@
     <varve.checks>-XepDisableWarningsInGeneratedCode</varve.checks>
     <!-- The JIT level of javac. With Error Prone, level 4 pays off from about 50,000 lines. -->
     <varve.javacLevel>1</varve.javacLevel>
+    <!-- The classes of javac and Error Prone, ready to map. A missing archive only costs time. -->
+    <varve.javacArchive>${maven.multiModuleProjectDirectory}/target/javac.jsa</varve.javacArchive>
     <!-- The JUnit tag expression that selects tests; the soak and acceptance profiles change it. -->
     <varve.tags>!soak &amp; !acceptance</varve.tags>
     <!-- The number of test JVMs in modules that others wait for. Many of their tests only wait. -->
@@ -315,6 +317,8 @@
               <arg>-J-Xms320m</arg>
               <arg>-J-Xmn256m</arg>
               <arg>-J-XX:ReservedCodeCacheSize=128m</arg>
+              <arg>-J-XX:SharedArchiveFile=${varve.javacArchive}</arg>
+              <arg>-J-Xlog:disable</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -357,6 +361,8 @@
                   <arg>-J-Xms320m</arg>
                   <arg>-J-Xmn256m</arg>
                   <arg>-J-XX:ReservedCodeCacheSize=128m</arg>
+                  <arg>-J-XX:SharedArchiveFile=${varve.javacArchive}</arg>
+                  <arg>-J-Xlog:disable</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -488,6 +494,27 @@
                 <dependencyConvergence/>
                 <banDuplicatePomDependencyVersions/>
               </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Compiles one file, to write the archive before any module reads it. -->
+            <id>javac-archive</id>
+            <inherited>false</inherited>
+            <phase>compile</phase>
+            <goals>
+              <goal>compile</goal>
+            </goals>
+            <configuration>
+              <compileSourceRoots>${project.basedir}/build</compileSourceRoots>
+              <includes>Format.java</includes>
+              <compilerArgs combine.children="append">
+                <arg>-J-XX:+AutoCreateSharedArchive</arg>
+              </compilerArgs>
             </configuration>
           </execution>
         </executions>

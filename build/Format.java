@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 ///
 /// Usage: `java build/Format.java FORMATTER_JAR check|rewrite`. `check` fails and names the files
 /// that differ; `rewrite` puts them right.
+@SuppressWarnings("DefaultPackage") // It runs from its source file.
 public final class Format {
   private Format() {}
 
