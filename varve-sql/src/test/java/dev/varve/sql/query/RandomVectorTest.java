@@ -4,16 +4,10 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.varve.Varve;
-import dev.varve.kv.Store;
-import dev.varve.sql.session.Database;
-import dev.varve.sql.storage.Storage;
 import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Threshold;
-import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.SqlException;
 import java.math.BigDecimal;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -101,11 +95,10 @@ final class RandomVectorTest {
           "SELECT id, rank() OVER w, lag(x) OVER w, count(*) OVER (PARTITION BY x) FROM q WINDOW w"
               + " AS (PARTITION BY i ORDER BY x) ORDER BY id");
 
-  private final List<Store> stores = new ArrayList<>();
   private final TestDatabase boxed =
-      open(
+      fill(
           "",
-          new Tuning(
+          TestDatabase.tuned(
               Map.of(
                   Threshold.UNBOXED_LOOP_ROWS,
                   Integer.MAX_VALUE,
@@ -113,9 +106,9 @@ final class RandomVectorTest {
                   Integer.MAX_VALUE),
               Set.of(Shortcut.BATCH_FUNCTIONS)));
   private final TestDatabase encoded =
-      open(
+      fill(
           "WITH (engine = columnar)",
-          new Tuning(
+          TestDatabase.tuned(
               Map.of(
                   Threshold.DIVIDED_MEMORY_ROWS,
                   200,
@@ -125,23 +118,7 @@ final class RandomVectorTest {
                   0),
               Set.of()));
 
-  private TestDatabase open(String options, Tuning tuning) {
-    Store store = Varve.inMemory();
-    stores.add(store);
-    TestDatabase db =
-        new TestDatabase(
-            Database.through(
-                new Storage() {
-                  @Override
-                  public Store store() {
-                    return store;
-                  }
-
-                  @Override
-                  public Tuning tuning() {
-                    return tuning;
-                  }
-                }));
+  private static TestDatabase fill(String options, TestDatabase db) {
     db.run(TABLE.replace("OPTIONS", options));
     return db;
   }
@@ -150,7 +127,6 @@ final class RandomVectorTest {
   void close() {
     boxed.close();
     encoded.close();
-    stores.forEach(Store::close);
   }
 
   private static String expression(String kind, int depth, Random random) {

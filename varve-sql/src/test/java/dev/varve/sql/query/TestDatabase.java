@@ -2,10 +2,16 @@ package dev.varve.sql.query;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.varve.Varve;
+import dev.varve.kv.Store;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.storage.Storage;
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.tuning.Shortcut;
+import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.Values;
 import java.io.IOException;
@@ -13,15 +19,21 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// A database with one session, whose results are text.
 final class TestDatabase implements AutoCloseable {
   final Database database;
   final Session session;
+  private Store ownStore;
 
   TestDatabase() {
     this(Database.inMemory());
@@ -30,6 +42,41 @@ final class TestDatabase implements AutoCloseable {
   TestDatabase(Database database) {
     this.database = database;
     session = database.session();
+  }
+
+  /// Opens a database in memory with the given thresholds, and without the given shortcuts.
+  static TestDatabase tuned(Map<Threshold, Integer> forced, Set<Shortcut> off) {
+    Store store = Varve.inMemory();
+    Tuning tuning = new Tuning(forced, off);
+    TestDatabase db =
+        new TestDatabase(
+            Database.through(
+                new Storage() {
+                  @Override
+                  public Store store() {
+                    return store;
+                  }
+
+                  @Override
+                  public Tuning tuning() {
+                    return tuning;
+                  }
+                }));
+    db.ownStore = store;
+    return db;
+  }
+
+  /// Opens a database that takes no shortcut and evaluates boxed values.
+  static TestDatabase plain() {
+    Map<Threshold, Integer> never = new EnumMap<>(Threshold.class);
+    Stream.of(
+            Threshold.UNBOXED_LOOP_ROWS,
+            Threshold.RADIX_SORT_ROWS,
+            Threshold.HASHED_ARRAY_ELEMENTS,
+            Threshold.JOIN_FILTER_ROWS,
+            Threshold.DECORRELATED_ROWS)
+        .forEach(threshold -> never.put(threshold, Integer.MAX_VALUE));
+    return tuned(never, EnumSet.allOf(Shortcut.class));
   }
 
   static String resource(String name) throws IOException {
@@ -60,6 +107,15 @@ final class TestDatabase implements AutoCloseable {
     return String.join(" | ", rows(sql, parameters));
   }
 
+  /// Returns the rows as text, or the SQLSTATE after "error ".
+  String outcome(String sql, Object... parameters) {
+    try {
+      return text(sql, parameters);
+    } catch (SqlException e) {
+      return "error " + e.state().code();
+    }
+  }
+
   /// Runs a query, and returns the number of rows that its scans yield.
   long rowsRead(String sql, Object... parameters) {
     long read = 0;
@@ -78,5 +134,8 @@ final class TestDatabase implements AutoCloseable {
   @Override
   public void close() {
     database.close();
+    if (ownStore != null) {
+      ownStore.close();
+    }
   }
 }

@@ -5,6 +5,7 @@ import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,16 @@ record Restriction(Var column, Op op, List<Scalar> values, @Nullable Scalar sour
         || !values.stream().allMatch(value -> isKnown(value, columns))) {
       return List.of();
     }
+    if (Keys.isFinerThanFloat(column.type()) && values.stream().anyMatch(Restriction::hasFloats)) {
+      if (apply.is(Op.EQ)) {
+        return List.of(
+            new Restriction(column, Op.GE, values, null),
+            new Restriction(column, Op.LE, values, null));
+      }
+      if (!apply.op().isComparison()) {
+        return List.of();
+      }
+    }
     return switch (apply.op()) {
       case EQ, LT, LE, GT, GE, IS_NULL ->
           List.of(
@@ -44,6 +55,10 @@ record Restriction(Var column, Op op, List<Scalar> values, @Nullable Scalar sour
       case LIKE -> prefix(column, values);
       default -> List.of();
     };
+  }
+
+  private static boolean hasFloats(Scalar value) {
+    return (value.type().isArray() ? value.type().element() : value.type()).isFloat();
   }
 
   /// The null matches nothing. It keeps the planner from taking the list for a single value.

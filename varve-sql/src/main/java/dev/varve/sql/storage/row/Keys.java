@@ -14,6 +14,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -169,12 +170,20 @@ public final class Keys {
     if (value == null && (low != isNullLow(index, column) || index.primary())) {
       return KeyRange.all();
     }
-    boolean inclusive = false;
+    boolean inclusive = value != null && (low ? range.lowInclusive() : range.highInclusive());
+    if (value instanceof Double number
+        && Math.abs(number) < Double.MAX_VALUE
+        && isFinerThanFloat(type(table, index, column))) {
+      // A key is compared as a float, so the bound lies where its rounding changes.
+      double next = low == inclusive ? Math.nextDown(number) : Math.nextUp(number);
+      BigDecimal half = new BigDecimal(number).add(new BigDecimal(next)).divide(BigDecimal.TWO);
+      inclusive = inclusive == (half.doubleValue() == number);
+      value = half;
+    }
     if (value != null) {
       Object near = nearest(value, type(table, index, column));
       int moved = rounding(near, value);
-      inclusive =
-          moved != 0 ? (moved > 0) == low : low ? range.lowInclusive() : range.highInclusive();
+      inclusive = moved != 0 ? (moved > 0) == low : inclusive;
       value = near;
     }
     byte[] key = concat(prefix, field(new KeyWriter(), table, index, column, value).toByteArray());
@@ -184,6 +193,14 @@ public final class Keys {
     boolean first = low != index.descending().get(column);
     byte[] edge = inclusive == first ? key : requireNonNull(KeyRange.prefix(key).to());
     return first ? KeyRange.atLeast(edge) : KeyRange.lessThan(edge);
+  }
+
+  /// Returns whether several values of a type can equal one float, which then names a range of
+  /// keys.
+  public static boolean isFinerThanFloat(SqlType type) {
+    return type.kind() == SqlType.Kind.BIGINT
+        || (type.kind() == SqlType.Kind.DECIMAL
+            && (type.precision() <= 0 || type.precision() > 15));
   }
 
   /// Returns a value that the key encoding can hold, with no other such value in between.
