@@ -40,6 +40,9 @@ final class Estimates {
   private static final double DEFAULT_DISTINCT = 100;
   private static final double ROWS_PER_INDEX_KEY = 10;
 
+  /// An array is mostly a parameter, so its length is a guess.
+  private static final double ARRAY_ELEMENTS = 10;
+
   /// A range beyond the sample may still hold the newest rows.
   private static final double MIN_RANGE_SHARE = 0.0005;
 
@@ -192,7 +195,9 @@ final class Estimates {
     for (Iterator<Restriction> each = restrictions.iterator(); each.hasNext(); ) {
       Restriction r = each.next();
       ColumnStatistics known = hidden.contains(r.column()) ? null : statistics(r.column());
-      if (known == null || unknown.contains(r.column()) || r.column().isPadded()) {
+      if (known == null
+          || unknown.contains(r.column())
+          || (r.op() == Op.IS_NULL && r.column().isPadded())) {
         continue;
       }
       each.remove();
@@ -401,6 +406,10 @@ final class Estimates {
           apply.args().stream().allMatch(arg -> arg instanceof Scalar.Constant)
               ? 1
               : Math.min(0.5, (apply.args().size() - 1) * oneValue(apply.arg(0)));
+      case ANY ->
+          Scalars.isMembership(apply)
+              ? Math.min(0.33, ARRAY_ELEMENTS * oneValue(apply.arg(0)))
+              : 0.33;
       case NE ->
           isMeasured(apply) ? Math.max(MIN_RANGE_SHARE, 1 - selectivity(Scalars.not(apply))) : 0.9;
       case IS_NULL, LIKE, ILIKE -> 0.1;

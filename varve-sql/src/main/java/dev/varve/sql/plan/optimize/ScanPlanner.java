@@ -39,6 +39,9 @@ final class ScanPlanner {
   private static final int MAX_DISJUNCTIONS = 8;
   private static final int MAX_COMBINED_RANGES = 10_000;
 
+  /// An array combines with a short list, but not with another array.
+  private static final int ARRAY_RANGES = 1000;
+
   private final StatementContext context;
   private final Estimates estimates;
   private final Rel.Scan scan;
@@ -305,7 +308,9 @@ final class ScanPlanner {
 
   private Candidate finish(
       Access access, double scanned, double cost, boolean ordered, List<Scalar> rest) {
-    double rows = access instanceof Access.Lookup ? 1 : resultRows;
+    boolean searches = access instanceof Access.Search || access instanceof Access.Terms;
+    double rows =
+        access instanceof Access.Lookup ? 1 : searches ? Math.min(scanned, resultRows) : resultRows;
     double shown =
         rest.isEmpty() ? rows : Math.min(scanned, (double) estimates.storedRows(scan.table()));
     return estimates.filter(
@@ -412,7 +417,7 @@ final class ScanPlanner {
         next != null;
         next = find(index, used.size(), Op.EQ, Op.IS_NULL)) {
       boolean unbounded = next.values().stream().anyMatch(value -> value.is(Op.ELEMENTS));
-      double count = unbounded ? MAX_COMBINED_RANGES : Math.max(1, next.values().size());
+      double count = unbounded ? ARRAY_RANGES : Math.max(1, next.values().size());
       if (ranges > 1 && count > 1 && ranges * count > MAX_COMBINED_RANGES) {
         break;
       }
