@@ -2,18 +2,17 @@ package dev.varve.sql.exec.eval;
 
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.plan.Op;
-import dev.varve.sql.type.SqlType;
 import org.jspecify.annotations.Nullable;
 
 /// `AND` and `OR` in three-valued logic. Evaluation stops at the first operand that decides.
-final class Junction extends Evaluator {
+final class Junction extends Condition {
   private final boolean or;
   private final Evaluator[] operands;
   private int[] undecided = {};
   private int[] hits = {};
 
   Junction(Op op, Evaluator[] operands) {
-    super(SqlType.BOOLEAN);
+
     or = op == Op.OR;
     this.operands = operands;
   }
@@ -33,13 +32,13 @@ final class Junction extends Evaluator {
 
   @Override
   int select(boolean wanted, Batch batch, int[] rows, int count, int[] selected) {
-    if (!wanted) {
+    if (!wanted && !(pure && source != null && cannotFail())) {
       return super.select(false, batch, rows, count, selected);
     }
     int left = count;
-    if (!or) {
+    if (or != wanted) {
       for (int i = 0; i < operands.length && left > 0; i++) {
-        left = operands[i].select(batch, i == 0 ? rows : selected, left, selected);
+        left = operands[i].select(wanted, batch, i == 0 ? rows : selected, left, selected);
       }
       return left;
     }
@@ -52,7 +51,7 @@ final class Junction extends Evaluator {
       int[] open = i == 0 ? rows : undecided;
       left =
           Selections.subtract(
-              open, left, hits, operands[i].select(batch, open, left, hits), undecided);
+              open, left, hits, operands[i].select(wanted, batch, open, left, hits), undecided);
     }
     return Selections.subtract(rows, count, undecided, left, selected);
   }

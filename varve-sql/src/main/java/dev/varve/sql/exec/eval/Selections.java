@@ -283,6 +283,7 @@ public final class Selections {
     int accepted = accepted(op);
     int aScale = a.scale();
     int bScale = b.scale();
+    boolean floats = a.type.isFloat() || b.type.isFloat();
     int found = 0;
     for (int i = 0; i < count; i++) {
       int row = selected[i];
@@ -294,7 +295,10 @@ public final class Selections {
         int order =
             plain
                 ? ScaledLongs.compare(a.longs[row], aScale, b.longs[row], bScale)
-                : Values.compare(requireNonNull(a.get(row)), requireNonNull(b.get(row)));
+                : floats
+                    ? Values.compareDoubles(
+                        NumberLoops.toDouble(a, row), NumberLoops.toDouble(b, row))
+                    : Values.compare(requireNonNull(a.get(row)), requireNonNull(b.get(row)));
         selected[found] = row;
         found += accepts(accepted, order);
       }
