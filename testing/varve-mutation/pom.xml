@@ -18,6 +18,7 @@
     <maven.install.skip>true</maven.install.skip>
     <varve.areas>.*</varve.areas>
     <varve.oneIn>60</varve.oneIn>
+    <varve.places>.*</varve.places>
     <varve.seed>1</varve.seed>
     <varve.seconds>60</varve.seconds>
     <varve.tests>*Test</varve.tests>
@@ -66,6 +67,7 @@
               <executable>java</executable>
               <arguments>
                 <argument>-Dvarve.oneIn=${varve.oneIn}</argument>
+                <argument>-Dvarve.places=${varve.places}</argument>
                 <argument>-Dvarve.seed=${varve.seed}</argument>
                 <argument>-Dvarve.seconds=${varve.seconds}</argument>
                 <argument>-Dvarve.tests=${varve.tests}</argument>

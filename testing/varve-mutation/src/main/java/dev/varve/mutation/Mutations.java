@@ -58,7 +58,8 @@ public final class Mutations {
         Files.readString(target.resolve("test.classpath")).replace(File.pathSeparator, ",");
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    for (String name : List.of("varve.oneIn", "varve.seed", "varve.seconds", "java.class.path")) {
+    for (String name :
+        List.of("varve.oneIn", "varve.seed", "varve.seconds", "varve.places", "java.class.path")) {
       command.add("-D" + name + "=" + System.getProperty(name));
     }
     command.addAll(
@@ -82,7 +83,7 @@ public final class Mutations {
             // A timeout counts as a detection, so a slow or cold JVM must not cause one.
             "--timeoutConst=30000",
             "--timeoutFactor=3",
-            "--outputFormats=CSV",
+            "--outputFormats=CSV,PROGRESS",
             "--reportDir=" + report));
     if (new ProcessBuilder(command).directory(module.toFile()).inheritIO().start().waitFor() != 0) {
       throw new IOException("PIT failed in " + module);

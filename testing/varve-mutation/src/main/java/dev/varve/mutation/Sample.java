@@ -19,10 +19,18 @@ import org.pitest.plugin.Feature;
 public final class Sample implements MutationInterceptorFactory, MutationInterceptor {
   private final int oneIn = Integer.getInteger("varve.oneIn", 1);
   private final long seed = Long.getLong("varve.seed", 1);
+  private final String places = System.getProperty("varve.places", ".*");
 
   @Override
   public Collection<MutationDetails> intercept(Collection<MutationDetails> all, Mutater mutater) {
-    return all.stream().filter(this::isChosen).toList();
+    return all.stream()
+        .filter(this::isChosen)
+        .filter(mutant -> place(mutant).matches(places))
+        .toList();
+  }
+
+  static String place(MutationDetails mutant) {
+    return mutant.getFilename() + ":" + mutant.getLineNumber();
   }
 
   private boolean isChosen(MutationDetails mutant) {
