@@ -1,10 +1,13 @@
 package dev.varve.sql.txn;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.sql.storage.Interrupts;
 import java.time.Instant;
+import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 final class ActivitiesTest {
@@ -12,6 +15,33 @@ final class ActivitiesTest {
   private final Interrupts session = new Interrupts();
   private final Instant earlier = Instant.now().minusSeconds(3600);
   private final Instant later = earlier.plusSeconds(7200);
+
+  @Test
+  void a_statement_of_a_burst_gets_its_time_when_it_is_first_watched() {
+    Activity activity = session.activity();
+    activity.inCall(true);
+    for (Supplier<Instant> time :
+        List.<Supplier<Instant>>of(activity::stateChange, activity::queryStart)) {
+      for (int round = 0; round < 5; round++) {
+        activity.startStatement("SELECT 1");
+        activity.startStatement("SELECT 2");
+        Instant before = nextMillisecond();
+        activity.startStatement("SELECT 3");
+        Instant start = time.get();
+        assertFalse(start.isBefore(before));
+        nextMillisecond();
+        assertEquals(start, time.get());
+      }
+    }
+  }
+
+  private static Instant nextMillisecond() {
+    long next = System.currentTimeMillis() + 1;
+    while (System.currentTimeMillis() < next) {
+      Thread.onSpinWait();
+    }
+    return Instant.ofEpochMilli(next);
+  }
 
   @Test
   void sessions_are_idle_only_without_requests_and_transactions() {

@@ -132,3 +132,17 @@ CREATE TABLE t (p ltree, a int, EXCLUDE (p WITH =, (a + 1) WITH =)) => ok
 SELECT count(*) > 0 FROM pg_depend WHERE classid = 'pg_constraint'::regclass => t
 SET search_path = '' => ok
 SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE contype = 'x' => EXCLUDE USING btree (p WITH OPERATOR(public.=), ((a + 1)) WITH =)
+
+## A writer waits for the removal of a conflicting row
+CREATE TABLE t (id int PRIMARY KEY, r int4range, EXCLUDE USING gist (r WITH &&)) => ok
+INSERT INTO t VALUES (1, '[1,9)') => ok 1
+BEGIN => ok
+DELETE FROM t => ok 1
+b: BEGIN => ok
+b: INSERT INTO t VALUES (2, '[2,3)') ON CONFLICT DO NOTHING => @blocks
+ROLLBACK => ok
+b: ... => ok
+# The wait has left no lock.
+SET lock_timeout = '5s' => ok
+DELETE FROM t => ok 1
+b: COMMIT => ok
