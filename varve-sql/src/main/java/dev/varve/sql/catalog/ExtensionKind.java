@@ -23,7 +23,8 @@ public enum ExtensionKind {
   TIMESCALEDB("timescaledb", "2.21.0", "hypertables, stored as time series"),
   UNACCENT("unaccent", "1.1", "removal of accents from text"),
   UUID_OSSP("uuid-ossp", "1.1", "UUIDs of versions 1, 3, 4 and 5"),
-  VECTOR("vector", "0.8.1", "vector types and their indexes", "vector", "halfvec", "sparsevec");
+  VECTOR("vector", "0.8.1", "vector types and their indexes", "vector", "halfvec", "sparsevec"),
+  BLOOM("bloom", "1.0", "indexes for equality on any of their columns");
 
   private final String sqlName;
   private final String version;
@@ -86,7 +87,7 @@ public enum ExtensionKind {
 
   private String members() {
     return switch (this) {
-      case BTREE_GIN -> "";
+      case BLOOM, BTREE_GIN -> "";
       case BTREE_GIST ->
           "gist_(int\\d|float\\d|v?bit|bool|bpchar|bytea|cash|cidr|date|enum|inet|interval"
               + "|macaddr|numeric|oid|text|time\\w*|uuid)_ops";

@@ -39,6 +39,7 @@ record Extensions(DdlContext ddl) {
           .withHint(
               Stream.of(ExtensionKind.values())
                   .map(ExtensionKind::sqlName)
+                  .sorted()
                   .collect(Collectors.joining(", ", "Varve has ", ".")));
     }
     if (kind == ExtensionKind.PLPGSQL || kind.find(ddl.schema()) != null) {
@@ -139,7 +140,7 @@ record Extensions(DdlContext ddl) {
     new Drops(ddl, drop.cascade()).drop(targets);
   }
 
-  /// Drops the indexes and exclusion constraints that need `btree_gin` or `btree_gist`.
+  /// Drops the indexes and exclusion constraints that need an extension's operator classes.
   private void dropIndexes(Entry extension, boolean cascade) {
     for (Entry entry : List.copyOf(ddl.schema().forStoredText().entries())) {
       if (!(entry.definition() instanceof Table table)) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Serves PostgreSQL's access methods and operator classes with Varve's kinds of index.
 final class IndexMethods {
   private static final Set<String> METHODS =
-      Set.of("btree", "hash", "brin", "gin", "gist", "spgist");
+      Set.of("btree", "hash", "brin", "gin", "gist", "spgist", "bloom");
 
   /// The types after which operator classes are named.
   private static final String TYPES =
@@ -69,7 +69,7 @@ final class IndexMethods {
 
   /// Returns the kind of index that serves a method for the types and classes of the parts.
   static String kind(String method, List<SqlType> types, Map<Integer, String> classes) {
-    boolean inverted = method.equals("gin");
+    boolean inverted = method.equals("gin") || method.equals("bloom");
     for (int part = 0; part < types.size(); part++) {
       TermClass terms =
           TermClasses.find(method, classes.get(part), CollatedType.plain(types.get(part)));
@@ -83,9 +83,13 @@ final class IndexMethods {
         : Index.ORDERED;
   }
 
-  /// Returns the extension that gives `gin` or `gist` its classes for scalar types.
+  /// Returns the extension that gives a method its classes for scalar types.
   static ExtensionKind scalarExtension(String method) {
-    return method.equals("gin") ? ExtensionKind.BTREE_GIN : ExtensionKind.BTREE_GIST;
+    return switch (method) {
+      case "gin" -> ExtensionKind.BTREE_GIN;
+      case "bloom" -> ExtensionKind.BLOOM;
+      default -> ExtensionKind.BTREE_GIST;
+    };
   }
 
   private static void requireExtension(Schema schema, String method, SqlType type) {
@@ -103,6 +107,9 @@ final class IndexMethods {
   static Map<String, String> withoutHints(String method, Map<String, String> options) {
     Map<String, String> rest = TableOptions.withoutHints(options);
     rest.keySet().removeIf(name -> !method.equals(Index.ORDERED) && HINTS.contains(name));
+    rest.keySet()
+        .removeIf(
+            name -> method.equals("bloom") && name.matches("length|col([12]?[1-9]|[123]0|3[12])"));
     return rest;
   }
 

@@ -27,7 +27,8 @@ final class AccessMethods {
               Map.entry("geographic", 9904L),
               Map.entry("other", 9905L),
               Map.entry("hnsw", 9906L),
-              Map.entry("ivfflat", 9907L)));
+              Map.entry("ivfflat", 9907L),
+              Map.entry("bloom", 9908L)));
 
   private AccessMethods() {}
 

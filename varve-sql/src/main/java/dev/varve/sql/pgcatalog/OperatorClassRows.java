@@ -65,7 +65,7 @@ final class OperatorClassRows {
               .filter(terms::accepts)
               .findFirst()
               .orElse(PseudoType.ANY_ARRAY);
-      for (String method : List.of("gin", "gist")) {
+      for (String method : List.of("gin", "gist", "bloom")) {
         String name = terms.name(method);
         if (name != null) {
           all.add(new OperatorClass(method, name, type, terms.isDefault()));

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A class of `btree_gin` and `btree_gist`. A value's only term is its key encoding.
+/// A class of `bloom`, `btree_gin` and `btree_gist`. A value's only term is its key encoding.
 public record ScalarTerms(String typeName, SqlType type) implements TermClass {
   /// Returns a class for each type.
   static List<TermClass> all() {
@@ -28,7 +28,7 @@ public record ScalarTerms(String typeName, SqlType type) implements TermClass {
   @Override
   public @Nullable String name(String method) {
     return switch (method) {
-      case "gin" -> typeName + "_ops";
+      case "gin", "bloom" -> typeName + "_ops";
       case "gist" -> "gist_" + typeName.replace("money", "cash").replace("varbit", "vbit") + "_ops";
       default -> null;
     };

@@ -58,7 +58,7 @@ public final class TermClasses {
     return find("gist", null, type) instanceof ScalarTerms;
   }
 
-  /// Returns whether an index needs `btree_gin` or `btree_gist`.
+  /// Returns whether an index needs `bloom`, `btree_gin` or `btree_gist`.
   public static boolean hasScalars(Table table, Index index) {
     return IntStream.range(0, index.columns().size())
         .anyMatch(

@@ -71,16 +71,18 @@ final class ReplayInterpreter extends VarveInterpreter {
         && step.line() > readsLastValue
         && !hasBlockedStatement()
         && sessions.stream().noneMatch(Session::inTransaction)) {
-      reopen();
-    }
+      reopen(storage); }
+if (step.call().equals("CREATE EXTENSION postgis")) {
+// Its thousands of coordinate systems would each become a run or a segment.
+reopen(new Tuned(storage.store, Tuning.STANDARD)); String result = super.run(step); reopen(storage); return result; }
     hasSessionState |= SESSION_STATE.matcher(step.call()).find();
     return super.run(step.with(configuration.rewrite(step.call())));
   }
 
-  private void reopen() {
+  private void reopen(Tuned next) {
     List<Settings.Mark> settings = sessions.stream().map(each -> each.settings().mark()).toList();
     database.close();
-    database = Database.through(storage);
+    database = Database.through(next);
     for (int i = 0; i < sessions.size(); i++) {
       sessions.set(i, database.session());
       sessions.get(i).settings().rollbackTo(settings.get(i));

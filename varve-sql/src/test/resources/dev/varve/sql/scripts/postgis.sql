@@ -1,6 +1,5 @@
 # Recording needs PostGIS 3.6.
 ## metadata
-# From here not under MINIMUM, SMALL_BATCHES, STAGING, PARALLEL, COLUMNS, SEGMENTS: filling spatial_ref_sys in tiny runs or segments takes too long
 CREATE EXTENSION postgis => ok
 CREATE TABLE site (id int PRIMARY KEY, yard geometry(MultiPolygonZ, 25832), free geometry, gate geography(Point), other geography) => ok
 SELECT f_table_schema, f_table_name, f_geometry_column, coord_dimension, srid, type FROM geometry_columns ORDER BY 3 => public|site|free|2|0|GEOMETRY; public|site|yard|3|25832|MULTIPOLYGON
@@ -25,7 +24,6 @@ DROP EXTENSION postgis => error 2BP01
 DROP EXTENSION postgis CASCADE => ok
 SELECT to_regclass('spatial_ref_sys'), to_regproc('find_srid'), * FROM site => NULL|NULL|1
 ## boxes and edits
-# From here not under MINIMUM, SMALL_BATCHES, STAGING, PARALLEL, COLUMNS, SEGMENTS: filling spatial_ref_sys in tiny runs or segments takes too long
 CREATE EXTENSION postgis => ok
 CREATE TABLE t (id int PRIMARY KEY, g geometry) => ok
 SELECT st_extent(g) FROM t => NULL
@@ -47,7 +45,6 @@ SELECT st_asgeojson(st_point(1, 2, 3857), 9, 0), st_asgeojson(st_point(1, 2, 432
 SELECT st_asewkt(st_transform(st_pointz(10.75, 59.91, 7, 4326), srid), 2) FROM unnest(ARRAY[3857, 32632, 25832, 3035, 4326]) srid => SRID=3857;POINT(1196684.53 8379727.58 7); SRID=32632;POINT(597868.38 6642681.51 7); SRID=25832;POINT(597868.38 6642681.51 7); SRID=3035;POINT(4363069.22 4090158.86 7); SRID=4326;POINT(10.75 59.91 7)
 SELECT st_astext(st_transform(st_point(987000, 211000, 2263), 4269), 7), st_asewkt(st_transform(st_point(1000, 2000), '+proj=tmerc +lat_0=50 +lon_0=8 +datum=WGS84', 4326), 7) => POINT(-73.9900754 40.7458224)|SRID=4326;POINT(8.013953 50.01798)
 ## geography
-# From here not under MINIMUM, SMALL_BATCHES, STAGING, PARALLEL, COLUMNS, SEGMENTS: filling spatial_ref_sys in tiny runs or segments takes too long
 CREATE EXTENSION postgis => ok
 CREATE TABLE t (id int PRIMARY KEY, g geography) => ok
 CREATE INDEX ON t USING gist (g) => ok
