@@ -1,5 +1,6 @@
 package dev.varve.server.pg;
 
+import dev.varve.sql.catalog.Table;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.arrow.ArrowReader;
@@ -77,7 +78,7 @@ record Copy(SqlCalls client, MessageWriter out) {
               .map(Column::name)
               .toList();
     }
-    String from = " FROM " + requireNonNull(copy.table()).sql();
+    boolean alone = relation.definition() instanceof Table table && !table.isPartitioned(); String from = (alone ? " FROM ONLY " : " FROM ") + requireNonNull(copy.table()).sql();
     return names.stream().map(Parser::quote).collect(Collectors.joining(", ", "SELECT ", from));
   }
 

@@ -6,12 +6,14 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The partitions in one version of the catalog. A *leaf* is a table that is not partitioned, and
-/// so holds rows.
+/// The partitions and inheriting tables in one version of the catalog. A *leaf* is a table that is
+/// not partitioned, and so holds rows.
 ///
 /// @threads safe
 public final class Partitions {
@@ -20,8 +22,8 @@ public final class Partitions {
 
   static final Partitions NONE = new Partitions(new PersistentMap<>(), new PersistentMap<>());
 
-  /// A partitioned table and its direct partitions. While a catalog loads, the table may be
-  /// missing.
+  /// A partitioned table and its direct partitions. The table is missing if the members inherit
+  /// from it, and may be while a catalog loads.
   private static final class Family {
     final @Nullable Table table;
     final PersistentMap<Integer, Table> members;
@@ -49,8 +51,8 @@ public final class Partitions {
     if (table.isPartitioned()) {
       next = new Partitions(with(table.id(), value, family(table.id()).members), bySpace);
     }
-    if (table.bound() != null) {
-      int parent = table.bound().parent();
+    for (int parent :
+        table.bound() != null ? List.of(table.bound().parent()) : table.ancestry().parents()) {
       Family family = family(parent);
       next =
           new Partitions(
@@ -71,7 +73,7 @@ public final class Partitions {
     return family != null ? family : new Family(null, new PersistentMap<>());
   }
 
-  /// Returns whether no table is partitioned.
+  /// Returns whether no table is partitioned or inherits.
   public boolean isEmpty() {
     return families.isEmpty();
   }
@@ -101,6 +103,28 @@ public final class Partitions {
     return all;
   }
 
+  /// Returns whether any table inherits from this one.
+  public boolean hasChildren(Table table) {
+    return !table.isPartitioned() && families.get(table.id()) != null;
+  }
+
+  /// Returns the tables that inherit from one, directly or not, level by level.
+  public List<Table> descendants(Table table) {
+    if (!hasChildren(table)) {
+      return List.of();
+    }
+    List<Table> all = new ArrayList<>(List.of(table));
+    Set<Integer> seen = new HashSet<>();
+    for (int i = 0; i < all.size(); i++) {
+      for (Table child : family(all.get(i).id()).members.values()) {
+        if (seen.add(child.id())) {
+          all.add(child);
+        }
+      }
+    }
+    return all.subList(1, all.size());
+  }
+
   /// Returns the tables that hold a table's rows.
   public List<Table> leaves(Table table) {
     return tree(table).stream().filter(each -> !each.isPartitioned()).toList();
@@ -120,7 +144,7 @@ public final class Partitions {
     return all;
   }
 
-  /// Returns the partition whose rows are in a space.
+  /// Returns the partition or inheriting table whose rows are in a space.
   public Table inSpace(int space) {
     Table partition = bySpace.get(space);
     if (partition == null) {

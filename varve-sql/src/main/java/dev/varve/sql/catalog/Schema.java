@@ -496,4 +496,11 @@ public final class Schema {
   public Schema without(int id) {
     return new Schema(catalog.with(id, null), path);
   }
+
+  /// Returns the tables that inherit from one, without other sessions' temporary tables.
+  public List<Table> descendants(Table table) {
+    return catalog.partitions().descendants(table).stream()
+        .filter(each -> isVisible(entry(each.id())))
+        .toList();
+  }
 }

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param distribution set for a distributed table or a reference table
 /// @param partitionKey set for a partitioned table
 /// @param bound set for a partition
+/// @param head set only in the result of [#withDescendants]
 public record Table(
     int id,
     String name,
@@ -34,7 +35,9 @@ public record Table(
     @Nullable TimeSeries series,
     @Nullable Distribution distribution,
     @Nullable PartitionKey partitionKey,
-    @Nullable PartitionBound bound)
+    @Nullable PartitionBound bound,
+    Ancestry ancestry,
+    @Nullable Table head)
     implements Definition {
   /// The position of the pseudo column that yields a row's key as bytes.
   public static final int ROW_KEY = -1;
@@ -64,7 +67,21 @@ public record Table(
       List<Check> checks,
       List<ForeignKey> foreignKeys,
       @Nullable TimeSeries series) {
-    this(id, name, space, columns, slots, indexes, checks, foreignKeys, series, null, null, null);
+    this(
+        id,
+        name,
+        space,
+        columns,
+        slots,
+        indexes,
+        checks,
+        foreignKeys,
+        series,
+        null,
+        null,
+        null,
+        Ancestry.NONE,
+        null);
   }
 
   /// Creates a table that is not a time series.
@@ -86,9 +103,10 @@ public record Table(
     if (rollUp != null) {
       return List.of(new Dependency(rollUp.view(), Dependency.WHOLE, true));
     }
-    return columns.stream()
-        .filter(column -> column.sequenceId() != 0)
-        .map(column -> Dependency.on(column.sequenceId()))
+    return Stream.concat(
+            columns.stream().map(Column::sequenceId).filter(sequence -> sequence != 0),
+            ancestry.parents().stream())
+        .map(Dependency::on)
         .toList();
   }
 
@@ -158,6 +176,38 @@ public record Table(
   /// Returns whether the rows are in partitions.
   public boolean isPartitioned() {
     return partitionKey != null;
+  }
+
+  /// Returns a stand-in that a plan scans for the rows of this table and of all that inherit from
+  /// it. It lacks the indexes and constraints that hold for this table alone.
+  public Table withDescendants() {
+    List<Column> shared =
+        columns.stream().map(c -> ancestry.passesNotNull(c) ? c : c.withNotNull(false)).toList();
+    return new Table(
+        id,
+        name,
+        space,
+        shared,
+        slots,
+        List.of(),
+        checks.stream().filter(ancestry::passes).toList(),
+        List.of(),
+        null,
+        null,
+        null,
+        null,
+        ancestry,
+        this);
+  }
+
+  /// Reverses [#withDescendants].
+  public Table alone() {
+    return head == null ? this : head;
+  }
+
+  /// Returns whether a scan yields the rows of partitions or descendants.
+  public boolean spansTables() {
+    return partitionKey != null || head != null;
   }
 
   /// Maps the positions of another table's columns to those of the same names. Negative ones stay.

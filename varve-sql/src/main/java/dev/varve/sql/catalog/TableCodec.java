@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -73,7 +74,11 @@ public final class TableCodec {
                         (link, r) -> link.id(1, r.view()).id(2, r.source()).id(3, r.finer())))
         .record(20, table.distribution(), (o, d) -> o.number(1, d.column()))
         .record(30, table.partitionKey(), (o, key) -> key.write(o))
-        .record(31, table.bound(), (o, bound) -> bound.write(o));
+        .record(31, table.bound(), (o, bound) -> bound.write(o))
+        .record(
+            32,
+            table.ancestry().equals(Ancestry.NONE) ? null : table.ancestry(),
+            (o, ancestry) -> ancestry.write(o));
   }
 
   /// Reads a table's fields.
@@ -98,7 +103,9 @@ public final class TableCodec {
                         4, r -> new RollUp(r.integer(1), r.integer(2), r.integer(3))))),
         in.optionalRecord(20, d -> new Distribution(d.integer(1))),
         in.optionalRecord(30, PartitionKey::read),
-        in.optionalRecord(31, PartitionBound::read));
+        in.optionalRecord(31, PartitionBound::read),
+        Objects.requireNonNullElse(in.optionalRecord(32, Ancestry::read), Ancestry.NONE),
+        null);
   }
 
   static void writeSpace(Writer out, Space space) {

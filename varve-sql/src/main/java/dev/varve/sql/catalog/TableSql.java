@@ -136,13 +136,20 @@ public record TableSql(SqlText text) {
   }
 
   /// Returns a column's `NOT NULL` as a constraint of its table.
-  public String notNull(Column column) {
-    return "NOT NULL " + text.name(column.name()) + (column.notNull() ? "" : " NOT VALID");
+  public String notNull(Definition owner, Column column) {
+    return "NOT NULL "
+        + text.name(column.name())
+        + noInherit(owner, Ancestry.notNull(column))
+        + (column.notNull() ? "" : " NOT VALID");
   }
 
   /// Returns a `CHECK` constraint.
   public String check(Definition owner, Check check) {
-    return "CHECK (" + condition(owner, check) + ")" + check.validity().sql();
+    return "CHECK ("
+        + condition(owner, check)
+        + ")"
+        + noInherit(owner, Ancestry.part(check))
+        + check.validity().sql();
   }
 
   /// Returns the condition of a table's or domain's `CHECK` constraint.
@@ -180,5 +187,12 @@ public record TableSql(SqlText text) {
     return table.columnNames(columns).stream()
         .map(text::name)
         .collect(Collectors.joining(", ", "(", ")"));
+  }
+
+  /// Returns the clause `NO INHERIT` of a constraint, or nothing.
+  public static String noInherit(Definition owner, String part) {
+    return owner instanceof Table table && table.ancestry().withheld().contains(part)
+        ? " NO INHERIT"
+        : "";
   }
 }

@@ -3,6 +3,7 @@ package dev.varve.sql.ddl;
 import static dev.varve.sql.ddl.DdlContext.error;
 
 import dev.varve.kv.EngineKind;
+import dev.varve.sql.catalog.Ancestry;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
@@ -163,6 +164,9 @@ final class AlterTable {
               .requireOutside(draft().position(set.column()));
         }
         constraints().setNotNull(set.column(), set.notNull());
+        if (!draft().ancestry.inherited().isEmpty()) {
+          edit(draft -> draft.declare(Ancestry.notNull(draft.column(set.column()))));
+        }
       }
       case Ddl.AddConstraint add -> constraints().add(add.constraint());
       case Ddl.DropConstraint drop -> constraints().drop(drop);
@@ -176,6 +180,7 @@ final class AlterTable {
           ddl.put(ddl.schema().entry(tableId).with(Entry.Flag.ROW_SECURITY, set.on()));
       case Ddl.SetReplicaIdentity set -> PublicationMembers.setIdentity(draft(), set);
       case Ddl.SwitchTriggers set -> new TriggerDefinitions(ddl).enable(tableId, set);
+      case Ddl.SetParent set -> new Parents(draft()).apply(set);
       case Ddl.Attach attach -> new Attachments(ddl).attach(tableId, attach);
       case Ddl.Detach detach -> new Attachments(ddl).detach(tableId, detach.partition());
       case Ddl.IndexStatistics _ -> throw draft().invalid("is not an index");

@@ -3,9 +3,11 @@ package dev.varve.sql.ddl;
 import static dev.varve.sql.ddl.DdlContext.at;
 import static dev.varve.sql.ddl.DdlContext.error;
 
+import dev.varve.sql.catalog.Ancestry;
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Deferral;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
@@ -66,10 +68,13 @@ final class Constraints {
 
   private static void addNotNull(TableDraft draft, Ddl.NotNull spec, boolean valid) {
     Column column = draft.column(spec.column());
+    draft.declare(Ancestry.notNull(column));
     if (!column.rejectsNull()) {
       String name =
           new ConstraintNames(draft).choose(spec.name(), List.of(column.name()), "not_null");
       draft.change(spec.column(), c -> c.withNotNull(valid, name));
+      draft.ancestry =
+          draft.ancestry.withWithheld(Ancestry.notNull(column), spec.checking().noInherit());
     } else if (valid && !column.notNull()) {
       throw notValidated(column);
     }
@@ -90,8 +95,20 @@ final class Constraints {
         at(spec.condition().position(), () -> draft.condition(sql, "CHECK")).columns();
     List<String> columns =
         used.size() == 1 ? draft.build().columnNames(List.copyOf(used)) : List.of();
+    Check known =
+        spec.name() == null ? null : Inheritance.check(draft.original, spec.name().text());
+    if (known != null
+        && known.validity() == validity
+        && !spec.checking().noInherit()
+        && Inheritance.same(draft.ddl, draft.original, known.sql(), draft.original, sql)
+        && draft.declare(Ancestry.part(known))) {
+      return known;
+    }
     draft.checks.add(
         new Check(new ConstraintNames(draft).choose(spec.name(), columns, "check"), sql, validity));
+    draft.ancestry =
+        draft.ancestry.withWithheld(
+            Ancestry.part(draft.checks.getLast()), spec.checking().noInherit());
     return draft.checks.getLast();
   }
 
@@ -121,7 +138,7 @@ final class Constraints {
 
   /// Adds and fills a copy of another table's index, whose positions are those of this table.
   Index addCopy(Index source) {
-    Index index = new IndexDefinitions(draft).copy(source, 0);
+    Index index = new IndexDefinitions(draft).copy(source);
     build(index, true);
     return index;
   }
@@ -300,6 +317,8 @@ final class Constraints {
       return;
     }
     String chosen = new ConstraintNames(draft).choose(to, List.of(), "");
+    draft.ancestry =
+        draft.ancestry.withAlias(Entry.constraintPart(name.text()), Entry.constraintPart(chosen));
     draft.checks.replaceAll(c -> c.equals(found) ? new Check(chosen, c.sql(), c.validity()) : c);
     draft.foreignKeys.replaceAll(key -> key.equals(found) ? key.withName(chosen) : key);
     draft.columns.replaceAll(c -> c.equals(found) ? c.withNotNull(c.notNull(), chosen) : c);

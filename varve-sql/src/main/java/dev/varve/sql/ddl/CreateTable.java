@@ -1,5 +1,6 @@
 package dev.varve.sql.ddl;
 
+import dev.varve.sql.catalog.Ancestry;
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
@@ -19,8 +20,8 @@ import java.util.function.Predicate;
 
 /// Fills and saves the empty draft of a new table.
 final class CreateTable {
-  /// A table named by `LIKE`, whose columns start at `offset`.
-  private record Copied(Table source, int offset, Set<String> included) {}
+  /// A table named by `LIKE`.
+  private record Copied(Table source, Set<String> included) {}
 
   private final TableDraft draft;
   private final List<Copied> copied = new ArrayList<>();
@@ -38,6 +39,7 @@ final class CreateTable {
       new PartitionDefinitions(draft)
           .copyColumns(new Attachments(draft.ddl).parent(of.parent()), create.columns());
     }
+    new Parents(draft).copyColumns(create);
     for (int i = 0; of == null && i <= create.columns().size(); i++) {
       for (Ddl.Like like : create.likes()) {
         if (like.columnsBefore() == i) {
@@ -46,13 +48,13 @@ final class CreateTable {
       }
       if (i < create.columns().size()) {
         Ddl.ColumnSpec column = create.columns().get(i);
-        draft.addColumn(column.name(), draft.ddl.type(column.type()));
+        new Parents(draft).declareColumn(column.name(), draft.ddl.type(column.type()));
         draft.collate(column.name(), column.type());
       }
     }
     ColumnDefinitions columns = new ColumnDefinitions(draft);
     create.columns().stream()
-        .filter(column -> of == null || column.defaultValue() != null || column.generator() != null)
+        .filter(column -> column.defaultValue() != null || column.generator() != null)
         .forEach(columns::define);
     draft.columns.stream().filter(c -> c.generatedSql() != null).forEach(columns::checkExpression);
     TableOptions.applyAutoIncrement(draft, create.options());
@@ -77,6 +79,9 @@ final class CreateTable {
     draft.save();
     if (of != null) {
       new Attachments(draft.ddl).attachNew(draft.original.id(), of);
+    }
+    if (!create.parents().isEmpty()) {
+      new InheritedConstraints(draft.ddl, draft.original.id()).addToNew();
     }
     comments.forEach(
         (part, text) ->
@@ -136,11 +141,11 @@ final class CreateTable {
           SqlState.WRONG_OBJECT_TYPE, "relation", like.source(), "is invalid in LIKE clause");
     }
     if (entry.kind() == EntryKind.TABLE && entry.definition() instanceof Table table) {
-      copied.add(new Copied(table, draft.columns.size(), like.included()));
+      copied.add(new Copied(table, like.included()));
     }
     for (Column source : entry.definition().columns()) {
       Name name = new Name(source.name(), like.source().position());
-      draft.addColumn(name, source.type());
+      new Parents(draft).declareColumn(name, source.type());
       draft.collate(name, entry.hints().collation(source));
       copyComment(like.included(), entry, Entry.part(source), Entry.part(draft.column(name)));
       if (source.rejectsNull()) {
@@ -167,12 +172,17 @@ final class CreateTable {
                 name,
                 check.sql(),
                 check.validity().enforced() ? Validity.VALID : check.validity()));
+        draft.ancestry =
+            draft.ancestry.withWithheld(
+                Ancestry.part(check), !like.source().ancestry().passes(check));
         copyComment(like.included(), entry, Entry.constraintPart(name), Entry.constraintPart(name));
       }
     }
     if (like.included().contains("indexes")) {
       for (Index index : like.source().finishedIndexes()) {
-        Index copy = new IndexDefinitions(draft).copy(index, like.offset());
+        Index copy =
+            new IndexDefinitions(draft)
+                .copy(index.withPositions(draft.build().positionsOf(like.source())));
         copyComment(like.included(), entry, Entry.part(index), Entry.part(copy));
         draft.hint(Entry.part(copy), entry.hints().of(Entry.part(index)), Map.of());
       }

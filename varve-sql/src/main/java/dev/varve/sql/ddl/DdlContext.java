@@ -92,6 +92,7 @@ record DdlContext(
     requireLastingDependencies(entry);
     Privileges.checkTypes(statement, old, entry);
     TypeChanges.requireStorable(entry);
+    Parents.validate(before, entry);
     Distributing.validate(before.with(entry), entry);
     editor.set(
         before.with(

@@ -244,7 +244,12 @@ public final class DdlExecutor {
             || (entry != null && alter.changes().getFirst() instanceof Ddl.RenameTo))) {
       boolean validates =
           alter.changes().stream().allMatch(Ddl.ValidateConstraint.class::isInstance);
-      new PartitionColumns(ddl).alter(ddl.lock(name, validates), alter);
+      Table table = ddl.lock(name, validates);
+      if (Parents.isInFamily(ddl.schema(), table)) {
+        new Descendants(ddl, ddl.schema(), alter).alter(table);
+      } else {
+        new PartitionColumns(ddl).alter(table, alter);
+      }
     } else {
       new AlterTable(ddl, ddl.editor().lock(indexOwner(name)).id())
           .applyToIndex(name, alter.changes());

@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 record DependentParts(DdlContext ddl, int id, Set<Integer> doomed) {
   /// Returns whether an entry loses only some of its parts with another.
   static boolean canOutlive(Entry dependent, Entry target) {
+    if (dependent.definition() instanceof Table table
+        && table.ancestry().parents().contains(target.id())) {
+      return false;
+    }
     return dependent.definition() instanceof Domain domain
         ? UserTypes.dependencies(domain.base()).stream().noneMatch(each -> each.on() == target.id())
             && target.kind() != EntryKind.EXTENSION

@@ -118,10 +118,8 @@ record IndexDefinitions(TableDraft draft) {
         old.withName(chosen).asConstraint(role(origin, deferral), origin, deferral), key.primary());
   }
 
-  /// Adds a copy of another table's index, whose columns are at `offset` in the draft.
-  Index copy(Index source, int offset) {
-    Index moved =
-        source.withPositions(columns -> columns.stream().map(i -> i < 0 ? i : i + offset).toList());
+  /// Adds a copy of another table's index, whose positions are those of the draft.
+  Index copy(Index source) {
     boolean primary = source.origin() == Index.Origin.PRIMARY_KEY;
     Index.Origin origin =
         source.isExclusion()
@@ -131,8 +129,8 @@ record IndexDefinitions(TableDraft draft) {
                 : Index.Origin.INDEX;
     Index.Role role = source.unique() ? role(origin, source.deferral()) : Index.Role.PLAIN;
     List<String> words = new ArrayList<>();
-    Index declared = moved.asDeclared();
-    for (int i = 0; i < moved.columns().size(); i++) {
+    Index declared = source.asDeclared();
+    for (int i = 0; i < source.columns().size(); i++) {
       IndexShape.Expression computed = declared.shape().expressions().get(i);
       words.add(
           computed == null
@@ -144,7 +142,7 @@ record IndexDefinitions(TableDraft draft) {
         name(
             null,
             words,
-            moved.shape(),
+            source.shape(),
             primary
                 ? "pkey"
                 : source.isExclusion() ? "excl" : source.isConstraint() ? "key" : "idx");
@@ -155,11 +153,11 @@ record IndexDefinitions(TableDraft draft) {
             space,
             source.kind(),
             role,
-            moved.columns(),
+            source.columns(),
             source.descending(),
             source.options(),
             true,
-            moved.shape(),
+            source.shape(),
             origin,
             source.deferral()),
         primary);

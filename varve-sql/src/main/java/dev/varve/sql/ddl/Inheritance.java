@@ -160,12 +160,12 @@ record Inheritance(DdlContext ddl, Catalog before, boolean only) {
     }
   }
 
-  private static boolean isInPrimaryKey(TableDraft draft, Name column) {
+  static boolean isInPrimaryKey(TableDraft draft, Name column) {
     Index key = draft.original.declaredPrimaryKey();
     return key != null && key.columns().contains(draft.position(column));
   }
 
-  private static @Nullable Check check(Table table, String name) {
+  static @Nullable Check check(Table table, String name) {
     return table.checks().stream()
         .filter(check -> check.name().equals(name))
         .findAny()
@@ -255,7 +255,7 @@ record Inheritance(DdlContext ddl, Catalog before, boolean only) {
                     each.type()));
   }
 
-  private static boolean same(DdlContext ddl, Table parent, String a, Table table, String b) {
+  static boolean same(DdlContext ddl, Table parent, String a, Table table, String b) {
     SqlText text = ddl.statement().deparser(false);
     return a.equals(b)
         || text.expression(a, parent.columns()).equals(text.expression(b, table.columns()));
@@ -334,6 +334,12 @@ record Inheritance(DdlContext ddl, Catalog before, boolean only) {
             + Names.quote(parent.name());
       }
     }
+    return lack(ddl, parent, table);
+  }
+
+  /// Returns which column or constraint of a parent a table lacks, or null.
+  static @Nullable String lack(DdlContext ddl, Table parent, Table table) {
+    String name = "table " + Names.quote(table.name());
     for (Column column : parent.columns()) {
       int position = table.columnIndex(column.name());
       Column own = position < 0 ? null : table.columns().get(position);
@@ -342,8 +348,9 @@ record Inheritance(DdlContext ddl, Catalog before, boolean only) {
               ? ""
               : !own.type().equals(column.type())
                   ? " with the type " + column.type()
-                  : (column.rejectsNull() && !own.rejectsNull())
-                          || (column.notNull() && !own.notNull())
+                  : parent.ancestry().passesNotNull(column)
+                          && (!table.ancestry().passesNotNull(own)
+                              || (column.notNull() && !own.notNull()))
                       ? " marked NOT NULL"
                       : (own.generatedSql() != null || column.generatedSql() != null)
                               && own.generation() != column.generation()
@@ -353,9 +360,10 @@ record Inheritance(DdlContext ddl, Catalog before, boolean only) {
         return name + " must have its parent's column " + Names.quote(column.name()) + problem;
       }
     }
-    for (Check check : parent.checks()) {
+    for (Check check : parent.checks().stream().filter(parent.ancestry()::passes).toList()) {
       Check own = check(table, check.name());
       if (own == null
+          || !table.ancestry().passes(own)
           || !same(ddl, parent, check.sql(), table, own.sql())
           || (check.validity() == Validity.VALID && own.validity() != Validity.VALID)
           || (check.validity().enforced() && !own.validity().enforced())) {

@@ -98,7 +98,7 @@ record PartitionColumns(DdlContext ddl) {
   }
 
   /// A column's sequence can be dropped only when no partition uses it.
-  private void release(Table partition, Name column, Predicate<Column> uses) {
+  void release(Table partition, Name column, Predicate<Column> uses) {
     TableDraft draft = new TableDraft(ddl, ddl.schema().table(partition.id()));
     draft.columns.replaceAll(
         c ->
@@ -122,7 +122,7 @@ record PartitionColumns(DdlContext ddl) {
   }
 
   /// Partitions take their numbers from the parent's sequence.
-  private Ddl.ColumnSpec shared(Table parent, Ddl.ColumnSpec spec) {
+  Ddl.ColumnSpec shared(Table parent, Ddl.ColumnSpec spec) {
     int position = parent.columnIndex(spec.name().text());
     int sequence =
         spec.generator() == null || position < 0 ? 0 : parent.columns().get(position).sequenceId();

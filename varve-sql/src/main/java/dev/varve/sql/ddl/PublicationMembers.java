@@ -46,7 +46,7 @@ record PublicationMembers(DdlContext ddl, Publication publication) {
       publications().members(publication).forEach(this::remove);
     }
     Map<Integer, Member> seen = new HashMap<>();
-    for (Member member : members) {
+    for (Member member : members.stream().flatMap(this::withDescendants).toList()) {
       Entry target = member.schema() ? schema(member.name()) : ddl.schema().relation(member.name());
       Member earlier = seen.put(target.id(), member);
       if (earlier != null && isWhole(earlier) && isWhole(member)) {
@@ -59,6 +59,18 @@ record PublicationMembers(DdlContext ddl, Publication publication) {
       }
     }
     validate();
+  }
+
+  private Stream<Member> withDescendants(Member member) {
+    Table table = member.schema() || member.only() ? null : ddl.schema().findTable(member.name());
+    return Stream.concat(
+        Stream.of(member),
+        Stream.ofNullable(table)
+            .flatMap(parent -> ddl.schema().descendants(parent).stream())
+            .map(
+                each ->
+                    new Name(ddl.schema().schemaName(each), each.name(), member.name().position()))
+            .map(name -> new Member(false, name, member.columns(), member.filter(), true)));
   }
 
   private static boolean isWhole(Member member) {

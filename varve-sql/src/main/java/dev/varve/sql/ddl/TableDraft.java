@@ -3,6 +3,7 @@ package dev.varve.sql.ddl;
 import static dev.varve.sql.ddl.DdlContext.error;
 
 import dev.varve.kv.EngineKind;
+import dev.varve.sql.catalog.Ancestry;
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
@@ -53,6 +54,7 @@ final class TableDraft {
 
   @Nullable PartitionKey partitionKey;
   @Nullable PartitionBound bound;
+  Ancestry ancestry;
 
   final Table original;
   Space space;
@@ -78,6 +80,7 @@ final class TableDraft {
     series = table.series();
     partitionKey = table.partitionKey();
     bound = table.bound();
+    ancestry = table.ancestry();
     distribution = Distributing.slotOf(table);
     columns = new ArrayList<>(table.columns());
     indexes = new ArrayList<>(table.indexes());
@@ -98,7 +101,9 @@ final class TableDraft {
         series,
         Distributing.of(this),
         partitionKey,
-        bound);
+        bound,
+        ancestry.retaining(columns, checks),
+        null);
   }
 
   Table save() {
@@ -255,6 +260,13 @@ final class TableDraft {
           "exceeds the limit of " + Table.COLUMNS_MAX + " columns");
     }
     columns.add(new Column(column.text(), type, slots++));
+  }
+
+  /// Makes an inherited part also the table's own. Returns false if it was not only inherited.
+  boolean declare(String part) {
+    boolean inherited = ancestry.inherited().contains(part);
+    ancestry = inherited ? ancestry.withInherited(part, false) : ancestry;
+    return inherited;
   }
 
   Column column(Name column) {

@@ -2,6 +2,7 @@ package dev.varve.sql.ddl;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Ancestry;
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.ForeignKey;
@@ -46,7 +47,7 @@ public final class TableText {
     List<String> added = new ArrayList<>();
     for (Column column : table.columns()) {
       if (column.notNullName() != null && !column.notNull()) {
-        added.add(constraint(column.notNullName()) + TableSql.AS_WRITTEN.notNull(column));
+        added.add(constraint(column.notNullName()) + TableSql.AS_WRITTEN.notNull(table, column));
       }
     }
     for (Check check : table.checks()) {
@@ -68,6 +69,11 @@ public final class TableText {
       after.append(
           "\nALTER TABLE %s ATTACH PARTITION %s %s;"
               .formatted(name(schema, above), name(schema, table), partitions.bound(above, table)));
+    }
+    for (int parent : table.ancestry().parents()) {
+      after.append(
+          "\nALTER TABLE %s INHERIT %s;"
+              .formatted(name(schema, table), name(schema, schema.table(parent))));
     }
     StringBuilder before = new StringBuilder();
     for (Sequence sequence : Sequence.ownedBy(schema, table)) {
@@ -144,7 +150,10 @@ public final class TableText {
             ? column.type().toString().replace("integer", "int").replace("int", "serial")
             : UserTypes.declaration(schema, column.type()))
         + (column.notNull()
-            ? " " + (named ? constraint(requireNonNull(notNull)) : "") + "NOT NULL"
+            ? " "
+                + (named ? constraint(requireNonNull(notNull)) : "")
+                + "NOT NULL"
+                + TableSql.noInherit(table, Ancestry.notNull(column))
             : "")
         + (column.isIdentity() && table.bound() == null ? identity(schema, table, column) : "")
         + (column.generatedSql() == null

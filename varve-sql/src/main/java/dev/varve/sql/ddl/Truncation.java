@@ -27,6 +27,10 @@ record Truncation(DdlContext ddl) {
       }
     }
     List.copyOf(tables).forEach(table -> addPartitions(table, tables));
+    statement.tables().stream()
+        .filter(name -> !statement.only().contains(name))
+        .flatMap(name -> ddl.schema().descendants(ddl.schema().table(name)).stream())
+        .forEach(table -> addPartitions(table, tables));
     for (int i = 0; i < tables.size(); i++) {
       for (Schema.Reference reference : ddl.schema().referencesToRows(tables.get(i))) {
         if (!tables.contains(reference.child())) {

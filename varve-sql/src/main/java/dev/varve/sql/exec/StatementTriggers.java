@@ -12,6 +12,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Starts a change: locks its table, and fires the triggers `BEFORE` the statement.
@@ -45,7 +46,9 @@ final class StatementTriggers {
         };
     return changed == null
         ? change instanceof Command.Instead
-        : catalog.partitions().tree(changed.table()).stream()
+        : Stream.concat(
+                catalog.partitions().tree(changed.table()).stream(),
+                catalog.partitions().descendants(changed.table()).stream())
             .anyMatch(each -> !catalog.triggers(each.id()).isEmpty());
   }
 
@@ -83,6 +86,9 @@ final class StatementTriggers {
     }
     TableWriter writer = TableWriter.of(environment.statement(), target.table());
     events.forEach(writer::requireIdentity);
+    if (target.table().head() != null) {
+      writer.includeDescendants(assigned);
+    }
     Triggers triggers = writer.triggers();
     if (triggers != null) {
       ORDER.stream().filter(events::contains).forEach(event -> triggers.begin(event, assigned));

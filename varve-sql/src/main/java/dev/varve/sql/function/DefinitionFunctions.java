@@ -69,7 +69,7 @@ final class DefinitionFunctions {
     return switch (constraint.source()) {
       case Index index -> sql.key((Table) owner, index);
       case Check check -> sql.check(owner, check);
-      case Column column -> sql.notNull(column);
+      case Column column -> sql.notNull(owner, column);
       case ForeignKey key ->
           sql.foreignKey(
               (Table) owner,

@@ -1,6 +1,7 @@
 package dev.varve.sql.pgcatalog;
 
 import dev.varve.sql.catalog.Acl;
+import dev.varve.sql.catalog.Ancestry;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Composite;
 import dev.varve.sql.catalog.Definition;
@@ -17,6 +18,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserCollation;
 import dev.varve.sql.type.Collation;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of `pg_attribute` and `pg_attrdef`.
@@ -49,12 +51,22 @@ final class AttributeRows {
     List<Column> columns = relation.columns();
     boolean index = relation.index() != null;
     int last = 0;
+    Map<String, Integer> sources =
+        !index && definition instanceof Table table
+            ? Ancestry.sources(rows.schema(), table)
+            : Map.of();
     for (int i = 0; i < columns.size(); i++) {
       int number = index ? i + 1 : Oids.attnum(definition, i);
       dropped(rows, relation.oid(), last + 1, number - 1);
       add(rows, relation.oid(), number, columns.get(i));
       if (!index && definition instanceof Table table && table.bound() != null) {
         rows.added.getLast().set("attislocal", false).set("attinhcount", 1);
+      } else if (!sources.isEmpty() && definition instanceof Table table) {
+        String part = Ancestry.part(columns.get(i));
+        rows.added
+            .getLast()
+            .set("attislocal", !table.ancestry().inherited().contains(part))
+            .set("attinhcount", sources.getOrDefault(part, 0));
       }
       Collation declared =
           !index && definition instanceof Table table

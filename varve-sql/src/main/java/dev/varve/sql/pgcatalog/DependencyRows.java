@@ -143,6 +143,10 @@ final class DependencyRows {
       if (table.bound() != null) {
         add(self, new Address("pg_class", Oids.of(table.bound().parent())), AUTOMATIC);
       }
+      table
+          .ancestry()
+          .parents()
+          .forEach(id -> add(self, new Address("pg_class", Oids.of(id)), NORMAL));
       if (table.partitionKey() != null) {
         table.partitionKey().expressions().forEach(sql -> onNamesIn(self, sql));
       }

@@ -2,6 +2,8 @@ package dev.varve.sql.pgcatalog;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Ancestry;
+import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.ForeignKey;
@@ -20,7 +22,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// The rows of `pg_partitioned_table` and `pg_inherits`, and what partitions add to other rows.
+/// The rows of `pg_partitioned_table` and `pg_inherits`, and what partitions and inheritance add to
+/// other rows.
 final class PartitionRows {
   private PartitionRows() {}
 
@@ -29,6 +32,11 @@ final class PartitionRows {
     catalog.perEntry(
         "pg_inherits",
         (rows, entry) -> {
+          List<Integer> parents =
+              entry.definition() instanceof Table table ? table.ancestry().parents() : List.of();
+          for (int i = 0; i < parents.size(); i++) {
+            rows.add("inhrelid inhparent inhseqno", Oids.of(entry), Oids.of(parents.get(i)), i + 1);
+          }
           for (PgRelation relation : PgRelation.of(entry)) {
             PgRelation parent = relation.parent(rows.schema());
             if (parent != null) {
@@ -63,6 +71,11 @@ final class PartitionRows {
 
   /// Completes a row of `pg_class`.
   static void describe(Rows rows, SystemRow row, PgRelation relation) {
+    if (relation.index() == null
+        && relation.entry().definition() instanceof Table table
+        && rows.schema().catalog().partitions().hasChildren(table)) {
+      row.set("relhassubclass", true);
+    }
     if (relation.isPartitioned()) {
       row.set("relkind", relation.index() == null ? "p" : "I")
           .set("relfilenode", 0)
@@ -89,6 +102,15 @@ final class PartitionRows {
     }
     if (table.isPartitioned()) {
       row.set("connoinherit", false);
+    }
+    String part =
+        constraint.source() instanceof Column column
+            ? Ancestry.notNull(column)
+            : constraint.source() instanceof Check check ? Ancestry.part(check) : null;
+    if (part != null && !table.ancestry().equals(Ancestry.NONE)) {
+      row.set("conislocal", !table.ancestry().inherited().contains(part))
+          .set("coninhcount", Ancestry.sources(rows.schema(), table).getOrDefault(part, 0))
+          .set("connoinherit", table.ancestry().withheld().contains(part));
     }
     Table parent = partitions.parent(table);
     if (parent == null) {

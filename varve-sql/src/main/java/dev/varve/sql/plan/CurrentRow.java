@@ -28,11 +28,11 @@ public record CurrentRow(String cursor, Table table) {
   public static List<Rel.Scan> sources(Rel plan) {
     return switch (plan) {
       case Rel.Scan scan ->
-          scan.table().isVirtual() || scan.table().isPartitioned() ? List.of() : List.of(scan);
+          scan.table().isVirtual() || scan.table().spansTables() ? List.of() : List.of(scan);
       case Rel.Lock lock ->
           lock.targets().stream()
               .map(Rel.LockTarget::scan)
-              .filter(scan -> !scan.table().isPartitioned())
+              .filter(scan -> !scan.table().spansTables())
               .toList();
       case Rel.Filter _, Rel.Compute _, Rel.Sort _, Rel.Limit _, Rel.Barrier _ ->
           sources(((Rel.Unary) plan).input());

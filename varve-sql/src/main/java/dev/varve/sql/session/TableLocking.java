@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Executes one `LOCK TABLE`. A view stands for the tables that it reads.
@@ -53,7 +54,7 @@ final class TableLocking {
 
   /// The holder that this waits for may drop the table or give it new storage.
   private void lock(Name name) {
-    while (!lock(session.schema().relation(name), caller())) {
+    while (!lock(session.schema().relation(name), caller(), statement.only().contains(name))) {
       session.interrupts.check();
       views.clear();
     }
@@ -74,7 +75,7 @@ final class TableLocking {
   }
 
   /// Returns false if a table has been replaced. A null user is an administrator.
-  private boolean lock(Entry entry, @Nullable String user) {
+  private boolean lock(Entry entry, @Nullable String user, boolean only) {
     if (entry.id() == 0 || !isLockable(entry)) {
       throw new SqlException(
           SqlState.WRONG_OBJECT_TYPE, Names.quote(entry.name()) + " cannot be locked");
@@ -88,7 +89,10 @@ final class TableLocking {
               .formatted(Names.quote(user), Names.quote(entry.name())));
     }
     if (entry.definition() instanceof Table table) {
-      return session.schema().catalog().partitions().tree(table).stream()
+      return Stream.concat(
+              session.schema().catalog().partitions().tree(table).stream(),
+              session.schema().descendants(table).stream())
+          .limit(only ? 1 : Long.MAX_VALUE)
           .allMatch(each -> transaction.locks().lock(each, mode, !statement.nowait()));
     }
     String reader =
@@ -98,7 +102,7 @@ final class TableLocking {
     if (views.add(entry.id())) {
       for (Dependency dependency : entry.dependencies()) {
         Entry read = session.schema().catalog().find(dependency.on());
-        if (read != null && isLockable(read) && !lock(read, reader)) {
+        if (read != null && isLockable(read) && !lock(read, reader, false)) {
           return false;
         }
       }

@@ -611,6 +611,10 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     if (table.isVirtual()) {
       return systemRows().estimate(schema, SystemTable.of(table));
     }
+    if (table.head() != null) {
+      return rowCount(table.alone())
+          + schema.descendants(table).stream().mapToLong(this::rowCount).sum();
+    }
     if (table.isPartitioned()) {
       return schema.catalog().partitions().map(table).partitions.stream()
           .mapToLong(this::rowCount)

@@ -77,6 +77,10 @@ final class AlterTableParser {
     if (in.accept("validate", "constraint")) {
       return new Ddl.ValidateConstraint(in.name());
     }
+    boolean inherits = in.accept("inherit");
+    if (inherits || in.accept("no", "inherit")) {
+      return new Ddl.SetParent(in.tableName(), inherits);
+    }
     return in.at("attach") || in.at("detach") ? partitions.change() : setting();
   }
 

@@ -193,6 +193,7 @@ final class ConstraintParser {
     Boolean deferred = null;
     Boolean enforced = null;
     boolean notValid = false;
+    boolean noInherit = false;
     while (true) {
       if (in.at("deferrable") || (in.at("not") && in.peek(1).is("deferrable"))) {
         deferrable = once(deferrable, !in.accept("not"));
@@ -207,7 +208,9 @@ final class ConstraintParser {
         in.next();
       } else if (in.accept("not", "valid")) {
         notValid = true;
-      } else if (mayDefer || !in.accept("no", "inherit")) {
+      } else if (!mayDefer && in.accept("no", "inherit")) {
+        noInherit = true;
+      } else {
         break;
       }
     }
@@ -220,7 +223,8 @@ final class ConstraintParser {
             deferrable == null ? deferred : deferrable,
             deferred != null && deferred,
             notValid,
-            enforced);
+            enforced,
+            noInherit);
     require(mayDefer || !checking.isDeferrable(), kind, "DEFERRABLE");
     require(maySkipRows || !notValid, kind, "NOT VALID");
     require(mayBeOff || enforced == null, kind, "ENFORCED or NOT ENFORCED");

@@ -3,6 +3,7 @@ package dev.varve.sql.syntax;
 import dev.varve.sql.syntax.Statement.Direction;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -116,11 +117,15 @@ record CursorParser(Tokens in, QueryParser queries, Runnable preparable) {
 
   private Statement lock() {
     in.accept("table");
+    List<Name> alone = new ArrayList<>();
     List<Name> tables =
         in.list(
             () -> {
-              in.accept("only");
+              boolean only = in.accept("only");
               Name table = in.tableName();
+              if (only) {
+                alone.add(table);
+              }
               in.accept("*");
               return table;
             });
@@ -139,6 +144,6 @@ record CursorParser(Tokens in, QueryParser queries, Runnable preparable) {
       }
     }
     return new Statement.LockTable(
-        tables, mode.toUpperCase(Locale.ROOT).replace(' ', '_'), in.accept("nowait"));
+        tables, alone, mode.toUpperCase(Locale.ROOT).replace(' ', '_'), in.accept("nowait"));
   }
 }

@@ -20,7 +20,8 @@ public sealed interface Ddl extends Statement {
       List<Like> likes,
       Map<String, String> options,
       @Nullable PartitionOf partitionOf,
-      @Nullable PartitionBy partitionBy)
+      @Nullable PartitionBy partitionBy,
+      List<Name> parents)
       implements Ddl {}
 
   /// The ways to divide a table.
@@ -49,6 +50,9 @@ public sealed interface Ddl extends Statement {
 
   /// `ATTACH PARTITION`, which has no bound for an index.
   record Attach(Name partition, @Nullable Bound bound) implements Change {}
+
+  /// `INHERIT` or `NO INHERIT`.
+  record SetParent(Name parent, boolean inherits) implements Change {}
 
   /// `DETACH PARTITION`.
   record Detach(Name partition) implements Change {}
@@ -81,9 +85,10 @@ public sealed interface Ddl extends Statement {
       @Nullable Boolean deferrable,
       boolean deferred,
       boolean notValid,
-      @Nullable Boolean enforced) {
+      @Nullable Boolean enforced,
+      boolean noInherit) {
     /// No attribute.
-    public static final Checking NONE = new Checking(null, false, false, null);
+    public static final Checking NONE = new Checking(null, false, false, null, false);
 
     /// Returns whether the constraint can be deferred.
     public boolean isDeferrable() {

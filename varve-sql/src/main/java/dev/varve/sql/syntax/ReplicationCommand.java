@@ -14,7 +14,8 @@ public sealed interface ReplicationCommand {
   }
 
   /// A table of a publication, or a schema. The name of `CURRENT_SCHEMA` is empty.
-  record Member(boolean schema, Name name, List<Name> columns, Ddl.@Nullable Source filter) {}
+  record Member(
+      boolean schema, Name name, List<Name> columns, Ddl.@Nullable Source filter, boolean only) {}
 
   /// `CREATE PUBLICATION`.
   record CreatePublication(boolean allTables, List<Member> members, Map<String, String> options)

@@ -137,11 +137,11 @@ record ReplicationParser(Tokens in, QueryParser queries) {
 
   private Member schema() {
     Name name = in.at("current_schema") ? new Name("", in.next().start()) : in.name();
-    return new Member(true, name, List.of(), null);
+    return new Member(true, name, List.of(), null, false);
   }
 
   private Member table() {
-    in.accept("only"); // It excludes inheriting tables, and not partitions.
+    boolean only = in.accept("only"); // It excludes inheriting tables, and not partitions.
     Name name = in.tableName();
     in.accept("*");
     List<Name> columns = in.optionalNames();
@@ -151,7 +151,7 @@ record ReplicationParser(Tokens in, QueryParser queries) {
       filter = in.source(queries.exprs::expression);
       in.expect(")");
     }
-    return new Member(false, name, columns, filter);
+    return new Member(false, name, columns, filter, only);
   }
 
   private Map<String, String> with() {

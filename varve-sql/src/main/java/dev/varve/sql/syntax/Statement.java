@@ -221,7 +221,8 @@ public sealed interface Statement
   record CloseCursor(@Nullable Name cursor) implements Control {}
 
   /// `LOCK TABLE`. The mode is in upper case, with underscores between its words.
-  record LockTable(List<Name> tables, String mode, boolean nowait) implements Control {}
+  record LockTable(List<Name> tables, List<Name> only, String mode, boolean nowait)
+      implements Control {}
 
   /// `COPY table FROM STDIN`, or `COPY ... TO STDOUT` of a table or a query.
   ///

@@ -106,8 +106,10 @@ final class TableParser {
       in.expect(")");
     }
     Ddl.PartitionOf of = parent == null ? null : new Ddl.PartitionOf(parent, partitions.bound());
+    List<Name> parents =
+        of == null && in.accept("inherits") ? in.parenthesized(in::tableName) : List.of();
     Ddl.PartitionBy by = partitions.key();
-    return new Ddl.CreateTable(name, ifNotExists, columns, keys, likes, options(), of, by);
+    return new Ddl.CreateTable(name, ifNotExists, columns, keys, likes, options(), of, by, parents);
   }
 
   /// Reads a column whose type is that of the parent's.
@@ -139,10 +141,7 @@ final class TableParser {
   Map<String, String> options() {
     Map<String, String> options = new LinkedHashMap<>();
     while (true) {
-      if (in.at("inherits") || in.at("inherit") || in.accept("no", "inherit")) {
-        throw in.unsupported("table inheritance");
-
-      } else if (in.accept("with")) {
+      if (in.accept("with")) {
         options.putAll(optionList());
       } else if (in.at("engine") || in.at("auto_increment")) {
         option(options);
@@ -183,9 +182,10 @@ final class TableParser {
     if (!in.accept("tablespace")) {
       return false;
     }
-    if (!in.accept("pg_default")) {
+    if (!in.atName() || !in.peek().text().equals("pg_default")) {
       throw in.unsupported("a tablespace other than pg_default");
     }
+    in.next();
     return true;
   }
 

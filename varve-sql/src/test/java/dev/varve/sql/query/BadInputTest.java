@@ -123,26 +123,50 @@ final class BadInputTest {
   }
 
   /// These statements need the state of a transaction or a routine, so their mutations also run.
-@ParameterizedTest @ValueSource(strings = {"PREPARE TRANSACTION 'new'", "COMMIT PREPARED 'held'", "ROLLBACK PREPARED 'held'",
-"CREATE EVENT TRIGGER other ON sql_drop WHEN tag IN ('DROP TABLE', 'DROP VIEW') EXECUTE FUNCTION public.f()",
-"ALTER EVENT TRIGGER known ENABLE REPLICA", "ALTER EVENT TRIGGER known RENAME TO other", "ALTER EVENT TRIGGER known OWNER TO CURRENT_USER", "DROP EVENT TRIGGER IF EXISTS other, known CASCADE"})
-void mutated_commands_cause_no_internal_error(String original) {
-List<String> words = tokens(original + " '' E'\\0' U&'\\D800' $$x$$ $1 AND ALWAYS a.b.c '" + "x".repeat(300) + "'");
-Random random = new Random(1);
-try (TestDatabase db = new TestDatabase()) {
-db.run("CREATE FUNCTION f() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN END'");
-db.run("CREATE EVENT TRIGGER known ON sql_drop EXECUTE FUNCTION f()");
-for (int i = 0; i < ROUNDS / 50; i++) {
-String sql = i == 0 ? original : mutate(tokens(original), words, random);
-db.run("BEGIN");
-if (original.contains("PREPARED")) { db.run("PREPARE TRANSACTION 'held'"); }
-try { db.rows(sql); } catch (SqlException e) {
-assertTrue(i > 0 && e.state() != SqlState.INTERNAL_ERROR && e.position() <= sql.length(), sql + ": " + e); }
-db.run("ROLLBACK");
-if (!db.rows("TABLE pg_prepared_xacts").isEmpty()) { db.run("ROLLBACK PREPARED " + db.text("SELECT quote_literal(gid) FROM pg_prepared_xacts")); }
-} } }
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "PREPARE TRANSACTION 'new'",
+        "COMMIT PREPARED 'held'",
+        "ROLLBACK PREPARED 'held'",
+        "CREATE EVENT TRIGGER other ON sql_drop WHEN tag IN ('DROP TABLE', 'DROP VIEW') EXECUTE"
+            + " FUNCTION public.f()",
+        "ALTER EVENT TRIGGER known ENABLE REPLICA",
+        "ALTER EVENT TRIGGER known RENAME TO other",
+        "ALTER EVENT TRIGGER known OWNER TO CURRENT_USER",
+        "DROP EVENT TRIGGER IF EXISTS other, known CASCADE"
+      })
+  void mutated_commands_cause_no_internal_error(String original) {
+    List<String> words =
+        tokens(
+            original + " '' E'\\0' U&'\\D800' $$x$$ $1 AND ALWAYS a.b.c '" + "x".repeat(300) + "'");
+    Random random = new Random(1);
+    try (TestDatabase db = new TestDatabase()) {
+      db.run("CREATE FUNCTION f() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN END'");
+      db.run("CREATE EVENT TRIGGER known ON sql_drop EXECUTE FUNCTION f()");
+      for (int i = 0; i < ROUNDS / 50; i++) {
+        String sql = i == 0 ? original : mutate(tokens(original), words, random);
+        db.run("BEGIN");
+        if (original.contains("PREPARED")) {
+          db.run("PREPARE TRANSACTION 'held'");
+        }
+        try {
+          db.rows(sql);
+        } catch (SqlException e) {
+          assertTrue(
+              i > 0 && e.state() != SqlState.INTERNAL_ERROR && e.position() <= sql.length(),
+              sql + ": " + e);
+        }
+        db.run("ROLLBACK");
+        if (!db.rows("TABLE pg_prepared_xacts").isEmpty()) {
+          db.run(
+              "ROLLBACK PREPARED " + db.text("SELECT quote_literal(gid) FROM pg_prepared_xacts"));
+        }
+      }
+    }
+  }
 
-private static List<String> tokens(String sql) {
+  private static List<String> tokens(String sql) {
     return new ArrayList<>(List.of(sql.split(" +|(?=[(),])|(?<=\\()", -1)));
   }
 

@@ -71,10 +71,15 @@ final class ReplayInterpreter extends VarveInterpreter {
         && step.line() > readsLastValue
         && !hasBlockedStatement()
         && sessions.stream().noneMatch(Session::inTransaction)) {
-      reopen(storage); }
-if (step.call().equals("CREATE EXTENSION postgis")) {
-// Its thousands of coordinate systems would each become a run or a segment.
-reopen(new Tuned(storage.store, Tuning.STANDARD)); String result = super.run(step); reopen(storage); return result; }
+      reopen(storage);
+    }
+    if (step.call().equals("CREATE EXTENSION postgis")) {
+      // Its thousands of coordinate systems would each become a run or a segment.
+      reopen(new Tuned(storage.store, Tuning.STANDARD));
+      String result = super.run(step);
+      reopen(storage);
+      return result;
+    }
     hasSessionState |= SESSION_STATE.matcher(step.call()).find();
     return super.run(step.with(configuration.rewrite(step.call())));
   }

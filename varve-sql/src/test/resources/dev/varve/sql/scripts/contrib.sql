@@ -55,3 +55,13 @@ SELECT pg_get_indexdef('a'::regclass), pg_get_indexdef('c'::regclass) => CREATE 
 DROP EXTENSION btree_gist => error 2BP01
 DROP EXTENSION btree_gist CASCADE => ok
 SELECT indexname FROM pg_indexes WHERE tablename = 't' => a
+## bloom
+CREATE TABLE t (id int, a int, b text) => ok
+CREATE INDEX i ON t USING bloom (a, b) => error 42704
+CREATE EXTENSION bloom => ok
+CREATE INDEX i ON t USING bloom (a, b) WITH (length = 96, col2 = 4) TABLESPACE "pg_default" => ok
+CREATE INDEX ON t USING bloom (a) WITH (col33 = 4) => error 22023
+CREATE UNIQUE INDEX ON t USING bloom (id) => error 0A000
+INSERT INTO t SELECT i, i % 10, i % 7 FROM generate_series(1, 300) i => ok 300
+SELECT count(*), (SELECT count(*) FROM t WHERE a = 1 AND b = '3'), pg_get_indexdef('i'::regclass) FROM t WHERE b = '3' => 43|4|CREATE INDEX i ON public.t USING bloom (a, b) WITH (length='96', col2='4')
+DROP EXTENSION bloom => error 2BP01

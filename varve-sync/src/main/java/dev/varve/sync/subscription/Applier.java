@@ -65,7 +65,7 @@ final class Applier {
             .flatMap(oid -> Stream.ofNullable(target(oid, position)))
             .toList();
     if (all.stream().map(each -> local.writer(each.table)).distinct().count() == 1) {
-      String names = all.stream().map(Applier::name).collect(Collectors.joining(", "));
+      String names = all.stream().map(each -> each.scanned).collect(Collectors.joining(", "));
       try {
         run(all.getFirst(), "TRUNCATE " + names + (truncate.restart() ? " RESTART IDENTITY" : ""));
         return;
@@ -76,12 +76,10 @@ final class Applier {
         }
       }
     }
-    all.forEach(each -> run(each, "DELETE FROM " + name(each)));
+    all.forEach(each -> run(each, "DELETE FROM " + each.scanned));
   }
 
-  private static String name(TargetTable target) {
-    return Quoting.table(target.relation.name());
-  }
+  
 
   private void run(TargetTable target, String sql) {
     local.change(target.table, () -> local.session.execute(sql)).close();

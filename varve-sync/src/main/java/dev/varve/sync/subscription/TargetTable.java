@@ -25,6 +25,9 @@ final class TargetTable {
   private final SubscriberSession local;
   private final String name;
 
+/// The name in statements that find rows. The changes of inheriting tables arrive under their own names.
+final String scanned;
+
   /// The local column of each published one.
   private final List<Column> columns;
 
@@ -41,7 +44,7 @@ final class TargetTable {
     this.local = local;
     this.table = table;
     this.relation = relation;
-    name = Quoting.table(relation.name());
+    name = Quoting.table(relation.name()); scanned = table.isPartitioned() ? name : "ONLY " + name;
     List<String> written = assignable(table, relation.columns());
     columns =
         relation.columns().stream()
@@ -90,7 +93,7 @@ final class TargetTable {
             switch (change.action()) {
               case 'I' -> insert(change.row());
               case 'U' -> update(change.old(), change.row());
-              default -> run("DELETE FROM " + name + where(change.old()));
+              default -> run("DELETE FROM " + scanned + where(change.old()));
             });
   }
 
@@ -108,7 +111,7 @@ final class TargetTable {
       }
     }
     return assignments.isEmpty()
-        || run("UPDATE " + name + " SET " + String.join(", ", assignments) + where(old));
+        || run("UPDATE " + scanned + " SET " + String.join(", ", assignments) + where(old));
   }
 
   private boolean isIdentity(int column) {
@@ -119,7 +122,7 @@ final class TargetTable {
   private void requireSame(List<@Nullable Object> old, List<@Nullable Object> row, int column) {
     if (key.contains(column)
         ? !Objects.equals(old.get(column), row.get(column))
-        : run("SELECT 1 FROM " + name + where(old) + " AND NOT " + equality(row, column))) {
+        : run("SELECT 1 FROM " + scanned + where(old) + " AND NOT " + equality(row, column))) {
       throw new SqlException(
           SqlState.GENERATED_ALWAYS,
           "the publisher has changed the identity column "
@@ -147,7 +150,7 @@ final class TargetTable {
     String address = table.isPartitioned() ? "tableoid, ctid" : "ctid";
     return unique
         ? where
-        : " WHERE (%s) = (SELECT %s FROM %s%s LIMIT 1)".formatted(address, address, name, where);
+        : " WHERE (%s) = (SELECT %s FROM %s%s LIMIT 1)".formatted(address, address, scanned, where);
   }
 
   private String equality(List<@Nullable Object> row, int column) {

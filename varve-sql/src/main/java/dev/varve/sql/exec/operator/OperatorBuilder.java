@@ -165,7 +165,7 @@ public final class OperatorBuilder {
 
   /// Returns an operator that yields at least those of the needed columns that the plan has.
   public Node build(Rel rel, Set<Var> needed) {
-    if (rel instanceof Rel.Scan scan && scan.table().isPartitioned()) {
+    if (rel instanceof Rel.Scan scan && scan.table().spansTables()) {
       throw new IllegalArgumentException("partitions not planned");
     }
     return measured(

@@ -25,7 +25,7 @@ final class Arbiters {
 
   /// @param scope holds the columns of the target
   static List<Index> of(Statement.OnConflict clause, Binder binder, Target target, Scope scope) {
-    Table table = target.scan.table();
+    Table table = target.scan.table().alone();
     List<Index> found;
     if (clause.constraint() != null) {
       found = List.of(named(table, clause.constraint()));
@@ -104,7 +104,7 @@ final class Arbiters {
         new ExprBinder(binder, scope)
             .conditions(clause.keyCondition()).stream().map(target::overStoredRow).toList();
     List<Index> found = new ArrayList<>();
-    for (Index index : target.scan.table().finishedIndexes()) {
+    for (Index index : target.scan.table().alone().finishedIndexes()) {
       if (index.unique()) {
         IndexExpressions bound =
             IndexExpressions.of(index, target.scan, binder.schema(), binder.functions);

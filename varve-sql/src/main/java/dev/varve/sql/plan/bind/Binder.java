@@ -304,10 +304,11 @@ public final class Binder {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED, "a statement can have only one WHERE CURRENT OF");
     }
-    if (target.table().isPartitioned()) {
+    if (target.table().spansTables()) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED,
-          "WHERE CURRENT OF cannot be used with a partitioned table");
+          "WHERE CURRENT OF cannot be used with a partitioned table, or with a parent without"
+              + " ONLY");
     }
     currentRow = new CurrentRow(cursor, target.table());
     return currentRow.conditions(target, parameterTypes.size());

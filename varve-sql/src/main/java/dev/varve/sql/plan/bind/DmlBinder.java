@@ -55,7 +55,11 @@ final class DmlBinder {
     from = new FromBinder(binder);
     outer = binder.queries().with(statement.with(), enclosing);
     named = new Target(binder, from, statement.target());
-    target = named.scan;
+    Rel.Scan scan = named.scan;
+    target =
+        statement instanceof Statement.Insert && scan.table().head() != null
+            ? new Rel.Scan(scan.table().alone(), scan.alias(), scan.columns(), scan.access())
+            : scan;
     targetFields = named.fields();
     scope = new Scope(outer, targetFields);
   }

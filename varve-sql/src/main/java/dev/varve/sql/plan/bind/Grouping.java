@@ -123,7 +123,7 @@ final class Grouping {
   /// Returns whether the primary key of the column's table is in every grouping set.
   private boolean dependsOnKeys(Rel rel, Var column) {
     if (rel instanceof Rel.Scan scan && scan.columns().contains(column)) {
-      Index key = scan.table().immediatePrimaryKey();
+      Index key = scan.table().alone().immediatePrimaryKey();
       boolean depends =
           key != null
               && key.columns().stream()

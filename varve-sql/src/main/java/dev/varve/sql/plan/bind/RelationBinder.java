@@ -59,7 +59,7 @@ record RelationBinder(Binder binder) {
             if (state != null) {
               requireWholeSource(state);
             }
-            yield binder.policies.read(scan(table, from.alias().text()));
+            yield binder.policies.read(scan(table, from));
           }
           case Sequence sequence -> position(Oids.of(sequence.id()));
           default -> throw wrongKind(entry, name, "read");
@@ -87,7 +87,7 @@ record RelationBinder(Binder binder) {
       throw wrongKind(entry, from.name(), "changed");
     }
     RollUp.requireOrdinary((Table) entry.definition());
-    return binder.policies.target(scan((Table) entry.definition(), from.alias().text()));
+    return binder.policies.target(scan((Table) entry.definition(), from));
   }
 
   private static SqlException wrongKind(Entry entry, Name name, String action) {
@@ -103,6 +103,11 @@ record RelationBinder(Binder binder) {
     return binder
         .queries()
         .bind((Query) Parser.parse(sql.replace("%d", "" + sequence)).statement(), Scope.empty());
+  }
+
+  private Relation scan(Table table, Query.Named from) {
+    boolean alone = from.only() || !binder.schema().catalog().partitions().hasChildren(table);
+    return scan(alone ? table : table.withDescendants(), from.alias().text());
   }
 
   static Relation scan(Table table, String alias) {

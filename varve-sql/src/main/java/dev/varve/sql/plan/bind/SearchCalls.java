@@ -52,13 +52,13 @@ final class SearchCalls {
     if (table == null) {
       return "";
     }
-    if (table.isPartitioned() && kind.equals("text")) {
+    if (table.spansTables() && kind.equals("text")) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED,
-          "MATCH and its scores cannot be used with a partitioned table; search a partition, or use"
-              + " @@");
+          "MATCH and its scores cannot be used with a partitioned table or a parent; search one"
+              + " table, or use @@");
     }
-    if (table.isPartitioned()) {
+    if (table.spansTables()) {
       return "";
     }
     List<Integer> positions =

@@ -42,20 +42,23 @@ public final class SystemColumns {
         BoundFunction.of(
             TidType.TID,
             List.of(SqlType.BYTES),
-            a -> RowAddresses.of(table.isPartitioned() ? leaf(a) : table, (byte[]) a.get(0)),
+            a -> RowAddresses.of(table.spansTables() ? leaf(table, a) : table, (byte[]) a.get(0)),
             traits(table)),
         List.of(scan.columns().getLast()));
   }
 
   private static ScalarFunction.Trait[] traits(Table table) {
-    return table.isPartitioned()
+    return table.spansTables()
         ? new ScalarFunction.Trait[] {ScalarFunction.Trait.STABLE}
         : new ScalarFunction.Trait[0];
   }
 
-  /// Returns the partition that has the row key in the first argument.
-  private static Table leaf(Arguments a) {
-    return a.context().schema().catalog().partitions().inSpace(Keys.spaceId((byte[]) a.get(0)));
+  /// Returns the table that has the row key in the first argument.
+  private static Table leaf(Table scanned, Arguments a) {
+    int space = Keys.spaceId((byte[]) a.get(0));
+    return space == scanned.space().id()
+        ? scanned.alone()
+        : a.context().schema().catalog().partitions().inSpace(space);
   }
 
   /// Returns null if the name is no system column of a visible table.
@@ -87,7 +90,7 @@ public final class SystemColumns {
   private static Scalar of(Scope scope, Scope.Field field, String name) {
     Rel.Scan scan = requireNonNull(field.scan());
     // An address reveals the primary key, so it needs the privilege to read that.
-    Index primary = scan.table().primaryKey();
+    Index primary = scan.table().alone().primaryKey();
     (primary == null ? List.of(0) : primary.columns())
         .forEach(i -> scan.columns().get(i).markUsed());
     Var key = scan.columns().getLast();
@@ -96,13 +99,13 @@ public final class SystemColumns {
     return switch (name) {
       case "ctid" -> address(scan);
       case "tableoid" ->
-          scan.table().isPartitioned()
+          scan.table().spansTables()
               ? new Scalar.Call(
                   "<tableoid>",
                   BoundFunction.of(
                       SqlType.BIGINT,
                       List.of(SqlType.BYTES),
-                      a -> Oids.of(leaf(a).id()),
+                      a -> Oids.of(leaf(scan.table(), a).id()),
                       traits(scan.table())),
                   List.of(key))
               : ifPresent(key, Oids.of(scan.table().id()), null);

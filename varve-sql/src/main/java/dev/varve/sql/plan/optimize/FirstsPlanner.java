@@ -116,7 +116,7 @@ final class FirstsPlanner {
     conditions.addAll(pushed);
     if (group.isEmpty()
         || !(base instanceof Rel.Scan scan)
-        || scan.table().isPartitioned()
+        || scan.table().spansTables()
         || scan.table().isVirtual()
         || !estimates.isSampled(scan.table())
         || !scan.columns().containsAll(group)

@@ -46,7 +46,7 @@ record NearestPlanner(Estimates estimates, Goal goal) {
               distance,
               Rels.concat(Conditions.simplify(filter.conditions()), filters));
       case Rel.Scan scan
-          when !scan.table().isPartitioned()
+          when !scan.table().spansTables()
               && distance instanceof Scalar.Call call
               && breaksTiesByKey(scan) ->
           scan(scan, call, filters);

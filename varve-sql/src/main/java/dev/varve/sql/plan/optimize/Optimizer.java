@@ -316,10 +316,8 @@ public final class Optimizer {
   }
 
   private Candidate scan(Rel.Scan scan, List<Scalar> filters, Goal goal) {
-    if (scan.table().isPartitioned()) {
-      return new PartitionPlanner(
-              this, estimates, context.schema().catalog().partitions(), scan, filters)
-          .plan(goal);
+    if (scan.table().spansTables()) {
+      return new PartitionPlanner(this, estimates, context.schema(), scan, filters).plan(goal);
     }
     return withLookup(
         scan.columns(),

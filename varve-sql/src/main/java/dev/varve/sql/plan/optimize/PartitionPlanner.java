@@ -1,7 +1,7 @@
 package dev.varve.sql.plan.optimize;
 
 import dev.varve.sql.catalog.PartitionMap;
-import dev.varve.sql.catalog.Partitions;
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.Effect;
@@ -18,14 +18,16 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Plans the scan of a partitioned table as a union of its leaves. It leaves out those that
-/// constants exclude; other operands exclude leaves each time that the union is opened.
+/// constants exclude; other operands exclude leaves each time that the union is opened. A parent
+/// becomes a union of itself and all its descendants.
 final class PartitionPlanner {
   private final Optimizer optimizer;
   private final Estimates estimates;
-  private final Partitions partitions;
+  private final Schema schema;
   private final Rel.Scan scan;
   private final List<Scalar> filters;
   private final List<Scalar> operands = new ArrayList<>();
@@ -35,18 +37,27 @@ final class PartitionPlanner {
   PartitionPlanner(
       Optimizer optimizer,
       Estimates estimates,
-      Partitions partitions,
+      Schema schema,
       Rel.Scan scan,
       List<Scalar> filters) {
     this.optimizer = optimizer;
     this.estimates = estimates;
-    this.partitions = partitions;
+    this.schema = schema;
     this.scan = scan;
     this.filters = filters;
   }
 
   Candidate plan(Goal goal) {
     var _ = estimates.storedRows(scan.table());
+    if (!scan.table().isPartitioned()) {
+      List<Rel.Branch> all =
+          Stream.concat(Stream.of(scan.table().alone()), schema.descendants(scan.table()).stream())
+              .map(this::branch)
+              .toList();
+      return new UnionPlanner(
+              optimizer, estimates, new Rel.Union(all, scan.columns(), List.of(), null), true)
+          .plan(filters, goal);
+    }
     Pruning.Level root = level(scan.table());
     @Nullable Object[] constants = operands.stream().map(estimates::immutableValue).toArray();
     List<Rel.Branch> branches = new ArrayList<>();
@@ -99,7 +110,7 @@ final class PartitionPlanner {
   }
 
   private Pruning.Level level(Table table) {
-    PartitionMap map = partitions.map(table);
+    PartitionMap map = schema.catalog().partitions().map(table);
     List<Scalar> key =
         map.key.parts().stream()
             .map(

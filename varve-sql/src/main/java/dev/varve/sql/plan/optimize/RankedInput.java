@@ -32,7 +32,7 @@ record RankedInput(List<Rel> path, Rel.Scan scan) {
       List<Rel> above,
       IdentityHashMap<Scalar, Scalar> definitions,
       List<RankedInput> found) {
-    if (rel instanceof Rel.Scan scan && !scan.table().isPartitioned()) {
+    if (rel instanceof Rel.Scan scan && !scan.table().spansTables()) {
       found.add(new RankedInput(above, scan));
     }
     List<Rel> inputs =

@@ -71,6 +71,11 @@ public final class SyncFlag {
           SqlState.FEATURE_NOT_SUPPORTED,
           Names.quote(name) + " is a partitioned table; sync its partitions instead");
     }
+    if (schema.catalog().partitions().hasChildren((Table) entry.definition())) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          Names.quote(name) + " cannot be synced, because other tables inherit from it");
+    }
     return entry;
   }
 

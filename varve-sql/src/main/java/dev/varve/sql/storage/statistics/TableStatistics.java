@@ -115,7 +115,10 @@ public final class TableStatistics {
 
   /// Returns the statistics that have been gathered and are not outdated, or null.
   public static @Nullable TableStatistics known(StatementContext context, Table table) {
-    SpaceState state = table.isVirtual() ? null : context.transaction().store().find(table.space());
+    SpaceState state =
+        table.isVirtual() || table.head() != null
+            ? null
+            : context.transaction().store().find(table.space());
     TableStatistics found = state == null ? null : state.cached(TableStatistics.class);
     if (state == null || found == null) {
       return null;
@@ -132,7 +135,7 @@ public final class TableStatistics {
   /// is not stored.
   public static @Nullable TableStatistics current(StatementContext context, Table table) {
     TableStatistics known = known(context, table);
-    return known != null || table.isPartitioned()
+    return known != null || table.spansTables()
         ? known
         : gather(context, table, AUTOMATIC_ROWS, AUTOMATIC_DETAIL);
   }

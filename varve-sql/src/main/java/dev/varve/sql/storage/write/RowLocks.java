@@ -28,6 +28,7 @@ public final class RowLocks {
   private final TableRows rows;
   private final Strength strength;
   private final Policy policy;
+  private final boolean spansTables;
 
   /// The secondary keys to which foreign keys refer. A child locks those and not the row.
   private final List<Index> referenced = new ArrayList<>(0);
@@ -40,11 +41,12 @@ public final class RowLocks {
     this.context = context;
     this.strength = strength;
     this.policy = policy;
+    spansTables = table.spansTables();
     transaction = context.transaction();
-    rows = transaction.rows(table, context.schema(), LockMode.ROW_SHARE);
+    rows = transaction.rows(table.alone(), context.schema(), LockMode.ROW_SHARE);
     if (strength == Strength.UPDATE) {
-      for (var reference : context.schema().referencesToRows(table)) {
-        Index index = table.index(reference.key().parentIndexId());
+      for (var reference : context.schema().referencesToRows(rows.table)) {
+        Index index = rows.table.index(reference.key().parentIndexId());
         if (!index.primary() && !referenced.contains(index)) {
           referenced.add(index);
         }
@@ -57,7 +59,7 @@ public final class RowLocks {
     if (RemoteRows.isRemote(key)) {
       return RemoteRows.of(context).lock(rows.table, key, strength, policy);
     }
-    if (rows.table.isPartitioned()) {
+    if (spansTables && Keys.spaceId(key) != rows.table.space().id()) {
       return partitions
           .computeIfAbsent(
               Keys.spaceId(key),

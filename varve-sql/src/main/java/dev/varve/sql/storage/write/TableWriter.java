@@ -60,7 +60,7 @@ public final class TableWriter implements StatementWriter {
   public final Table table;
   public final TableRows rows;
   private final StatementContext context;
-  private boolean skipped;
+  boolean skipped;
 
   /// Whether this is a partition that receives rows from a table above it.
   boolean routed;
@@ -78,11 +78,14 @@ public final class TableWriter implements StatementWriter {
   /// Null unless the table is partitioned. It then takes all changes.
   final @Nullable PartitionWriter partitions;
 
+  /// Null unless the statement also changes the rows of tables that inherit from this one.
+  private @Nullable DescendantWriter descendants;
+
   /// Returns a statement's writer for a table.
   public static TableWriter of(StatementContext context, Table table) {
-    return context.findWriter(table) instanceof TableWriter known
+    return context.findWriter(table.alone()) instanceof TableWriter known
         ? known
-        : context.addWriter(table, TableWriter::new);
+        : context.addWriter(table.alone(), TableWriter::new);
   }
 
   private TableWriter(StatementContext context, TableRows rows) {
@@ -134,6 +137,13 @@ public final class TableWriter implements StatementWriter {
     if (recorder != null) {
       recorder.changed(old, row);
     }
+  }
+
+  /// Lets updates and deletions reach the rows of descendants.
+  ///
+  /// @param assigned the positions of the columns that an update assigns to
+  public void includeDescendants(List<Integer> assigned) {
+    descendants = new DescendantWriter(context, this, assigned);
   }
 
   /// Returns the triggers that can fire, or null if there are none.
@@ -203,7 +213,7 @@ public final class TableWriter implements StatementWriter {
 
   /// Returns whether a trigger skipped the last update or deletion that returned false.
   public boolean wasSkipped() {
-    return partitions != null ? partitions.wasSkipped() : skipped;
+    return partitions != null ? partitions.wasSkipped() : lastWriter().skipped;
   }
 
   /// Inserts a row.
@@ -349,6 +359,9 @@ public final class TableWriter implements StatementWriter {
   }
 
   private void added(@Nullable Object[] row, boolean givesNumber) {
+    if (descendants != null) {
+      descendants.current = this;
+    }
     count(RowCounts.Kind.INSERTED);
     if (givesNumber) {
       rows.rules.follow(context, null, row);
@@ -367,6 +380,9 @@ public final class TableWriter implements StatementWriter {
   /// Replaces a row with one that passes a guard.
   public boolean update(
       byte[] key, @Nullable Object[] row, @Nullable Consumer<@Nullable Object[]> guard) {
+    if (descendants != null && descendants.select(key)) {
+      return descendants.update(key, row, guard);
+    }
     return partitions != null ? partitions.update(key, row, guard) : update(key, row, guard, null);
   }
 
@@ -419,13 +435,20 @@ public final class TableWriter implements StatementWriter {
 
   /// Returns the key of the row that was inserted or updated last.
   public byte @Nullable [] lastKey() {
-    return partitions != null ? partitions.lastKey() : rows.lastKey();
+    return partitions != null ? partitions.lastKey() : lastWriter().rows.lastKey();
+  }
+
+  private TableWriter lastWriter() {
+    return descendants == null ? this : descendants.current;
   }
 
   /// Deletes a row that the statement has read. Returns false if it already changed that row.
   public boolean delete(byte[] key) {
     if (partitions != null) {
       return partitions.delete(key);
+    }
+    if (descendants != null && descendants.select(key)) {
+      return descendants.delete(key);
     }
     if (RemoteRows.isRemote(key)) {
       return changeRemote(key, null, null);

@@ -81,10 +81,14 @@ public final class Triggers {
 
   /// Prepares the row triggers of a partition for a statement on a table above it.
   void beginBelow(Table table, Triggers above) {
-    List<Integer> columns =
+    beginBelow(
         table
             .positionsOf(context.schema().table(above.relation))
-            .apply(List.copyOf(above.assignedPositions));
+            .apply(List.copyOf(above.assignedPositions)));
+  }
+
+  /// @param columns the positions of the columns that an update assigns to
+  void beginBelow(List<Integer> columns) {
     for (Event event : List.of(Event.INSERT, Event.UPDATE, Event.DELETE)) {
       begin(event, columns, false);
     }
@@ -193,6 +197,15 @@ public final class Triggers {
         due.add(trigger);
       }
     }
+    queue(event, due, old, row);
+  }
+
+  /// Queues row triggers, and adds the row to the transition tables.
+  void queue(
+      Event event,
+      List<Trigger> due,
+      @Nullable Object @Nullable [] old,
+      @Nullable Object @Nullable [] row) {
     TriggerQueue.Group group = requireNonNull(begun.get(event));
     if (!due.isEmpty() || group.keepsRows) {
       TriggerQueue.of(context.transaction())
