@@ -80,3 +80,9 @@ CREATE PUBLICATION lab FOR TABLES IN SCHEMA "Lab" WITH (publish = 'insert');
 COMMENT ON PUBLICATION part IS 'without secrets';
 CREATE SUBSCRIPTION idle CONNECTION 'dbname=shop' PUBLICATION a, "B"
   WITH (connect = false, slot_name = NONE, streaming = on, disable_on_error);
+CREATE TABLE asset (id serial, outline polygon CHECK (npoints(outline) > 2), CHECK (id < 2) NO INHERIT);
+CREATE TABLE machine (id int, manual xml, bays box[], port macaddr8) INHERITS (asset);
+INSERT INTO asset DEFAULT VALUES;
+INSERT INTO machine VALUES (DEFAULT, '0,0,1,1,2,0', '<a/>', '{0,0,1,1;2,2,3,3}', '0102030405060708');
+CREATE VIEW own_assets AS SELECT * FROM ONLY asset;
+ALTER VIEW own_assets ALTER id SET DEFAULT 0;

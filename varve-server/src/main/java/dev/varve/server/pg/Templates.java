@@ -63,7 +63,8 @@ final class Templates {
     if (commands.size() > COUNT_MAX) {
       commands.pollFirstEntry();
     }
-    return command.map(found -> new Call(found, values.toArray())).orElse(null);
+    // Where the parser skips a part, as in the key of ON CONFLICT, it counts fewer parameters.
+return command.filter(found -> found.parameterCount() == values.size()).map(found -> new Call(found, values.toArray())).orElse(null);
   }
 
   private static boolean isDigit(char next) {

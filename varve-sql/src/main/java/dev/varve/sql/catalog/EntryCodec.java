@@ -234,11 +234,14 @@ public final class EntryCodec {
   }
 
   private static void writeColumn(Writer out, Column column) {
-    out.text(1, column.name()).type(2, column.type()).number(6, column.slot());
+    out.text(1, column.name())
+        .type(2, column.type())
+        .text(4, column.defaultSql())
+        .number(6, column.slot());
   }
 
   private static Column readColumn(Reader in) {
-    return new Column(in.text(1), in.type(2), in.integer(6));
+    return new Column(in.text(1), in.type(2), in.integer(6)).withDefault(in.optionalText(4));
   }
 
   static void writeQuery(Writer out, StoredQuery query) {

@@ -98,6 +98,9 @@ public record PgType(int oid, String typeName, int length, SqlType type) {
     if (typeName.equals("money")) {
       return "cash_";
     }
+    if (typeName.equals("polygon")) {
+      return "poly_";
+    }
     if (type.definition() instanceof MultirangeType) {
       return "multirange_";
     }
@@ -105,7 +108,7 @@ public record PgType(int oid, String typeName, int length, SqlType type) {
       return "range_";
     }
     return typeName.matches(
-            "jsonb?|jsonpath|date|time.*|interval|numeric|uuid|record|point|inet|cidr|(var)?bit|macaddr|pg_.*|vector|hstore|ltree|lquery|ltxtquery|void|trigger|.*range")
+            "jsonb?|jsonpath|date|time.*|interval|numeric|uuid|record|point|inet|cidr|(var)?bit|macaddr8?|xml|box|circle|line|lseg|path|pg_.*|vector|hstore|ltree|lquery|ltxtquery|void|trigger|.*range")
         ? typeName + "_"
         : typeName;
   }

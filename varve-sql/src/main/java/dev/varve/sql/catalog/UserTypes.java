@@ -56,6 +56,7 @@ public final class UserTypes {
           "yes_or_no",
           "varchar");
 
+
   private UserTypes() {}
 
   static DataType.Identity identity(int id, String name, int length) {
@@ -156,14 +157,16 @@ public final class UserTypes {
   public static @Nullable Entry findEntry(Schema schema, TypeName name) {
     SqlType builtIn = name.schema() == null ? Types.find(name.name()) : null;
     ExtensionKind extension = builtIn == null ? null : ExtensionKind.of(builtIn);
+    boolean recent = builtIn != null && TypeName.YIELDING.contains(name.name());
     if (builtIn != null
         && extension == null
+        && !recent
         && (KEYWORDS.contains(name.name())
             || builtIn.definition().identity().name().equals(name.name()))) {
       return null;
     }
     Entry entry = schema.findOccupant(true, new Name(name.schema(), name.name(), name.position()));
-    if (ExtensionKind.isRecent(builtIn)) {
+    if (ExtensionKind.isRecent(builtIn) || recent) {
       return entry;
     }
     return builtIn != null && entry != null && !entry.kind().isDeclaredType() ? null : entry;
@@ -192,7 +195,7 @@ public final class UserTypes {
     if (entry == null && name.schema() != null) {
       SqlType builtIn = Types.find(name.name());
       ExtensionKind extension = builtIn == null ? null : ExtensionKind.of(builtIn);
-      if (extension != null && extension.home(schema).name().equals(name.schema())) {
+      if ((extension == null ? Namespace.PG_CATALOG : extension.home(schema)).name().equals(name.schema())) {
         return new TypeName(null, name.name(), name.arguments(), name.array(), name.position())
             .builtIn();
       }
@@ -213,9 +216,13 @@ public final class UserTypes {
   /// Returns SQL text that means a type under the schema's search path.
   public static String declaration(Schema schema, SqlType type) {
     Entry entry = schema.catalog().find(id(type));
-    if (entry == null) {
-      return type.toString();
+    if (entry == null) { return prefix(schema, type) + type;
     }
     return schema.displayName(entry) + (type.domain() == null && type.isArray() ? "[]" : "");
   }
+
+/// Returns `pg_catalog.` if a user's type or table hides a built-in type, and otherwise nothing.
+public static String prefix(Schema schema, SqlType builtIn) {
+String name = (builtIn.isArray() ? builtIn.element() : builtIn).name();
+return TypeName.YIELDING.contains(name) && findEntry(schema, new TypeName(name, List.of(), 0)) != null ? "pg_catalog." : ""; }
 }

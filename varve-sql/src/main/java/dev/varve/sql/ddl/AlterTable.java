@@ -180,6 +180,7 @@ final class AlterTable {
           ddl.put(ddl.schema().entry(tableId).with(Entry.Flag.ROW_SECURITY, set.on()));
       case Ddl.SetReplicaIdentity set -> PublicationMembers.setIdentity(draft(), set);
       case Ddl.SwitchTriggers set -> new TriggerDefinitions(ddl).enable(tableId, set);
+      case Ddl.OwnerTo set -> new Owners(ddl).set(ddl.schema().entry(tableId), set.owner());
       case Ddl.SetParent set -> new Parents(draft()).apply(set);
       case Ddl.Attach attach -> new Attachments(ddl).attach(tableId, attach);
       case Ddl.Detach detach -> new Attachments(ddl).detach(tableId, detach.partition());

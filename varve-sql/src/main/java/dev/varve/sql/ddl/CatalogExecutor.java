@@ -31,6 +31,7 @@ record CatalogExecutor(DdlContext ddl) {
         return new QueryTables(ddl.creating(create.persistence())).create(create);
       }
       case CatalogCommand.Reindex reindex -> new Reindexing(ddl).execute(reindex);
+      case CatalogCommand.ReindexAll reindex -> new Reindexing(ddl).execute(reindex);
       case CatalogCommand.Refresh refresh -> new QueryTables(ddl).refresh(refresh);
       case CatalogCommand.CreateSchema create -> createSchema(create);
       case CatalogCommand.CreateCollation create -> new Collations(ddl).create(create);

@@ -74,9 +74,13 @@ record ColumnDefinitions(TableDraft draft) {
 
   /// Checks the type of a default. Only a literal is evaluated.
   RowExpression checkDefault(Column column) {
+    return checkDefault(draft.ddl, column);
+  }
+
+  static RowExpression checkDefault(DdlContext ddl, Column column) {
     RowExpression value;
     try {
-      value = draft.ddl.compile(requireNonNull(column.defaultSql()), List.of());
+      value = ddl.compile(requireNonNull(column.defaultSql()), List.of());
     } catch (SqlException e) {
       throw e.state() != SqlState.UNDEFINED_COLUMN
           ? e
@@ -89,10 +93,7 @@ record ColumnDefinitions(TableDraft draft) {
     }
     requireAssignable(column, value, "default");
     if (value.isConstant() && column.type().kind() != SqlType.Kind.TEXT) {
-      Casts.assign(
-          value.evaluate(draft.ddl.statement(), new Object[0]),
-          column.type(),
-          draft.ddl.statement());
+      Casts.assign(value.evaluate(ddl.statement(), new Object[0]), column.type(), ddl.statement());
     }
     return value;
   }

@@ -10,6 +10,7 @@ import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserTypes;
+import dev.varve.sql.catalog.View;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;
@@ -29,6 +30,13 @@ record DependentParts(DdlContext ddl, int id, Set<Integer> doomed) {
     if (dependent.definition() instanceof Table table
         && table.ancestry().parents().contains(target.id())) {
       return false;
+    }
+    if (dependent.definition() instanceof View view) {
+      // Only a default may need the target.
+      return !dependent.references().isEmpty()
+          && target.kind() != EntryKind.EXTENSION
+          && new Entry(view, dependent.namespace())
+              .dependencies().stream().noneMatch(each -> each.on() == target.id());
     }
     return dependent.definition() instanceof Domain domain
         ? UserTypes.dependencies(domain.base()).stream().noneMatch(each -> each.on() == target.id())
@@ -116,6 +124,14 @@ record DependentParts(DdlContext ddl, int id, Set<Integer> doomed) {
   void drop() {
     switch (entry().definition()) {
       case Table table -> drop(ddl.editor().lock(table));
+      case View view ->
+          ddl.put(
+              entry()
+                  .with(
+                      view.withColumns(
+                          view.columns().stream()
+                              .map(c -> losesDefault(c) ? c.withDefault(null) : c)
+                              .toList())));
       case Composite type ->
           ddl.put(
               entry()

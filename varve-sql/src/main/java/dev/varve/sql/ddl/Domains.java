@@ -7,7 +7,9 @@ import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Domain;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Hints;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.UserCollation;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.exec.RowExpression;
@@ -15,6 +17,7 @@ import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.TypeCommand;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Collation;
 import dev.varve.sql.type.DomainType;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -39,6 +42,15 @@ record Domains(DdlContext ddl) {
     }
     ddl.add(
         namespace, new Domain(id, name, base, null, ddl.schema().domainDefault(base), List.of()));
+    Name written = create.base().collation();
+    Collation collation =
+        written == null ? Collation.DEFAULT : UserCollation.resolve(ddl.schema(), written);
+    if (collation.id() == 0 && collation.isByCodePoint() && !collation.equals(Collation.DEFAULT)) {
+      ddl.put(
+          ddl.schema()
+              .entry(id)
+              .with(Hints.NONE.with(Entry.SELF, Hints.COLLATION, collation.name())));
+    }
     create.clauses().forEach(clause -> alter(ddl.schema().entry(id), clause));
   }
 

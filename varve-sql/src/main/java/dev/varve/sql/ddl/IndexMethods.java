@@ -34,7 +34,7 @@ final class IndexMethods {
   private static final String TYPES =
       "(int[248]|float[48]|numeric|money|bool|text|varchar|bpchar|char|name|citext|bytea|bit|varbit"
           + "|date|time|timetz|timestamp|timestamptz|interval|uuid|jsonb|array|record|enum|range|multirange|ltree"
-          + "|inet|cidr|macaddr|oid|tsvector|tsquery|vector|halfvec|sparsevec)";
+          + "|inet|cidr|macaddr8?|oid|tsvector|tsquery|vector|halfvec|sparsevec)";
 
   /// The operator classes that an ordered index serves, by method. None changes what it finds.
   private static final Map<String, String> ORDERED_CLASSES =

@@ -3,6 +3,7 @@ package dev.varve.sql.ddl;
 import dev.varve.sql.catalog.Definition;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Partitions;
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Table;
@@ -14,6 +15,7 @@ import dev.varve.sql.type.SqlState;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -42,6 +44,22 @@ record Reindexing(DdlContext ddl) {
                           .filter(named -> named.name().equals(name.text()))
                           .flatMap(named -> Stream.ofNullable(partitions.member(each, named.id())))
                           .anyMatch(own -> own.id() == index.id())));
+    }
+  }
+
+  /// Needs the right to maintain each table.
+  void execute(CatalogCommand.ReindexAll command) {
+    Name name = command.name();
+    Namespace only =
+        command.ofSchema() ? ddl.schema().namespace(name.text(), name.position()) : null;
+    for (Entry entry : List.copyOf(ddl.schema().entries())) {
+      Predicate<Index> rebuilt = index -> index.ready() && !index.holdsRows();
+      if (entry.definition() instanceof Table table
+          && (only == null || entry.namespace() == only.id())
+          && table.indexes().stream().anyMatch(rebuilt)) {
+        Privileges.requireMaintain(ddl.statement(), entry);
+        rebuild(table, rebuilt);
+      }
     }
   }
 

@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.View;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.plan.bind.SessionLiterals;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +78,12 @@ final class StoredExpressions {
       if (domain.defaultSql() != null) {
         texts.add(new Text(domain.defaultSql(), List.of(), domain.base()));
       }
+    } else if (definition instanceof View) {
+      for (Column column : columns) {
+        if (column.defaultSql() != null) {
+          texts.add(new Text(column.defaultSql(), List.of(), column.type()));
+        }
+      }
     } else if (definition instanceof Table table) {
       for (Column column : columns) {
         if (column.defaultSql() != null) {
@@ -112,16 +120,20 @@ final class StoredExpressions {
                               c.validity()))
                   .toList());
     }
+    UnaryOperator<Column> defaults =
+        c ->
+            c.defaultSql() == null
+                ? c
+                : c.withDefault(change.apply(new Text(c.defaultSql(), List.of(), c.type())));
+    if (entry.definition() instanceof View view) {
+      return view.withColumns(view.columns().stream().map(defaults).toList());
+    }
     if (!(entry.definition() instanceof Table table)) {
       return entry.definition();
     }
     TableDraft draft = new TableDraft(ddl, ddl.editor().lock(table));
     draft.replaceExpressions(sql -> change.apply(new Text(sql, table.columns(), null)));
-    draft.columns.replaceAll(
-        c ->
-            c.defaultSql() == null
-                ? c
-                : c.withDefault(change.apply(new Text(c.defaultSql(), List.of(), c.type()))));
+    draft.columns.replaceAll(defaults);
     return draft.build();
   }
 

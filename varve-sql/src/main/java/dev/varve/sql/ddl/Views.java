@@ -2,6 +2,7 @@ package dev.varve.sql.ddl;
 
 import static dev.varve.sql.ddl.DdlContext.at;
 import static dev.varve.sql.ddl.DdlContext.error;
+import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
@@ -150,7 +151,10 @@ record Views(DdlContext ddl) {
     List<Column> result = new ArrayList<>();
     for (Column column : columns) {
       Column same = old.stream().filter(c -> c.name().equals(column.name())).findAny().orElse(null);
-      result.add(new Column(column.name(), column.type(), same != null ? same.slot() : next++));
+      result.add(
+          new Column(column.name(), column.type(), same != null ? same.slot() : next++)
+              .withDefault(
+                  same != null && same.type().equals(column.type()) ? same.defaultSql() : null));
     }
     return result;
   }
@@ -169,8 +173,27 @@ record Views(DdlContext ddl) {
       case Ddl.SetOptions set -> put(withOptions(view, name, set.options()));
       case Ddl.RenameTo rename -> put(view.withName(ddl.newName(entry.namespace(), rename.name())));
       case Ddl.RenameColumn rename -> put(view.withColumns(renamed(view.columns(), rename)));
+      case Ddl.SetDefault set -> setDefault(view, set);
       default -> throw error(SqlState.WRONG_OBJECT_TYPE, "view", name, "is not a table");
     }
+  }
+
+  private void setDefault(View view, Ddl.SetDefault set) {
+    List<Column> columns = new ArrayList<>(view.columns());
+    int position = columns.stream().map(Column::name).toList().indexOf(set.column().text());
+    if (position < 0) {
+      throw error(SqlState.UNDEFINED_COLUMN, "column", set.column(), "does not exist");
+    }
+    Column column = columns.get(position);
+    Ddl.Source value = set.value();
+    boolean none = value == null || value.text().equalsIgnoreCase("null");
+    columns.set(
+        position,
+        column.withDefault(none ? null : ddl.storedDefault(requireNonNull(value), column.type())));
+    if (!none) {
+      var _ = ColumnDefinitions.checkDefault(ddl, columns.get(position));
+    }
+    put(view.withColumns(columns));
   }
 
   static List<Column> renamed(List<Column> columns, Ddl.RenameColumn rename) {

@@ -12,6 +12,9 @@ import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.XmlType;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -37,7 +40,15 @@ final class Explanation {
 
   static List<ResultColumn> columns(Statement.Explain options) {
     return List.of(
-        new ResultColumn("plan", options.json() ? SqlType.JSON : SqlType.TEXT, "", false));
+        new ResultColumn(
+            "plan",
+            switch (options.format()) {
+              case JSON -> SqlType.JSON;
+              case XML -> XmlType.XML;
+              case TEXT, YAML -> SqlType.TEXT;
+            },
+            "",
+            false));
   }
 
   Result run(StatementContext context, @Nullable Object[] parameters) {
@@ -48,7 +59,14 @@ final class Explanation {
       predictThreads(context, lines);
     }
     Batch out = new Batch(List.of(columns(options).getFirst().type()));
-    for (Object value : options.json() ? List.of(json(lines, shown)) : text(lines, shown)) {
+    List<?> values =
+        switch (options.format()) {
+          case TEXT -> text(lines, shown);
+          case JSON -> List.of(Json.verbatim(tree(lines, shown).json()));
+          case XML -> List.of(new XmlType.Xml(tree(lines, shown).xml()));
+          case YAML -> List.of(tree(lines, shown).yaml());
+        };
+    for (Object value : values) {
       out.appendValues(new Object[] {value});
     }
     return new StreamResult(out.read(), -1, _ -> {});
@@ -127,42 +145,49 @@ final class Explanation {
   }
 
   /// Uses PostgreSQL's keys, from which programs read estimates and times.
-  private Json json(List<PlanText.Line> lines, @Nullable Totals totals) {
-    StringBuilder out = new StringBuilder("[{\"Plan\": ");
-    for (int i = 0; i < lines.size(); i++) {
-      PlanText.Line line = lines.get(i);
-      Json.appendQuoted(out.append("{\"Node Type\": "), line.title());
-      if (line.operator() != null && options.costs()) {
-        out.append(", \"Plan Rows\": ").append(estimate(line.operator()));
+  private PlanDocument tree(List<PlanText.Line> lines, @Nullable Totals totals) {
+    PlanDocument query = new PlanDocument();
+    List<PlanDocument> open = new ArrayList<>();
+    for (PlanText.Line line : lines) {
+      open.subList(line.depth(), open.size()).clear();
+      PlanDocument node = node(line);
+      if (open.isEmpty()) {
+        query.fields.put("Plan", node);
+      } else {
+        open.getLast().add(node);
       }
-      Measurement actual = measured.get(line.operator());
-      int helpers =
-          (actual != null ? actual.threads() : threads.getOrDefault(line.operator(), 1)) - 1;
-      if (helpers > 0) {
-        out.append(", \"Workers Planned\": ").append(helpers);
-      }
-      if (actual != null) {
-        double loops = (double) Math.max(1, actual.loops());
-        out.append(
-            String.format(
-                Locale.ROOT,
-                ", \"Actual Rows\": %.2f, \"Actual Loops\": %d",
-                actual.rows() / loops,
-                actual.loops()));
-        out.append(options.timing() ? millis("Actual Total Time", actual.millis() / loops) : "");
-      }
-      boolean last = i + 1 == lines.size();
-      int levelsClosed = line.depth() - (last ? 0 : lines.get(i + 1).depth());
-      out.append(
-          levelsClosed < 0
-              ? ", \"Plans\": ["
-              : "}" + "]}".repeat(levelsClosed) + (last ? "" : ", "));
+      open.add(node);
     }
-    return Json.verbatim(
-        out + (totals == null ? "" : millis("Execution Time", totals.millis)) + "}]");
+    if (totals != null) {
+      query.fields.put("Execution Time", rounded(totals.millis, 3));
+    }
+    return query;
   }
 
-  private static String millis(String key, double value) {
-    return String.format(Locale.ROOT, ", \"%s\": %.3f", key, value);
+  private PlanDocument node(PlanText.Line line) {
+    PlanDocument node = new PlanDocument();
+    node.fields.put("Node Type", line.title());
+    if (line.operator() != null && options.costs()) {
+      node.fields.put("Plan Rows", estimate(line.operator()));
+    }
+    Measurement actual = measured.get(line.operator());
+    int helpers =
+        (actual != null ? actual.threads() : threads.getOrDefault(line.operator(), 1)) - 1;
+    if (helpers > 0) {
+      node.fields.put("Workers Planned", helpers);
+    }
+    if (actual != null) {
+      double loops = (double) Math.max(1, actual.loops());
+      node.fields.put("Actual Rows", rounded(actual.rows() / loops, 2));
+      node.fields.put("Actual Loops", actual.loops());
+      if (options.timing()) {
+        node.fields.put("Actual Total Time", rounded(actual.millis() / loops, 3));
+      }
+    }
+    return node;
+  }
+
+  private static BigDecimal rounded(double value, int digits) {
+    return BigDecimal.valueOf(value).setScale(digits, RoundingMode.HALF_UP);
   }
 }

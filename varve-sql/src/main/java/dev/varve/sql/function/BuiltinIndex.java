@@ -44,7 +44,9 @@ final class BuiltinIndex {
     List<FunctionGroup> groups = GROUPS.get(name);
     return groups != null
         && (groups.getFirst() == FunctionGroup.POSTGIS
-            || groups.getFirst() == FunctionGroup.GEOGRAPHY);
+            || groups.getFirst() == FunctionGroup.GEOGRAPHY
+            || groups.getFirst() == FunctionGroup.FIGURE
+            || groups.getFirst() == FunctionGroup.XML);
   }
 
   /// Returns the functions that have a name, if any.

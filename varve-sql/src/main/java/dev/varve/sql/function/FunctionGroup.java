@@ -53,6 +53,8 @@ enum FunctionGroup {
   LTREE,
   POSTGIS,
   GEOGRAPHY,
+  FIGURE,
+  XML,
   GENERAL;
 
   /// Declares the group's functions, and returns them by name.
@@ -108,6 +110,8 @@ enum FunctionGroup {
       case LTREE -> LtreeFunctions.addTo(table);
       case POSTGIS -> PostgisFunctions.addTo(table);
       case GEOGRAPHY -> GeographyFunctions.addTo(table);
+      case FIGURE -> FigureFunctions.addTo(table);
+      case XML -> XmlFunctions.addTo(table);
       case GENERAL -> table.addGeneral();
     }
     return table.table;

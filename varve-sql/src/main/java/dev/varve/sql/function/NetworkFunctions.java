@@ -3,6 +3,7 @@ package dev.varve.sql.function;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Inet;
 import dev.varve.sql.type.InetType;
+import dev.varve.sql.type.MacAddress8Type;
 import dev.varve.sql.type.MacAddressType.Address;
 import java.math.BigInteger;
 import java.util.function.BinaryOperator;
@@ -54,6 +55,7 @@ final class NetworkFunctions {
     table.add("&(macaddr, macaddr) macaddr", a -> new Address(mac(a, 0) & mac(a, 1)));
     table.add("|(macaddr, macaddr) macaddr", a -> new Address(mac(a, 0) | mac(a, 1)));
     table.add("trunc(macaddr) macaddr", a -> new Address(mac(a, 0) & ~MAC_DEVICE_BITS));
+    addLongMacs(table);
   }
 
   private static Inet inet(Arguments a, int index) {
@@ -126,5 +128,24 @@ final class NetworkFunctions {
     Inet other = sameFamily(a);
     int shorter = Math.min(inet(a, 0).prefix(), other.prefix());
     return other.network(Math.min(shorter, other.commonBits(inet(a, 0))));
+  }
+
+  private static void addLongMacs(Builtins table) {
+    table.add("~(macaddr8) macaddr8", a -> new MacAddress8Type.Address(~mac8(a, 0)));
+    table.add(
+        "&(macaddr8, macaddr8) macaddr8",
+        a -> new MacAddress8Type.Address(mac8(a, 0) & mac8(a, 1)));
+    table.add(
+        "|(macaddr8, macaddr8) macaddr8",
+        a -> new MacAddress8Type.Address(mac8(a, 0) | mac8(a, 1)));
+    table.add(
+        "trunc(macaddr8) macaddr8", a -> new MacAddress8Type.Address(mac8(a, 0) & (-1L << 40)));
+    table.add(
+        "macaddr8_set7bit(macaddr8) macaddr8",
+        a -> new MacAddress8Type.Address(mac8(a, 0) | (1L << 57)));
+  }
+
+  private static long mac8(Arguments a, int index) {
+    return ((MacAddress8Type.Address) a.get(index)).bits();
   }
 }

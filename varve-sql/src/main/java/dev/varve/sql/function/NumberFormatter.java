@@ -77,7 +77,15 @@ final class NumberFormatter {
   /// Formats a float, of which only `certainDigits` are shown.
   static String format(double value, int certainDigits, NumberTemplate template) {
     if (!Double.isFinite(value)) {
-      return format(Decimals.of(value), template);
+      String word = Double.toString(Math.abs(value));
+      return template.has(Code.ROMAN) || template.has(Code.EXPONENT)
+          ? format(Decimals.of(value), template)
+          : new NumberFormatter(
+                  template,
+                  word,
+                  value < 0,
+                  Math.clamp(certainDigits - word.length(), 0, template.fraction))
+              .deal();
     }
     if (template.has(Code.ROMAN) || template.has(Code.EXPONENT)) {
       return whole(new BigDecimal(value), template, RoundingMode.HALF_EVEN);

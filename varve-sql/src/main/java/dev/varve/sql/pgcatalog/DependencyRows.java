@@ -19,6 +19,7 @@ import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserTypes;
+import dev.varve.sql.catalog.View;
 import dev.varve.sql.type.Collation;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
@@ -130,6 +131,9 @@ final class DependencyRows {
     StoredQuery query = entry.query();
     if (query != null) {
       rule(query);
+      if (definition instanceof View) {
+        defaults(definition);
+      }
     } else if (definition instanceof Sequence sequence && sequence.owner() != null) {
       on(self, sequence.owner(), sequence.isIdentity(rows.schema()) ? INTERNAL : AUTOMATIC);
     } else if (definition instanceof Domain domain) {
@@ -178,7 +182,7 @@ final class DependencyRows {
     }
   }
 
-  private void defaults(Table table) {
+  private void defaults(Definition table) {
     for (int i = 0; i < table.columns().size(); i++) {
       Column column = table.columns().get(i);
       String sql = AttributeRows.expression(column);
@@ -187,7 +191,8 @@ final class DependencyRows {
         boolean generated = column.generatedSql() != null;
         add(value, column(table, i), generated ? INTERNAL : AUTOMATIC);
         if (generated) {
-          PgConstraint.columnsIn(table, sql).forEach(c -> add(value, column(table, c), NORMAL));
+          PgConstraint.columnsIn((Table) table, sql)
+              .forEach(c -> add(value, column(table, c), NORMAL));
         }
         if (column.sequenceId() != 0) {
           on(value, Dependency.on(column.sequenceId()), NORMAL);

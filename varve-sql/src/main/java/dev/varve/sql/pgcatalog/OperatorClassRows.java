@@ -12,6 +12,7 @@ import dev.varve.sql.type.EnumType;
 import dev.varve.sql.type.InetType;
 import dev.varve.sql.type.JsonbType;
 import dev.varve.sql.type.PseudoType;
+import dev.varve.sql.type.RangeType;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Types;
@@ -42,10 +43,12 @@ final class OperatorClassRows {
     List<OperatorClass> all = new ArrayList<>();
     for (SqlType type : TYPES) {
       String name = type.definition().identity().name().replaceFirst("^any", "");
+      // The default class of cidr is that of inet.
+      boolean usual = !type.isSame(InetType.CIDR);
       for (String method : List.of("btree", "hash")) {
         boolean prefixed = name.equals("hstore");
         all.add(
-            new OperatorClass(method, (prefixed ? method + "_" : "") + name + "_ops", type, true));
+            new OperatorClass(method, (prefixed ? method + "_" : "") + name + "_ops", type, usual));
         if (type.isString()) {
           all.add(new OperatorClass(method, name + "_pattern_ops", type, false));
         }
@@ -59,6 +62,9 @@ final class OperatorClassRows {
     all.add(new OperatorClass("gist", "inet_ops", InetType.INET, false));
     all.add(new OperatorClass("spgist", "inet_ops", InetType.INET, true));
     all.add(new OperatorClass("spgist", "text_ops", SqlType.TEXT, true));
+    all.add(new OperatorClass("gist", "range_ops", PseudoType.ANY_RANGE, true));
+    all.add(new OperatorClass("spgist", "range_ops", PseudoType.ANY_RANGE, true));
+    all.add(new OperatorClass("gist", "multirange_ops", PseudoType.ANY_MULTIRANGE, true));
     for (TermClass terms : TermClasses.all()) {
       SqlType type =
           Stream.concat(Stream.of(JsonbType.JSONB), TYPES.stream())
@@ -139,7 +145,13 @@ final class OperatorClassRows {
             ? PseudoType.ANY_ARRAY
             : type.definition() instanceof EnumType
                 ? PseudoType.ANY_ENUM
-                : type.definition() instanceof RowType ? RowType.RECORD : type;
+                : type.definition() instanceof RowType
+                    ? RowType.RECORD
+                    : type.isSame(InetType.CIDR) ? InetType.INET : type;
+    if (index.method().endsWith("gist") && RangeType.of(type) != null) {
+      general =
+          type.definition() instanceof RangeType ? PseudoType.ANY_RANGE : PseudoType.ANY_MULTIRANGE;
+    }
     String name =
         index.isInverted()
             ? TermClasses.of(table, index, part).name(index.method())

@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Enumeration;
 import dev.varve.sql.catalog.ExtensionKind;
+import dev.varve.sql.catalog.Hints;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.NodeTree;
 import dev.varve.sql.catalog.Oids;
@@ -15,10 +16,12 @@ import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.catalog.SystemRow;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.TypeRoutines;
+import dev.varve.sql.catalog.UserCollation;
 import dev.varve.sql.catalog.UserRange;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.syntax.TypeName;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Collation;
 import dev.varve.sql.type.EnumType;
 import dev.varve.sql.type.EnumValue;
 import dev.varve.sql.type.RangeType;
@@ -26,6 +29,7 @@ import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Types;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /// The rows of `pg_type`, `pg_enum` and `pg_cast`.
@@ -171,6 +175,9 @@ final class TypeRows {
           .set("typoutput", TypeRoutines.oid(prefix(domain.base()) + "out"))
           .set("typsend", TypeRoutines.oid(prefix(domain.base()) + "send"))
           .set("typnotnull", domain.notNull() != null);
+      Optional.ofNullable(entry.hints().of(Entry.SELF).get(Hints.COLLATION))
+          .map(Collation::named)
+          .ifPresent(declared -> row.set("typcollation", UserCollation.oid(declared)));
       String sql = domain.defaultSql();
       if (sql != null) {
         row.set("typdefaultbin", new NodeTree(NodeTree.Kind.DOMAIN, oid, 0).text(sql));
@@ -201,7 +208,7 @@ final class TypeRows {
     TypeTraits traits = TypeTraits.of(type);
     return rows.add(
         "oid typname typnamespace typowner typlen typbyval typcategory typalign typstorage"
-            + " typcollation typelem typinput typoutput typreceive typsend typsubscript",
+            + " typcollation typelem typinput typoutput typreceive typsend typsubscript typdelim",
         pg.oid(),
         pg.typeName(),
         schema,
@@ -217,7 +224,8 @@ final class TypeRows {
         TypeRoutines.oid(functions + "out"),
         TypeRoutines.oid(functions + "recv"),
         TypeRoutines.oid(functions + "send"),
-        type.isArray() ? TypeRoutines.oid(TypeRoutines.SUBSCRIPT) : 0);
+        type.isArray() ? TypeRoutines.oid(TypeRoutines.SUBSCRIPT) : 0,
+        String.valueOf((type.isArray() ? type.element() : type).definition().delimiter()));
   }
 
   private static void labels(Rows rows, Entry entry) {

@@ -62,7 +62,7 @@ record TypeTraits(
       case "bool" -> "B";
       case "date", "time", "timetz", "timestamp", "timestamptz" -> "D";
       case "interval" -> "T";
-      case "point", "point3d" -> "G";
+      case "point", "point3d", "box", "circle", "line", "lseg", "path", "polygon" -> "G";
       case "inet", "cidr" -> "I";
       case "bit", "varbit" -> "V";
       case "char", "pg_node_tree" -> "Z";

@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Deferral;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.Partitions;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.shard.MessageReader;
@@ -204,12 +205,30 @@ public final class DeferredChecks implements Participant {
     }
     for (Name name : names) {
       for (Table table : tablesWith(context.schema(), name, deferred)) {
-        modes = Lazy.add(modes, new Mode(context.statement, table.id(), name.text(), deferred));
+        set(context, table, name.text(), deferred);
       }
     }
     transaction.charge(64L * (1 + names.size()));
     examined = 0;
     context.firstCheck = 0;
+  }
+
+  /// Also reaches the copies of a constraint in partitions, which can have other names.
+  private void set(StatementContext context, Table table, String name, boolean deferred) {
+    modes = Lazy.add(modes, new Mode(context.statement, table.id(), name, deferred));
+    Partitions partitions = context.schema().catalog().partitions();
+    for (Table each : partitions.of(table)) {
+      Stream.concat(
+              table.indexes().stream()
+                  .filter(index -> index.name().equals(name))
+                  .flatMap(index -> Stream.ofNullable(partitions.member(each, index.id())))
+                  .map(Index::name),
+              table.foreignKeys().stream()
+                  .filter(key -> key.name().equals(name))
+                  .flatMap(key -> Stream.ofNullable(Partitions.member(each, table, key)))
+                  .map(ForeignKey::name))
+          .forEach(own -> set(context, each, own, deferred));
+    }
   }
 
   /// Returns the tables that have a constraint of this name, in the first schema that has any.

@@ -97,6 +97,10 @@ final class AlterTableParser {
   }
 
   private Ddl.Change setting() {
+    if (in.accept("owner", "to")) {
+      return new Ddl.OwnerTo(
+          in.acceptAny("current_user", "current_role") ? null : new AccessParser(in).roleName());
+    }
     if (in.accept("cluster", "on")) {
       return new Ddl.Hint(null, in.name());
     }

@@ -59,6 +59,10 @@ final class CallParser {
       case "substring" -> closed(substring(at));
       case "overlay" -> closed(overlay(at));
       case "normalize" -> closed(normalize(at));
+      case "xmlparse", "xmlserialize" ->
+          (in.at("document") || in.at("content")) && !in.peek(1).is(")") && !in.peek(1).is(",")
+              ? closed(xml(name, at))
+              : ordinary(name, at);
       case "trim" -> closed(trim(at));
       case "match" -> closed(match(at));
       case "row" ->
@@ -95,6 +99,21 @@ final class CallParser {
     }
     in.expect("as");
     return new Expr.Cast(operand, exprs.type(), at);
+  }
+
+  private Expr xml(String name, int at) {
+    Expr document = new Expr.Literal(in.next().is("document"), at);
+    Expr call =
+        new Expr.Call(name.toUpperCase(Locale.ROOT), List.of(exprs.expression(), document), at);
+    if (name.equals("xmlparse")) {
+      // PostgreSQL keeps the spaces in both cases.
+      var _ = in.accept("strip", "whitespace") || in.accept("preserve", "whitespace");
+      return call;
+    }
+    in.expect("as");
+    Expr text = new Expr.Cast(call, exprs.type(), at);
+    var _ = in.accept("no", "indent");
+    return text;
   }
 
   private Expr extract(int at) {
@@ -147,10 +166,13 @@ final class CallParser {
         "~", List.of(text, new Expr.Call("similar_to_escape", pattern, at)), at);
   }
 
-  /// Parses `JSON` or `NORMALIZED` after `IS`.
+  /// Parses `JSON`, `DOCUMENT` or `NORMALIZED` after `IS`.
   Expr property(Expr operand, int at) {
     if (in.accept("json")) {
       return new SqlJsonParser(in, exprs, queries, at).isJson(operand);
+    }
+    if (in.accept("document")) {
+      return new Expr.Call("XML_IS_DOCUMENT", List.of(operand), at);
     }
     String form = in.peek(1).is("normalized") ? in.next().text() : "nfc";
     if (!in.accept("normalized")) {
@@ -290,7 +312,7 @@ final class CallParser {
     if (in.accept("current", "row")) {
       return new Expr.FrameBound(0, null);
     }
-    if (in.accept("unbounded")) {
+    if (!in.peek(1).is("(") && !in.peek(1).is(".") && in.accept("unbounded")) {
       in.expect(unboundedDirection < 0 ? "preceding" : "following");
       return new Expr.FrameBound(unboundedDirection, null);
     }

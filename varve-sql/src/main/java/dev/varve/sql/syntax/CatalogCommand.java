@@ -114,6 +114,14 @@ public sealed interface CatalogCommand {
   /// A statement about roles or privileges.
   record Access(String tag, Name name, AccessCommand command) implements CatalogCommand {}
 
+  /// `REINDEX SCHEMA` or `REINDEX DATABASE`.
+  record ReindexAll(Name name, boolean ofSchema) implements CatalogCommand {
+    @Override
+    public String tag() {
+      return "REINDEX";
+    }
+  }
+
   /// `REINDEX INDEX` or `REINDEX TABLE`.
   record Reindex(Name name, boolean wholeTable) implements CatalogCommand {
     @Override

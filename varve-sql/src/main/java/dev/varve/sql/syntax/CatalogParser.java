@@ -207,7 +207,7 @@ record CatalogParser(Tokens in, QueryParser queries) {
     boolean common =
         (type && action.equals("rename to"))
             || action.equals("set schema")
-            || action.equals("owner to")
+            || (action.equals("owner to") && !in.peek(end + 3).is(","))
             || (single && action.matches("set (un)?logged"));
     if (kind == null || !(common || type || kind == ObjectKind.SCHEMA || kind == ObjectKind.VIEW)) {
       return null;

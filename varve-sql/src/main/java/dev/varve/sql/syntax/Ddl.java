@@ -263,6 +263,9 @@ public sealed interface Ddl extends Statement {
   record SwitchTriggers(@Nullable Name name, boolean all, RoutineCommand.Firing firing)
       implements Change {}
 
+  /// `OWNER TO` beside other actions; null stands for the current role.
+  record OwnerTo(@Nullable Name owner) implements Change {}
+
   /// `RENAME TO`.
   record RenameTo(Name name) implements Change {}
 

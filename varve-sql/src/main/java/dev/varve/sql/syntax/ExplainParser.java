@@ -23,30 +23,31 @@ record ExplainParser(Tokens in, QueryParser queries) {
           "memory");
 
   Statement.Explain explain(Supplier<Statement> statement) {
-    Map<String, Boolean> options = new HashMap<>();
+    Map<String, String> options = new HashMap<>();
     if (in.at("(") && !queries.atSubquery()) {
       in.parenthesized(this::option)
           .forEach(option -> options.put(option.getKey(), option.getValue()));
     } else {
-      options.put("analyze", in.acceptAny("analyze", "analyse"));
+      options.put("analyze", String.valueOf(in.acceptAny("analyze", "analyse")));
       in.accept("verbose");
     }
     return new Statement.Explain(
         statement.get(),
-        options.getOrDefault("analyze", false),
-        options.getOrDefault("costs", true),
-        options.getOrDefault("timing", true),
-        options.getOrDefault("summary", true),
-        options.getOrDefault("json", false));
+        Boolean.parseBoolean(options.getOrDefault("analyze", "false")),
+        Boolean.parseBoolean(options.getOrDefault("costs", "true")),
+        Boolean.parseBoolean(options.getOrDefault("timing", "true")),
+        Boolean.parseBoolean(options.getOrDefault("summary", "true")),
+        Statement.Explain.Format.valueOf(options.getOrDefault("format", "TEXT")));
   }
 
-  private Map.Entry<String, Boolean> option() {
+  private Map.Entry<String, String> option() {
     if (in.accept("format")) {
-      String format = in.optionValue().toLowerCase(Locale.ROOT);
-      if (!format.equals("text") && !format.equals("json")) {
-        throw in.unsupported("a format other than TEXT or JSON");
+      String format = in.optionValue().toUpperCase(Locale.ROOT);
+      if (!format.matches("TEXT|JSON|XML|YAML")) {
+        throw in.error(
+            SqlState.INVALID_PARAMETER_VALUE, "the format must be TEXT, JSON, XML or YAML");
       }
-      return Map.entry("json", format.equals("json"));
+      return Map.entry("format", format);
     }
     if (SWITCHES.stream().noneMatch(in::at)) {
       throw in.expected("an option of EXPLAIN");
@@ -56,6 +57,6 @@ record ExplainParser(Tokens in, QueryParser queries) {
     if (!value.matches("on|true|1|off|false|0")) {
       throw in.error(SqlState.SYNTAX_ERROR, name + " must be ON or OFF");
     }
-    return Map.entry(name, value.matches("on|true|1"));
+    return Map.entry(name, String.valueOf(value.matches("on|true|1")));
   }
 }

@@ -4,6 +4,7 @@ import dev.varve.sql.type.Collation;
 import dev.varve.sql.type.SqlException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// Parses `CREATE INDEX`, and the keys that `ON CONFLICT` names in the same way.
 final class IndexParser {
@@ -60,8 +61,25 @@ final class IndexParser {
 
   /// Parses what follows `REINDEX`.
   CatalogCommand reindex() {
+    if (in.at("(")) {
+      Map<String, String> options = tables.optionList();
+      options.remove("tablespace", "pg_default");
+      if (!Set.of("verbose", "concurrently").containsAll(options.keySet())) {
+        throw in.unsupported("an option of REINDEX other than VERBOSE and CONCURRENTLY");
+      }
+    }
     if (in.at("schema") || in.at("database") || in.at("system")) {
-      throw in.unsupported("REINDEX of more than one table");
+      Name scope = in.label();
+      in.accept("concurrently");
+      if (scope.text().equals("schema")) {
+        return new CatalogCommand.ReindexAll(in.name(), true);
+      }
+      if (in.atName()) {
+        in.requireDatabase(in.name());
+      }
+      return scope.text().equals("system")
+          ? new CatalogCommand.Ignored("REINDEX", scope, "system tables have no stored indexes")
+          : new CatalogCommand.ReindexAll(scope, false);
     }
     boolean wholeTable = !in.accept("index");
     if (wholeTable) {

@@ -365,7 +365,12 @@ record RoutineParser(Tokens in, QueryParser queries) {
       Name option = in.label();
       boolean hasValue = in.accept("=");
       switch (option.text().replaceFirst("1$", "")) {
-        case "sfunc", "finalfunc" -> functions.put(option.text().substring(0, 1), name(in));
+        case "sfunc", "finalfunc" -> {
+          functions.put(option.text().substring(0, 1), name(in));
+          if (in.at("(")) {
+            in.parenthesized(() -> type(in));
+          }
+        }
         case "stype" -> state = type(in);
         case "basetype" -> baseType(parameters);
         case "initcond" -> values.put("initcond", in.optionValue());

@@ -119,8 +119,16 @@ public sealed interface Statement
       boolean costs,
       boolean timing,
       boolean summary,
-      boolean json)
-      implements Statement {}
+      Format format)
+      implements Statement {
+    /// The option `FORMAT`.
+    public enum Format {
+      TEXT,
+      JSON,
+      XML,
+      YAML
+    }
+  }
 
   /// A statement about the session or its transaction.
   sealed interface Control extends Statement {}

@@ -57,7 +57,7 @@ record ViewParser(Tokens in, QueryParser queries) {
       return new Ddl.RenameColumn(column, in.name());
     }
     if (in.at("alter")) {
-      throw in.unsupported("a default on a view's column");
+      return new AlterTableParser(in, queries).change();
     }
     boolean reset = in.accept("reset");
     if (!reset && !in.accept("set")) {

@@ -97,7 +97,7 @@ final class ArrayText {
           elements.add(element());
         }
         count++;
-      } while (accept(','));
+      } while (accept(element.definition().delimiter()));
       expect(accept('}'), "expected \",\" or \"}\"");
     }
     expect(
@@ -110,7 +110,9 @@ final class ArrayText {
     boolean escaped = false;
     StringBuilder item = new StringBuilder();
     int significant = 0;
-    for (char c = peek(); quoted ? c != '"' : c != ',' && c != '}'; c = peek()) {
+    for (char c = peek();
+        quoted ? c != '"' : c != element.definition().delimiter() && c != '}';
+        c = peek()) {
       expect(quoted || (c != '{' && c != '"'), "an element with \"{\" or a quote must be quoted");
       if (c == '\\') {
         at++;
@@ -180,13 +182,16 @@ final class ArrayText {
     SqlType element = array.type().element();
     int position = first;
     for (int i = 0; i < array.length(dimension); i++) {
-      out.append(i == 0 ? '{' : ',');
+      out.append(i == 0 ? '{' : element.definition().delimiter());
       if (dimension + 1 < array.dimensions()) {
         position = format(out, array, dimension + 1, position, context);
       } else {
         WorkMeter.spend(WorkMeter.ITEM);
         Object value = array.get(position++);
-        out.append(value == null ? "NULL" : quoted(Values.output(value, element, context)));
+        out.append(
+            value == null
+                ? "NULL"
+                : quoted(Values.output(value, element, context), element.definition().delimiter()));
         Members.checkSize(out.length());
       }
     }
@@ -194,10 +199,13 @@ final class ArrayText {
     return position;
   }
 
-  private static String quoted(String item) {
+  private static String quoted(String item, char delimiter) {
     boolean plain = !item.isEmpty() && !item.equalsIgnoreCase("null");
     for (int i = 0; plain && i < item.length(); i++) {
-      plain = "{},\"\\".indexOf(item.charAt(i)) < 0 && !Members.isSpace(item.charAt(i));
+      plain =
+          item.charAt(i) != delimiter
+              && "{}\"\\".indexOf(item.charAt(i)) < 0
+              && !Members.isSpace(item.charAt(i));
     }
     return plain ? item : '"' + item.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }

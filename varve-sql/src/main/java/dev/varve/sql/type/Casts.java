@@ -122,7 +122,8 @@ public final class Casts {
   /// Returns the error for a value that exceeds its type's length.
   public static SqlException tooLong(SqlType type) {
     return new SqlException(
-        SqlState.STRING_DATA_RIGHT_TRUNCATION, "value too long for type " + type);
+        SqlState.STRING_DATA_RIGHT_TRUNCATION,
+        "value too long for type " + type.definition().standardName(type));
   }
 
   /// Returns the error for a number that does not fit its type.

@@ -202,6 +202,11 @@ public abstract class DataType {
     return text(value, context);
   }
 
+  /// Returns the character between the elements in the text of an array.
+  public char delimiter() {
+    return ',';
+  }
+
   // Encodings
 
   /// Returns the stored form, which later releases must keep reading.

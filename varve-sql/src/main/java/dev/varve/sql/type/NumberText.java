@@ -104,7 +104,12 @@ public final class NumberText {
   /// Reads a `real` or a `double precision`. A value too small for the type becomes zero.
   public static double parseFloat(String text, SqlType type) {
     String bare = text.strip();
-    if (!isDecimal(bare, signLength(bare)) || bare.indexOf('_') >= 0) {
+    boolean decimal = isDecimal(bare, signLength(bare)) && bare.indexOf('_') < 0;
+    if (!decimal
+        && bare.regionMatches(true, signLength(bare), "0x", 0, 2)
+        && bare.matches("(?i)[+-]?0x(?=\\.?[\\da-f])[\\da-f]*+\\.?[\\da-f]*+(p[+-]?\\d+)?")) {
+      bare += bare.matches(".*[pP].*") ? "" : "p0";
+    } else if (!decimal) {
       Double special = special(bare);
       if (special == null) {
         throw invalid(text, type);

@@ -68,6 +68,10 @@ final class TextOrder {
   private boolean numeric;
   private boolean upperFirst;
   private boolean caseLevel;
+
+  /// Whether an umlaut sorts as its vowel and an e, as in German lists of names.
+  private boolean phonebook;
+
   private boolean skipsPunctuation;
 
   /// Reads a locale such as `de_DE.utf8`, `und-u-ks-level2` or `en@colNumeric=yes`.
@@ -88,6 +92,7 @@ final class TextOrder {
       String key = words.remove();
       set(key, words.isEmpty() || words.element().matches("k.") ? "true" : words.remove());
     }
+    phonebook &= code.equals("de");
   }
 
   private void set(String key, String value) {
@@ -99,6 +104,12 @@ final class TextOrder {
       case "kc", "colcaselevel" -> caseLevel = on;
       case "kf", "colcasefirst" -> upperFirst = value.equals("upper");
       case "ka", "colalternate" -> skipsPunctuation = value.equals("shifted");
+      case "co", "collation" -> {
+        if (!value.matches("standard|phoneb(oo)?k")) {
+          throw unsupported("variant " + Names.quote(value));
+        }
+        phonebook = !value.equals("standard");
+      }
       // Text is always normalized.
       case "kk", "colnormalization" -> {}
       default -> throw unsupported("setting " + Names.quote(key));
@@ -239,6 +250,11 @@ final class TextOrder {
     int c = lower(original);
     int length = Character.charCount(original);
     boolean upper = c != original;
+    if (phonebook && "aou".indexOf(c) >= 0 && text.startsWith("\u0308", at + 1)) {
+      key.add(primary(c), PLAIN, upper);
+      key.add(primary('e'), VARIANT, upper);
+      return 2;
+    }
     Weight pair =
         at + 1 < text.length()
             ? letters.get("" + (char) c + (char) lower(text.charAt(at + 1)))

@@ -7,6 +7,7 @@ import dev.varve.sql.type.geometry.GeometryType;
 import dev.varve.sql.type.hstore.HstoreType;
 import dev.varve.sql.type.jsonpath.JsonPathType;
 import dev.varve.sql.type.ltree.LtreeType;
+import dev.varve.sql.type.plane.FigureType;
 import dev.varve.sql.type.textsearch.LanguageType;
 import dev.varve.sql.type.textsearch.TsQueryType;
 import dev.varve.sql.type.textsearch.TsVectorType;
@@ -45,6 +46,12 @@ public final class Types {
             BoxType.BOX3D,
             InetType.CIDR,
             CitextType.CITEXT,
+            FigureType.BOX.type(),
+            FigureType.CIRCLE.type(),
+            FigureType.LINE.type(),
+            FigureType.LSEG.type(),
+            FigureType.PATH.type(),
+            FigureType.POLYGON.type(),
             GeographyType.GEOGRAPHY,
             GeometryType.GEOMETRY,
             HalfVectorType.HALFVEC,
@@ -54,6 +61,7 @@ public final class Types {
             LtreeType.LTREE,
             LtreeType.LTXTQUERY,
             MacAddressType.MACADDR,
+            MacAddress8Type.MACADDR8,
             MoneyType.MONEY,
             NameType.BYTE,
             CharType.CHAR,
@@ -85,7 +93,8 @@ public final class Types {
             TimeTzType.TYPE,
             UnsignedType.CID,
             UnsignedType.OID,
-            UnsignedType.XID);
+            UnsignedType.XID,
+            XmlType.XML);
 
     static final Map<String, DataType> BY_NAME = new TreeMap<>();
     static final Map<Integer, DataType> BY_OID = new LinkedHashMap<>();

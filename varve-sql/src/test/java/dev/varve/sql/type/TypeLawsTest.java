@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.varve.kv.KeyWriter;
 import dev.varve.sql.type.geography.GeographyType;
 import dev.varve.sql.type.geometry.BoxType;
+import dev.varve.sql.type.plane.FigureType;
 import dev.varve.testing.Samples;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -113,6 +114,10 @@ class TypeLawsTest {
               : type.isSame(BoxType.BOX3D) ? "BOX3D(%d 0 %d,1 2 3)" : "LINESTRING(%d %d,1 2)";
       return form.formatted(random.nextInt(3), random.nextInt(3));
     }
+    if (type.definition() instanceof FigureType form) {
+      return (form == FigureType.CIRCLE ? "<(%d,%d),2>" : "((%d,%d),(1,2))")
+          .formatted(random.nextInt(3), random.nextInt(3));
+    }
     if (type.definition() instanceof NumberListType) {
       return random
           .ints(random.nextInt(3), 0, 4)
@@ -122,7 +127,11 @@ class TypeLawsTest {
     if (type.isArray()) {
       return IntStream.range(0, random.nextInt(3))
           .mapToObj(_ -> random.nextInt(5) == 0 ? "NULL" : quoted(text(type.element(), random)))
-          .collect(Collectors.joining(",", random.nextInt(9) == 0 ? "{{" : "{", "}"));
+          .collect(
+              Collectors.joining(
+                  "" + type.element().definition().delimiter(),
+                  random.nextInt(9) == 0 ? "{{" : "{",
+                  "}"));
     }
     if (type.definition() instanceof RowType row) {
       return row.fields().stream()

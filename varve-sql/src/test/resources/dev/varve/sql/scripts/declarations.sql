@@ -57,3 +57,17 @@ SELECT count(*) FROM pg_stat_bgwriter, pg_stat_archiver => 1
 SELECT sum(confl_lock) FROM pg_stat_database_conflicts => 0
 SELECT pg_wal_lsn_diff(pg_current_wal_lsn(), '0/0') > 0, pg_wal_lsn_diff('1/A', pg_lsn('0/10')), pg_last_wal_replay_lsn() => t|4294967290|NULL
 SELECT count(*) FROM pg_settings WHERE short_desc IS NULL AND name = 'work_mem' => 0
+## classes, collations and owners
+CREATE TABLE t (id int, r int4range, m int4multirange, c cidr) => ok
+CREATE INDEX a ON t USING gist (r range_ops, r, m) => ok
+CREATE INDEX b ON t (c cidr_ops, c) => ok
+SELECT opcname, opcdefault FROM pg_index, unnest(indclass) WITH ORDINALITY u (class, n), pg_opclass o WHERE indexrelid IN ('a'::regclass, 'b'::regclass) AND o.oid = class ORDER BY indexrelid, n => range_ops|t; range_ops|t; multirange_ops|t; cidr_ops|f; inet_ops|t
+CREATE DOMAIN code AS text COLLATE "C" NOT NULL => ok
+SELECT typcollation::regcollation FROM pg_type WHERE typname = 'code' => "C"
+CREATE COLLATION names (provider = icu, locale = 'de-u-co-phonebk') => ok
+SELECT array_agg(n ORDER BY n COLLATE names) FROM unnest('{Muff,Müller,Mueller,Mud,Muster,Öl,Od,Of,öl}'::text[]) n => {Mud,Mueller,Müller,Muff,Muster,Od,öl,Öl,Of}
+CREATE ROLE next_owner => ok
+ALTER TABLE t OWNER TO next_owner, ADD n int => error 55000
+SELECT relowner::regrole FROM pg_class WHERE relname IN ('t', 'a') => "default"
+ALTER TABLE t DROP n, OWNER TO CURRENT_USER => error 42703
+DROP ROLE next_owner => ok

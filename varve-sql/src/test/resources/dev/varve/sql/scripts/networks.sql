@@ -50,3 +50,9 @@ SELECT 'aa0b:0122:3344'::macaddr => error 22P02
 CREATE TABLE t (m macaddr PRIMARY KEY) => ok
 INSERT INTO t VALUES ('ff:00:00:00:00:01'), ('01:02:03:04:05:06') => ok 2
 SELECT m, trunc(m), ~m, m & '0f:0f:0f:0f:0f:0f', m | '00:00:00:00:00:f0' FROM t ORDER BY m => 01:02:03:04:05:06|01:02:03:00:00:00|fe:fd:fc:fb:fa:f9|01:02:03:04:05:06|01:02:03:04:05:f6; ff:00:00:00:00:01|ff:00:00:00:00:00|00:ff:ff:ff:ff:fe|0f:00:00:00:00:01|ff:00:00:00:00:f1
+## macaddr8
+SELECT m, trunc(m), ~m, macaddr8_set7bit(m), m & 'ff00ff00ff00ff00' FROM unnest('{f0-01-02-03-04-05-06-07,0800.2b01.0203}'::macaddr8[]) m ORDER BY m => 08:00:2b:ff:fe:01:02:03|08:00:2b:00:00:00:00:00|f7:ff:d4:00:01:fe:fd:fc|0a:00:2b:ff:fe:01:02:03|08:00:2b:00:fe:00:02:00; f0:01:02:03:04:05:06:07|f0:01:02:00:00:00:00:00|0f:fe:fd:fc:fb:fa:f9:f8|f2:01:02:03:04:05:06:07|f0:00:02:00:04:00:06:00
+SELECT macaddr 'f8:00:2b:81:02:03'::macaddr8::macaddr => f8:00:2b:81:02:03
+SELECT macaddr8 '0102030405060708'::macaddr => error 22003
+SELECT macaddr8 '01:02-03:04:05:06' => error 22P02
+SELECT macaddr8 '01020304050607' => error 22P02

@@ -120,3 +120,6 @@ SELECT to_number('IIII', 'RN') => error 22P02
 ## Long numbers in a filter can be cancelled
 SET statement_timeout = 50 => ok
 SELECT count(*) FROM generate_series(1, 100000000) i WHERE (1e100000 + i) / (7e50000 + i) < 0 => error 57014
+## hexadecimal and infinite floats
+SELECT '0x1F'::float8, ' -0X.8p2'::real, to_char('inf'::real, '99.99'), to_char('nan'::real, '999.9999') => 31|-2|' ##.'|' NaN'
+SELECT '0x.p1'::float8 => error 22P02

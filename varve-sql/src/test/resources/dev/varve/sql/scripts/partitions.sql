@@ -377,3 +377,11 @@ CREATE TABLE bad (a int[]) PARTITION BY HASH (a) => @varve error 0A000
 CREATE TABLE bad (a text) PARTITION BY RANGE (a text_pattern_ops) => @varve error 0A000
 CREATE TABLE bad (a int AUTO_INCREMENT) PARTITION BY RANGE (a) => @varve error 0A000
 CREATE TABLE bad (at timestamp) PARTITION BY RANGE (at) TIMESERIES (at) => @varve error 0A000
+## deferring a key of the parent
+CREATE TABLE p (n int CONSTRAINT once UNIQUE DEFERRABLE) PARTITION BY LIST (n) => ok
+CREATE TABLE p1 PARTITION OF p DEFAULT PARTITION BY LIST (n) => ok
+CREATE TABLE p2 PARTITION OF p1 DEFAULT => ok
+BEGIN => ok
+SET CONSTRAINTS once DEFERRED => ok
+INSERT INTO p VALUES (1), (1) => ok 2
+COMMIT => error 23505

@@ -56,3 +56,7 @@ EXPLAIN (COSTS maybe) SELECT 1 => error 42601
 ## Stars in VALUES
 SELECT v.* FROM (VALUES (1, 2)) t, LATERAL (VALUES (t.*), (3, 4)) v => 1|2; 3|4
 SELECT v.* FROM (VALUES (1, 2)) t, LATERAL (VALUES (t.*), (3)) v => error 42601
+## formats of EXPLAIN
+CREATE FUNCTION shown(format text) RETURNS text LANGUAGE plpgsql AS $$ DECLARE p text; BEGIN EXECUTE 'EXPLAIN (FORMAT ' || format || ') SELECT * FROM generate_series(1, 9) n WHERE n < 3 LIMIT 1' INTO p; RETURN p; END $$ => ok
+SELECT shown('xml')::xml IS DOCUMENT, shown('xml') ~ '<Plans>\s+<Plan>\s+<Node-Type>', shown('yaml') ~ '^- Plan: \n {4}Node Type: ".*\n {4}Plans: \n {6}- Node Type: ' => t|t|t
+SELECT shown('html') => error 22023

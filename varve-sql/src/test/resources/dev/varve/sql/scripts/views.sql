@@ -169,3 +169,30 @@ CREATE VIEW grouped AS SELECT id, note FROM t GROUP BY id => ok
 ALTER TABLE t DROP CONSTRAINT t_pkey => error 2BP01
 ALTER TABLE t DROP CONSTRAINT t_pkey CASCADE => ok
 SELECT viewname FROM pg_views WHERE schemaname = 'public' => plain
+## defaults
+CREATE TABLE t (id int PRIMARY KEY, a int DEFAULT 1, b text DEFAULT 'table') => ok
+CREATE SEQUENCE s => ok
+CREATE VIEW v AS SELECT b, id AS k, a FROM t => ok
+CREATE VIEW w AS SELECT b, a FROM v => ok
+ALTER VIEW v ALTER k SET DEFAULT nextval('s'), ALTER b SET DEFAULT 'inner' => ok
+ALTER TABLE ONLY w ALTER COLUMN b SET DEFAULT 'outer' => ok
+ALTER VIEW v ALTER a SET DEFAULT 'x' => error 22P02
+ALTER VIEW v ALTER z SET DEFAULT 1 => error 42703
+INSERT INTO v DEFAULT VALUES RETURNING * => inner|1|1
+INSERT INTO w VALUES (DEFAULT, DEFAULT), ('given', 5) => ok 2
+ALTER SEQUENCE s RENAME TO numbers => ok
+CREATE OR REPLACE VIEW v AS SELECT b, id AS k, a FROM t WHERE a > 0 => ok
+INSERT INTO w (a) SELECT generate_series(7, 8) => ok 2
+MERGE INTO v USING (SELECT 9 n) x ON a = n WHEN NOT MATCHED THEN INSERT (a) VALUES (n) => ok 1
+UPDATE v SET b = DEFAULT, a = DEFAULT WHERE k = 4 => ok 1
+SELECT * FROM t ORDER BY id => 1|1|inner; 2|1|outer; 3|5|given; 4|NULL|inner; 5|8|outer; 6|9|inner
+  differs (takes the table's default) => 1|1|inner; 2|1|outer; 3|5|given; 4|1|inner; 5|8|outer; 6|9|inner
+SELECT column_default FROM information_schema.columns WHERE table_name = 'v' ORDER BY ordinal_position => 'inner'::text; nextval('numbers'::regclass); NULL
+DROP SEQUENCE numbers => error 2BP01
+DROP SEQUENCE numbers CASCADE => ok
+INSERT INTO v DEFAULT VALUES => error 23502
+CREATE FUNCTION echo() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN new; END' => ok
+CREATE TRIGGER echo INSTEAD OF INSERT ON w FOR EACH ROW EXECUTE FUNCTION echo() => ok
+INSERT INTO w (a) VALUES (DEFAULT) RETURNING * => outer|NULL
+ALTER VIEW w ALTER b DROP DEFAULT => ok
+INSERT INTO w DEFAULT VALUES RETURNING * => NULL|NULL

@@ -32,6 +32,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +82,10 @@ public final class Binder {
 
   /// The id and plan of each view that was expanded, inner views first.
   final List<Map.Entry<Integer, Rel>> expanded = new ArrayList<>();
+
+  /// The columns of those views that have a default, by their value in the plan. An outer view
+  /// replaces an inner one.
+  final Map<Var, Column> viewDefaults = new HashMap<>(0);
 
   /// The roll-ups among them.
   final List<RollUpPlan.Expansion> rollUps = new ArrayList<>();
@@ -222,6 +227,17 @@ public final class Binder {
     return expr instanceof Expr.Literal || !Coercion.isUntyped(value)
         ? value
         : new Scalar.Apply(Op.CAST, List.of(value), value.type());
+  }
+
+  /// Binds the default of a view's column, or returns null if it has none.
+  @Nullable Scalar viewDefault(Column column) {
+    if (column.defaultSql() == null) {
+      return null;
+    }
+    Binder own = forExpressions(schema.forStoredText(), functions);
+    Scalar value = own.bind(Parser.parseExpression(column.defaultSql()), List.of());
+    callsRoutines |= own.callsRoutines;
+    return own.types.cast(value, column.type().unconstrained());
   }
 
   Command bindChange(Statement.Dml dml, Scope enclosing) {

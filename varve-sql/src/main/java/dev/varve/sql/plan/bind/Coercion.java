@@ -19,6 +19,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TimeArithmetic;
+import dev.varve.sql.type.plane.FigureType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -30,6 +31,8 @@ final class Coercion {
   /// The given parameter types; unknown ones are filled in from their context.
   final List<SqlType> inferred;
 
+  private final FunctionRegistry functions;
+
   /// The constants that were cast to text, and so are not quoted literals any more.
   private final Set<Scalar> declaredText = Collections.newSetFromMap(new IdentityHashMap<>(2));
 
@@ -38,6 +41,7 @@ final class Coercion {
   final NanosecondTimes nanoseconds;
 
   Coercion(List<SqlType> parameterTypes, FunctionRegistry functions) {
+    this.functions = functions;
     nanoseconds = new NanosecondTimes(functions);
     inferred = new ArrayList<>(parameterTypes);
   }
@@ -257,7 +261,25 @@ final class Coercion {
   }
 
   Scalar compare(Op op, Scalar left, Scalar right) {
-    return new Scalar.Apply(op, comparable(List.of(left, right), "a comparison"), SqlType.BOOLEAN);
+    List<Scalar> operands = comparable(List.of(left, right), "a comparison");
+    if (operands.getFirst().type().definition() instanceof FigureType form) {
+      operands = operands.stream().map(each -> measure(op, form, each)).toList();
+    }
+    return new Scalar.Apply(op, operands, SqlType.BOOLEAN);
+  }
+
+  /// PostgreSQL compares most geometric values by their size.
+  private Scalar measure(Op op, FigureType form, Scalar figure) {
+    String name =
+        switch (form.identity().name()) {
+          case "box", "circle" -> "area";
+          case "path" -> "npoints";
+          case "lseg" -> op == Op.EQ || op == Op.NE || op == Op.SAME ? null : "length";
+          default -> null;
+        };
+    return name == null
+        ? figure
+        : new Scalar.Call(name, functions.resolve(name, List.of(form.type())), List.of(figure));
   }
 
   Scalar arithmetic(Op op, Scalar left, Scalar right) {

@@ -80,6 +80,45 @@ final class DmlBinder {
     };
   }
 
+  /// Returns a column's default in the views above the table, or else the marker for the table's
+  /// own.
+  private Scalar defaultOf(int ordinal) {
+    Column column = binder.viewDefaults.get(target.columns().get(ordinal));
+    if (column == null) {
+      return DEFAULT;
+    }
+    GeneratedColumns.requireUpdatable(
+        target.table().columns().get(ordinal), statement.target().name().position());
+    return requireNonNull(binder.viewDefault(column));
+  }
+
+  /// Returns the columns that an insert leaves out and that a view has a default for. Filling them
+  /// needs the privilege to insert them.
+  private List<Integer> filledByViews(List<Integer> given) {
+    List<Integer> filled = new ArrayList<>(0);
+    for (Var column : binder.viewDefaults.isEmpty() ? List.<Var>of() : target.columns()) {
+      if (binder.viewDefaults.containsKey(column) && !given.contains(column.ordinal())) {
+        named.requireOn(Privilege.INSERT, column.ordinal());
+        filled.add(column.ordinal());
+      }
+    }
+    return filled;
+  }
+
+  private Command insertion(
+      Rel source, List<Integer> ordinals, List<Var> values, Command.@Nullable Upsert upsert) {
+    List<Integer> filled = filledByViews(ordinals);
+    if (filled.isEmpty()) {
+      return command(source, new Command.Insert(target, ordinals, values, upsert));
+    }
+    List<Scalar> defaults = filled.stream().map(this::defaultOf).toList();
+    List<Var> columns = defaults.stream().map(each -> new Var("default", each.type())).toList();
+    return command(
+        new Rel.Compute(source, columns, defaults),
+        new Command.Insert(
+            target, Rels.concat(ordinals, filled), Rels.concat(values, columns), upsert));
+  }
+
   private Command command(Rel source, Command.Change change) {
     ReturningBinder returning = new ReturningBinder(binder, statement, named, scope);
     named.requireSelect(
@@ -149,7 +188,9 @@ final class DmlBinder {
       for (int i = 0; i < row.size(); i++) {
         values.add(inserted(insert, row.get(i), ordinals.get(i), visible));
       }
-      change = new Command.Insert(target, ordinals, List.of(), null);
+      List<Integer> filled = filledByViews(ordinals);
+      filled.forEach(ordinal -> values.add(defaultOf(ordinal)));
+      change = new Command.Insert(target, Rels.concat(ordinals, filled), List.of(), null);
     } else if (clause.action() instanceof Statement.Update update) {
       change = new Command.Update(target, newRow(update.assignments(), visible));
     } else if (clause.action() != null) {
@@ -227,7 +268,7 @@ final class DmlBinder {
 
   private Scalar value(Expr expr, int ordinal, Scope visible) {
     if (expr instanceof Expr.Default) {
-      return DEFAULT;
+      return defaultOf(ordinal);
     }
     Scalar value =
         expr instanceof Expr.Operation part && part.operator().equals("column of")
@@ -294,9 +335,8 @@ final class DmlBinder {
       outer.sets = listed.rows().size() == 1 ? sets : null;
       Rel.Rows rows = valueRows(listed, ordinals);
       outer.sets = null;
-      return command(
-          sets.isEmpty() ? rows : expanded(rows, sets),
-          new Command.Insert(target, ordinals, rows.columns(), upsert));
+      return insertion(
+          sets.isEmpty() ? rows : expanded(rows, sets), ordinals, rows.columns(), upsert);
     }
     return insertRows(insert, binder.queries().bind(query, outer), upsert);
   }
@@ -315,7 +355,7 @@ final class DmlBinder {
         values.add(rows.columns().get(i));
       }
     }
-    return command(rows.plan(), new Command.Insert(target, taken, values, upsert));
+    return insertion(rows.plan(), taken, values, upsert);
   }
 
   /// Binds an insert whose column list has subscripts or fields. Such a column starts as null.
@@ -343,7 +383,7 @@ final class DmlBinder {
                 ordinals,
                 i ->
                     row.get(i) instanceof Expr.Default
-                        ? DEFAULT
+                        ? (insert.paths().get(i).isEmpty() ? defaultOf(listed.get(i)) : DEFAULT)
                         : new ExprBinder(binder, outer).bind(row.get(i))));
       }
       source = new Rel.Rows(columns, rows);
@@ -356,7 +396,7 @@ final class DmlBinder {
               rows.plan(),
               new Rel.Rows(columns, List.of(assemble(insert, ordinals, rows.columns()::get))));
     }
-    return command(source, new Command.Insert(target, ordinals, columns, upsert));
+    return insertion(source, ordinals, columns, upsert);
   }
 
   /// Returns the values of the columns at `ordinals`, from a value for each listed column or part.

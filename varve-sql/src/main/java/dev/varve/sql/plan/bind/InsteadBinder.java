@@ -24,6 +24,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -137,7 +138,7 @@ record InsteadBinder(
     List<Integer> positions = positions(insert, values.size());
     positions.forEach(position -> requireOn(Privilege.INSERT, position));
     for (int i = 0; i < columns().size(); i++) {
-      row.add(positions.contains(i) ? values.get(positions.indexOf(i)) : Scalars.NULL);
+      row.add(positions.contains(i) ? values.get(positions.indexOf(i)) : defaultOf(i));
     }
     return source;
   }
@@ -167,9 +168,15 @@ record InsteadBinder(
     return position;
   }
 
+  private Scalar defaultOf(int position) {
+    return Objects.requireNonNullElse(binder.viewDefault(columns().get(position)), Scalars.NULL);
+  }
+
   private Scalar value(Expr expr, int position, Scope scope) {
     Scalar value =
-        expr instanceof Expr.Default ? Scalars.NULL : new ExprBinder(binder, scope).bind(expr);
+        expr instanceof Expr.Default
+            ? defaultOf(position)
+            : new ExprBinder(binder, scope).bind(expr);
     binder.types.expect(value, columns().get(position).type());
     return value;
   }

@@ -152,6 +152,11 @@ record RelationBinder(Binder binder) {
             "a column of view " + Names.quote(view.name()) + " no longer exists");
       }
       rows = withTypesOf(view, byName(rows, names));
+      for (int i = 0; i < names.size(); i++) {
+        if (view.columns().get(i).defaultSql() != null) {
+          binder.viewDefaults.put(rows.columns().get(i), view.columns().get(i));
+        }
+      }
       Rel plan = guarded(entry, view, enclosing, rows.plan());
       binder.expanded.add(Map.entry(view.id(), plan));
       return new Relation(plan, rows.columns().subList(0, names.size()), names);

@@ -1,0 +1,35 @@
+package dev.varve.sql.function;
+
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.XmlType;
+
+/// The functions that check and convert `xml`. The upper-case ones have their own syntax, and their
+/// flag stands for `DOCUMENT`.
+final class XmlFunctions {
+  private XmlFunctions() {}
+
+  static void addTo(Builtins f) {
+    f.add(
+        "xml_is_well_formed xml_is_well_formed_content(text) bool",
+        a -> XmlType.isWellFormed(a.text(0), false, a.context()));
+    f.add("xml_is_well_formed_document(text) bool", XmlFunctions::isDocument);
+    f.add("XML_IS_DOCUMENT(xml) bool", XmlFunctions::isDocument);
+    f.add(
+        "XMLPARSE(text, bool) xml",
+        a -> Casts.parse(text(a, SqlState.INVALID_XML_DOCUMENT), XmlType.XML, a.context()));
+    f.add("XMLSERIALIZE(xml, bool) text", a -> text(a, SqlState.NOT_AN_XML_DOCUMENT));
+  }
+
+  private static boolean isDocument(Arguments a) {
+    return XmlType.isWellFormed(a.get(0).toString(), true, a.context());
+  }
+
+  private static String text(Arguments a, SqlState otherwise) {
+    if ((Boolean) a.get(1) && !isDocument(a)) {
+      throw new SqlException(otherwise, "not a well-formed XML document");
+    }
+    return a.get(0).toString();
+  }
+}
