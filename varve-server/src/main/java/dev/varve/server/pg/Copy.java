@@ -1,6 +1,5 @@
 package dev.varve.server.pg;
 
-import dev.varve.sql.catalog.Table;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.arrow.ArrowReader;
@@ -8,6 +7,7 @@ import dev.varve.server.arrow.ArrowWriter;
 import dev.varve.server.sql.SqlCalls;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.copy.CopyInput;
 import dev.varve.sql.copy.CopyOptions;
 import dev.varve.sql.plan.ResultColumn;
@@ -78,7 +78,8 @@ record Copy(SqlCalls client, MessageWriter out) {
               .map(Column::name)
               .toList();
     }
-    boolean alone = relation.definition() instanceof Table table && !table.isPartitioned(); String from = (alone ? " FROM ONLY " : " FROM ") + requireNonNull(copy.table()).sql();
+    boolean alone = relation.definition() instanceof Table table && !table.isPartitioned();
+    String from = (alone ? " FROM ONLY " : " FROM ") + requireNonNull(copy.table()).sql();
     return names.stream().map(Parser::quote).collect(Collectors.joining(", ", "SELECT ", from));
   }
 

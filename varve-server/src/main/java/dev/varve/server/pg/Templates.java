@@ -64,7 +64,10 @@ final class Templates {
       commands.pollFirstEntry();
     }
     // Where the parser skips a part, as in the key of ON CONFLICT, it counts fewer parameters.
-return command.filter(found -> found.parameterCount() == values.size()).map(found -> new Call(found, values.toArray())).orElse(null);
+    return command
+        .filter(found -> found.parameterCount() == values.size())
+        .map(found -> new Call(found, values.toArray()))
+        .orElse(null);
   }
 
   private static boolean isDigit(char next) {

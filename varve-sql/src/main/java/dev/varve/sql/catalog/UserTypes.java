@@ -56,7 +56,6 @@ public final class UserTypes {
           "yes_or_no",
           "varchar");
 
-
   private UserTypes() {}
 
   static DataType.Identity identity(int id, String name, int length) {
@@ -195,7 +194,9 @@ public final class UserTypes {
     if (entry == null && name.schema() != null) {
       SqlType builtIn = Types.find(name.name());
       ExtensionKind extension = builtIn == null ? null : ExtensionKind.of(builtIn);
-      if ((extension == null ? Namespace.PG_CATALOG : extension.home(schema)).name().equals(name.schema())) {
+      if ((extension == null ? Namespace.PG_CATALOG : extension.home(schema))
+          .name()
+          .equals(name.schema())) {
         return new TypeName(null, name.name(), name.arguments(), name.array(), name.position())
             .builtIn();
       }
@@ -216,13 +217,18 @@ public final class UserTypes {
   /// Returns SQL text that means a type under the schema's search path.
   public static String declaration(Schema schema, SqlType type) {
     Entry entry = schema.catalog().find(id(type));
-    if (entry == null) { return prefix(schema, type) + type;
+    if (entry == null) {
+      return prefix(schema, type) + type;
     }
     return schema.displayName(entry) + (type.domain() == null && type.isArray() ? "[]" : "");
   }
 
-/// Returns `pg_catalog.` if a user's type or table hides a built-in type, and otherwise nothing.
-public static String prefix(Schema schema, SqlType builtIn) {
-String name = (builtIn.isArray() ? builtIn.element() : builtIn).name();
-return TypeName.YIELDING.contains(name) && findEntry(schema, new TypeName(name, List.of(), 0)) != null ? "pg_catalog." : ""; }
+  /// Returns `pg_catalog.` if a user's type or table hides a built-in type, and otherwise nothing.
+  public static String prefix(Schema schema, SqlType builtIn) {
+    String name = (builtIn.isArray() ? builtIn.element() : builtIn).name();
+    return TypeName.YIELDING.contains(name)
+            && findEntry(schema, new TypeName(name, List.of(), 0)) != null
+        ? "pg_catalog."
+        : "";
+  }
 }

@@ -128,7 +128,8 @@ public record CatalogNames(Schema schema, Caller caller) implements ObjectNames 
     if (builtIn != null) {
       Namespace home = ExtensionKind.schemaOf(schema, builtIn.type());
       boolean visible = home.isSystem() || schema.searchedSchemas(true).contains(home);
-      return (visible ? UserTypes.prefix(schema, builtIn.type()) : Parser.quote(home.name()) + ".") + builtIn.format(modifier);
+      return (visible ? UserTypes.prefix(schema, builtIn.type()) : Parser.quote(home.name()) + ".")
+          + builtIn.format(modifier);
     }
     if (PgType.PSEUDO.containsKey(oid)) {
       return oid == PgType.ANY ? "\"any\"" : PgType.PSEUDO.get(oid);

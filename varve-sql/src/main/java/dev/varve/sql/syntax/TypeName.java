@@ -1,15 +1,16 @@
 package dev.varve.sql.syntax;
 
-import java.util.Set;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A type as written, in lower case with single spaces: `double precision`, or `decimal` with the
 /// arguments 10 and 2.
 ///
-/// @param schema null if the name has none, or if that is `pg_catalog` and no user's type can hide it
+/// @param schema null if the name has none, or if that is `pg_catalog` and no user's type can hide
+///   it
 /// @param array whether brackets or `ARRAY` follow
 public record TypeName(
     @Nullable String schema,
@@ -18,11 +19,11 @@ public record TypeName(
     boolean array,
     int position,
     @Nullable Name collation) {
-    /// PostgreSQL's types that release 0.2 lacked. A user's type or table of such a name comes first.
+  /// PostgreSQL's types that release 0.2 lacked. A user's type or table of such a name comes first.
   public static final Set<String> YIELDING =
       Set.of("box", "circle", "line", "lseg", "macaddr8", "path", "polygon", "xml");
 
-/// Creates a name without `COLLATE`.
+  /// Creates a name without `COLLATE`.
   public TypeName(
       @Nullable String schema, String name, List<Integer> arguments, boolean array, int position) {
     this(schema, name, arguments, array, position, null);

@@ -23,7 +23,8 @@ final class TypeParser {
     boolean keyword = in.peek().kind() == Kind.WORD && !in.peek(1).is(".");
     String name = in.name().text();
     while (in.accept(".")) {
-      schema = name.equals("pg_catalog") && !TypeName.YIELDING.contains(in.peek().text()) ? null : name;
+      schema =
+          name.equals("pg_catalog") && !TypeName.YIELDING.contains(in.peek().text()) ? null : name;
       name = in.label().text();
     }
     if (name.equals("national") && in.acceptAny("character", "char")) {

@@ -67,7 +67,7 @@ SELECT typcollation::regcollation FROM pg_type WHERE typname = 'code' => "C"
 CREATE COLLATION names (provider = icu, locale = 'de-u-co-phonebk') => ok
 SELECT array_agg(n ORDER BY n COLLATE names) FROM unnest('{Muff,Müller,Mueller,Mud,Muster,Öl,Od,Of,öl}'::text[]) n => {Mud,Mueller,Müller,Muff,Muster,Od,öl,Öl,Of}
 CREATE ROLE next_owner => ok
-ALTER TABLE t OWNER TO next_owner, ADD n int => error 55000
-SELECT relowner::regrole FROM pg_class WHERE relname IN ('t', 'a') => "default"
-ALTER TABLE t DROP n, OWNER TO CURRENT_USER => error 42703
+ALTER TABLE t OWNER TO next_owner, ADD n int => ok
+SELECT relowner::regrole FROM pg_class WHERE relname IN ('t', 'a') => next_owner; next_owner
+ALTER TABLE t DROP n, OWNER TO CURRENT_USER => ok
 DROP ROLE next_owner => ok

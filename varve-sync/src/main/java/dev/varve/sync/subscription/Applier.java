@@ -79,8 +79,6 @@ final class Applier {
     all.forEach(each -> run(each, "DELETE FROM " + each.scanned));
   }
 
-  
-
   private void run(TargetTable target, String sql) {
     local.change(target.table, () -> local.session.execute(sql)).close();
   }

@@ -25,8 +25,9 @@ final class TargetTable {
   private final SubscriberSession local;
   private final String name;
 
-/// The name in statements that find rows. The changes of inheriting tables arrive under their own names.
-final String scanned;
+  /// The name in statements that find rows. The changes of inheriting tables arrive under their own
+  /// names.
+  final String scanned;
 
   /// The local column of each published one.
   private final List<Column> columns;
@@ -44,7 +45,8 @@ final String scanned;
     this.local = local;
     this.table = table;
     this.relation = relation;
-    name = Quoting.table(relation.name()); scanned = table.isPartitioned() ? name : "ONLY " + name;
+    name = Quoting.table(relation.name());
+    scanned = table.isPartitioned() ? name : "ONLY " + name;
     List<String> written = assignable(table, relation.columns());
     columns =
         relation.columns().stream()
