@@ -31,6 +31,7 @@ final class FunctionIndexTest {
           "first_local_time",
           "last_local_time",
           "is_in_sample",
+          "XML_IS_DOCUMENT",
           "pg_array_element",
           "pg_array_position",
           "sync_receive");
@@ -90,8 +91,8 @@ final class FunctionIndexTest {
       case "REPLICATION", "sync_grant", "sync_publish" -> "Replication and sync";
       case "SEQUENCE" -> "Sequences";
       case "SESSION", "ACTIVITY", "MONITOR" -> "Sessions and monitoring";
-      case "SHAPE", "GEOMETRY", "POSTGIS", "GEOGRAPHY" -> "Spatial";
-      case "TEXT" -> "Text and bytes";
+      case "SHAPE", "GEOMETRY", "POSTGIS", "GEOGRAPHY", "FIGURE" -> "Spatial";
+      case "TEXT", "XML" -> "Text and bytes";
       case "TEXT_SEARCH", "TS_VALUE", "TS_QUERYING", "TRIGRAM", "match", "rrf" -> "Text search";
       case "UUID" -> "UUIDs";
       case "VECTOR", "knn_search", "optimize_index" -> "Vectors";

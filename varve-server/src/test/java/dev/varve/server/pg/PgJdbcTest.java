@@ -466,7 +466,8 @@ final class PgJdbcTest {
       run(
           simple,
           "CREATE TABLE t1 (id INT PRIMARY KEY, n2 INT); INSERT INTO t1 VALUES (1, 20), (2, 10),"
-              + " (-1, 2147483647)"); run(simple, "CREATE UNIQUE INDEX ON t1 (coalesce(n2, 1)) WHERE id > 0");
+              + " (-1, 2147483647)");
+      run(simple, "CREATE UNIQUE INDEX ON t1 (coalesce(n2, 1)) WHERE id > 0");
       for (String pattern :
           List.of(
               "SELECT n2 + # FROM t1 WHERE id = -#",
@@ -479,7 +480,9 @@ final class PgJdbcTest {
               "SELECT round(2.0 / 3, #), t1.id FROM t1 WHERE id IN (#, 5) OR id BETWEEN -# AND 0",
               "SELECT sum(#) FROM t1 /* # */",
               "SELECT * FROM generate_series(1, #)",
-              "SELECT #x", "INSERT INTO t1 VALUES (9, 20) ON CONFLICT (coalesce(n2, #)) WHERE id > 0 DO NOTHING RETURNING id",
+              "SELECT #x",
+              "INSERT INTO t1 VALUES (9, 20) ON CONFLICT (coalesce(n2, #)) WHERE id > 0 DO NOTHING"
+                  + " RETURNING id",
               "SELECT CASE WHEN id = # THEN 1 / 0 ELSE 2 END FROM t1")) {
         for (int number = 0; number < 3; number++) {
           String sql = pattern.replace("#", "" + number);

@@ -26,7 +26,11 @@ record Descendants(DdlContext ddl, Schema before, Ddl.Alter alter) {
     List<Table> below = parentsFirst(before.catalog().partitions().descendants(table));
     below.forEach(ddl.editor()::lock);
     alter.changes().forEach(change -> prepare(table, below, change));
-    new AlterTable(ddl, table.id()).apply(alter.changes());
+    new AlterTable(ddl, table.id())
+        .apply(
+            alter.changes().stream()
+                .map(change -> alter.only() && !below.isEmpty() ? withheld(table, change) : change)
+                .toList());
     new InheritedConstraints(ddl, table.id()).requireComplete(SqlState.INVALID_TABLE_DEFINITION);
     for (Table child : below) {
       InheritedConstraints constraints = new InheritedConstraints(ddl, child.id());
@@ -39,6 +43,16 @@ record Descendants(DdlContext ddl, Schema before, Ddl.Alter alter) {
       }
       constraints.requireComplete(SqlState.INVALID_TABLE_DEFINITION);
     }
+  }
+
+  /// A new `NOT NULL` of a parent alone has `NO INHERIT`.
+  private Ddl.Change withheld(Table table, Ddl.Change change) {
+    return change instanceof Ddl.SetNotNull set
+            && set.notNull()
+            && !new TableDraft(ddl, table).column(set.column()).rejectsNull()
+        ? new Ddl.AddConstraint(
+            new Ddl.NotNull(null, set.column(), new Ddl.Checking(null, false, false, null, true)))
+        : change;
   }
 
   private static List<Table> parentsFirst(List<Table> tables) {
@@ -64,7 +78,17 @@ record Descendants(DdlContext ddl, Schema before, Ddl.Alter alter) {
       throw new TableDraft(ddl, table)
           .invalid("has child tables, so it cannot gain an identity column");
     }
-    if (change instanceof Ddl.DropColumn drop && !alter.only()) {
+    if (change instanceof Ddl.DropColumn drop && alter.only()) {
+      // The column becomes a child's own, even if another parent has it.
+      for (Table child : below) {
+        if (child.ancestry().parents().contains(table.id())
+            && table.columnIndex(drop.column().text()) >= 0) {
+          TableDraft draft = new TableDraft(ddl, ddl.schema().table(child.id()));
+          draft.declare(Ancestry.part(draft.column(drop.column())));
+          draft.save();
+        }
+      }
+    } else if (change instanceof Ddl.DropColumn drop) {
       for (Table child : below) {
         new PartitionColumns(ddl)
             .release(

@@ -113,6 +113,12 @@ CREATE TABLE wrong () INHERITS (parted) => error 42809
 ALTER TABLE parted ATTACH PARTITION top DEFAULT => error 42809
 CREATE PUBLICATION feed FOR TABLE r, ONLY l => ok
 SELECT tablename FROM pg_publication_tables ORDER BY 1 => l; low; r
+ALTER TABLE ONLY late ALTER x SET NOT NULL => ok
+INSERT INTO alike (n) VALUES (1) => ok 1
+ALTER TABLE l ADD x int => ok
+ALTER TABLE ONLY late DROP x => ok
+ALTER TABLE l DROP x => ok
+SELECT x FROM alike => NULL
 ## triggers and privileges
 # From here not under DISTRIBUTED: distributed tables cannot take part
 CREATE TABLE parent (n int) => ok
