@@ -215,6 +215,8 @@ launch() {
     cluster)
       gc=-XX:+UseG1GC kind=server && tune_server
       tuning="$tuning --sun-misc-unsafe-memory-access=allow"
+      # The JVM's file of counters would be all that an idle node writes.
+      tuning="$tuning -XX:+PerfDisableSharedMem"
       # Copying a larger young generation during a load can take as long as the election timeout.
       case "$options|$tuning" in
         *NewSize*'|'* | *NewRatio*'|'*) ;;

@@ -110,7 +110,8 @@ public final class ClusterNode implements AutoCloseable {
     sharding =
         new ShardService(
             status,
-            new Controller(status, membership, tuning.replaceAfter()),
+            membership,
+            tuning.replaceAfter(),
             network,
             holder,
             environment.onStep(),
@@ -237,8 +238,7 @@ public final class ClusterNode implements AutoCloseable {
     sharding.site.start();
     repeat("varve-cluster", this::tick);
     repeat("varve-controller", this::control);
-    repeat("varve-mover", sharding.mover::run);
-    closers.push(sharding.mover::stop);
+    closers.push(sharding.mover::close);
     repeat("varve-backups", backups::tick);
     repeat("varve-restore", backups::restore);
     closers.push(backups::close);
@@ -268,6 +268,7 @@ public final class ClusterNode implements AutoCloseable {
     memberships.keySet().retainAll(replicas.all());
     var _ = exchangeReports();
     service.checkCorruption();
+    sharding.mover.tick();
     ShardStore first = replicas.first().data();
     replicas.forEachOpen(
         replica -> {
@@ -300,7 +301,8 @@ public final class ClusterNode implements AutoCloseable {
               stopping,
               Report.RELEASE,
               keys.key().trustedIds(),
-              replicas.space.quota()),
+              replicas.space.quota(),
+              sharding.waits()),
           Stream.concat(settings.peers().stream(), seeds.stream()).toList());
     }
   }
@@ -331,7 +333,7 @@ public final class ClusterNode implements AutoCloseable {
   /// Does the periodic work that may block.
   private void control() {
     replicas.follow(sharding.controller.layout());
-    sharding.controller.tick(sharding);
+    sharding.controller.tick();
     replicas.all().stream()
         .filter(Replica::leads)
         .forEach(replica -> sizes.put(replica.shard(), replica.data().slotBytes(replica.shard())));

@@ -134,7 +134,7 @@ final class ClusterService implements Cluster {
 
   @Override
   public boolean isFresh() {
-    return replica.isFresh();
+    return replica.isFreshForClient();
   }
 
   @Override

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /// Exchanges reports with the other nodes. They drive routing, status and joining; safety does not
 /// depend on them.
@@ -33,6 +34,9 @@ final class Peers {
   private static final System.Logger LOG = System.getLogger(Peers.class.getName());
   private static final byte[] REMOVED = {};
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /// An unchanged report is repeated after this time.
+  private static final long REPEAT_NANOS = TIMEOUT.toNanos() / 4;
 
   /// A report, and the applied indexes of this node's replicas when it arrived.
   record Heard(Report report, long expiresAt, Map<Integer, Long> appliedHere) {
@@ -61,6 +65,10 @@ final class Peers {
 
   private volatile boolean removed;
 
+  // Only for [#exchange]: the last report that went to all peers.
+  private @Nullable Report sent;
+  private long sentAt;
+
   Peers(Replicas replicas, Network network) {
     this.replicas = replicas;
     this.self = replicas.first().self();
@@ -75,7 +83,8 @@ final class Peers {
             false,
             Report.RELEASE,
             List.of(),
-            Quota.NONE));
+            Quota.NONE,
+            List.of()));
   }
 
   /// Reports to `known` and to every node heard of, which leads a joining node to the leader. The
@@ -90,6 +99,12 @@ final class Peers {
       }
     }
     targets.remove(self.peerAddress());
+    if (own.equals(sent) && System.nanoTime() - sentAt < REPEAT_NANOS) {
+      targets.removeIf(network::reaches);
+    } else {
+      sent = own;
+      sentAt = System.nanoTime();
+    }
     byte[] request = own.toBytes();
     return CompletableFuture.allOf(
         targets.stream()

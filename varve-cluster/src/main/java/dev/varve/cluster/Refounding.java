@@ -3,6 +3,7 @@ package dev.varve.cluster;
 import dev.varve.cluster.backup.Loader;
 import dev.varve.cluster.backup.Manifest;
 import dev.varve.cluster.backup.Series;
+import dev.varve.cluster.control.Controller;
 import dev.varve.cluster.net.Address;
 import dev.varve.cluster.net.ClusterKey;
 import dev.varve.cluster.net.Identity;

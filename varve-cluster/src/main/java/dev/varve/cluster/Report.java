@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param stopping whether it is handing over its shards in order to stop
 /// @param release the version of its software
 /// @param keys the ids of the cluster keys that it trusts, beginning with the one that it uses
+/// @param waits what holds up the migrations that it drives
 record Report(
     Member member,
     String leader,
@@ -26,7 +27,8 @@ record Report(
     boolean stopping,
     String release,
     List<String> keys,
-    Quota quota) {
+    Quota quota,
+    List<LayoutStatus.Wait> waits) {
   /// The version of this software.
   static final String RELEASE =
       Objects.requireNonNullElse(
@@ -89,8 +91,10 @@ record Report(
             in.flag(),
             in.text(),
             in.list(in::text),
-            in.hasMore() ? new Quota(in.number(), in.number()) : Quota.NONE)
-        : new Report(member, leader, groups, 1, false, false, "0.1", List.of(), Quota.NONE);
+            in.hasMore() ? new Quota(in.number(), in.number()) : Quota.NONE,
+            in.hasMore() ? in.list(() -> new LayoutStatus.Wait(in.text(), in.text())) : List.of())
+        : new Report(
+            member, leader, groups, 1, false, false, "0.1", List.of(), Quota.NONE, List.of());
   }
 
   private static Lead readLead(Packet.Reader in) {
@@ -117,6 +121,7 @@ record Report(
         .list(keys, out::text)
         .number(quota.boundBytes())
         .number(quota.usedBytes())
+        .list(waits, wait -> out.text(wait.subject()).text(wait.cause()))
         .toBytes();
   }
 

@@ -3,6 +3,7 @@ package dev.varve.cluster;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.cluster.backup.Manifest;
+import dev.varve.cluster.control.Controller;
 import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.net.TimeLimits;

@@ -16,6 +16,7 @@ import dev.varve.kv.UsageException;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.datatype.SlotFilter;
 import dev.varve.server.partition.Image;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -208,17 +209,24 @@ final class ShardBuilder {
       return;
     }
     try {
-      Disk.delete(directory.state().resolve("restoring"));
+      deleteIfPresent(directory.state().resolve("restoring"));
       Replica first = status.replicas().first();
       for (Layout.Shard shard : first.data().layout().shards()) {
         if (!first.isFresh() || shard.founder() != 0 || status.lead(shard.id()).isEmpty()) {
           ledSince.remove(shard.id());
         } else if (jobs.hasExpired(ledSince.computeIfAbsent(shard.id(), _ -> System.nanoTime()))) {
-          Disk.delete(ready(directory, shard.id()));
+          deleteIfPresent(ready(directory, shard.id()));
         }
       }
     } finally {
       building.unlock();
+    }
+  }
+
+  /// Deleting a missing file is many times as expensive as looking for it.
+  private static void deleteIfPresent(Path path) {
+    if (Files.exists(path)) {
+      Disk.delete(path);
     }
   }
 }

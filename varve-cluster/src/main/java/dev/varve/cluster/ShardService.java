@@ -2,12 +2,15 @@ package dev.varve.cluster;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.cluster.control.Controller;
+import dev.varve.cluster.control.Movers;
 import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.net.Lane;
 import dev.varve.cluster.net.Network;
 import dev.varve.cluster.site.Site;
 import dev.varve.cluster.storage.Disk;
 import dev.varve.cluster.storage.Layout;
+import dev.varve.cluster.task.Threads;
 import dev.varve.kv.Store;
 import dev.varve.server.VarveServer;
 import dev.varve.server.cluster.LayoutStatus;
@@ -32,6 +35,9 @@ final class ShardService implements Sharding {
   static final String REQUEST = "shard";
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+  /// They are part of every report.
+  private static final int WAITS_MAX = 16;
+
   final Controller controller;
   final Movers mover;
   final Site site;
@@ -46,7 +52,8 @@ final class ShardService implements Sharding {
 
   ShardService(
       Status status,
-      Controller controller,
+      Membership membership,
+      Duration replaceAfter,
       Network network,
       ServerHolder holder,
       Consumer<String> onStep,
@@ -54,15 +61,18 @@ final class ShardService implements Sharding {
       NodeDirectory directory) {
     this.status = status;
     this.replicas = status.replicas();
-    this.controller = controller;
+
     this.network = network;
     this.holder = holder;
     this.onStep = onStep;
     this.disk = disk;
     this.directory = directory;
     staleSeats = new StaleSeats(status, network.limits());
-    mover = new Movers(controller, status, this);
-    site = new Site(new SiteHost(status, this), network);
+    ControlHost host = new ControlHost(status, membership, this);
+    Threads threads = new Threads("varve-mover-");
+    controller = new Controller(host, threads, replaceAfter);
+    mover = new Movers(controller, host, threads);
+    site = new Site(new SiteHost(status, this, network, new Threads("varve-site-")));
   }
 
   /// Passes a request to the local server.
@@ -158,7 +168,7 @@ final class ShardService implements Sharding {
   @Override
   public boolean isFresh(int shard) {
     Replica replica = replicas.get(shard);
-    return replica != null && replica.isFresh() && !staleSeats.includes(replica);
+    return replica != null && replica.isFreshForClient() && !staleSeats.includes(replica);
   }
 
   @Override
@@ -209,6 +219,16 @@ final class ShardService implements Sharding {
   @Override
   public LayoutStatus layout() {
     return status.describe(mover::copied);
+  }
+
+  /// Returns what the moves of keys and rows that this node drives are waiting for.
+  List<LayoutStatus.Wait> waits() {
+    VarveServer server = holder.server();
+    return Stream.concat(
+            Stream.ofNullable(server == null ? null : server.partitions().tables().waiting()),
+            mover.waits().stream())
+        .limit(WAITS_MAX)
+        .toList();
   }
 
   private void requireWritable() {

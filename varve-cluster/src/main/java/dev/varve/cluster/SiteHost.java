@@ -2,23 +2,46 @@ package dev.varve.cluster;
 
 import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.net.Address;
+import dev.varve.cluster.net.Lane;
+import dev.varve.cluster.net.Network;
 import dev.varve.cluster.site.Host;
+import dev.varve.cluster.site.RaftShard;
+import dev.varve.cluster.site.Shard;
 import dev.varve.cluster.storage.Layout;
 import dev.varve.cluster.storage.Member;
+import dev.varve.cluster.task.Tasks;
 import dev.varve.server.shard.NotCommittedException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Connects replication between sites to this node's shards and layout.
-record SiteHost(Status status, ShardService sharding) implements Host {
+record SiteHost(Status status, ShardService sharding, Network network, Tasks tasks)
+    implements Host {
   private static final int CUT_ATTEMPTS = 5;
+  private static final String SERVICE = "site";
 
   @Override
-  public @Nullable Replica replica(int shard) {
-    return status.replicas().get(shard);
+  public @Nullable Shard replica(int shard) {
+    Replica replica = status.replicas().get(shard);
+    return replica == null ? null : new RaftShard(replica);
+  }
+
+  @Override
+  public CompletableFuture<byte[]> call(
+      Address node, boolean isMember, byte[] request, Duration limit) {
+    return network.call(node, isMember ? Lane.CALLS : Lane.SITE, SERVICE, request, limit);
+  }
+
+  @Override
+  public void listen(BiFunction<byte[], Boolean, CompletableFuture<byte[]>> handler) {
+    network.handle(SERVICE, request -> handler.apply(request, true));
+    network.handleOthers(SERVICE, request -> handler.apply(request, false));
   }
 
   @Override

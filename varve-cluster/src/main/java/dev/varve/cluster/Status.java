@@ -116,23 +116,42 @@ record Status(Replicas replicas, Peers peers, Formation formation) {
         load.hotKeys());
   }
 
-  /// Returns whether a shard has the voters and the leader that the layout asks for.
-  private boolean isSettled(Layout.Shard shard) {
+  /// Returns what a shard lacks to have the voters and the leader that the layout asks for.
+  private Optional<String> unsettled(Layout.Shard shard) {
     List<Integer> nodes =
         peers.members().stream()
             .filter(node -> node.goal() == Member.Goal.VOTER)
             .map(Member::id)
             .toList();
-    return !(shard.draining() && layout().slotsOf(shard.id()) == 0)
-        && shard.founder() == 0
-        && nodes.containsAll(shard.nodes())
-        && shard.nodes().size() >= Math.min(layout().replicas(), nodes.size())
-        && shard.seats().stream()
-            .allMatch(seat -> !seat.leaving() && voters(shard.id()).contains(seat.id()))
-        && peers
-            .leader(shard.id())
-            .filter(leader -> leader.node().id() == shard.leader() || !canLead(shard.leader()))
-            .isPresent();
+    Peers.Leader leader = peers.leader(shard.id()).orElse(null);
+    if (leader == null || shard.founder() != 0) {
+      return Optional.of("a leader");
+    }
+    if (shard.draining() && layout().slotsOf(shard.id()) == 0) {
+      return Optional.of("its last rows and transactions to leave, before it is deleted");
+    }
+    if (!nodes.containsAll(shard.nodes())
+        || shard.nodes().size() < Math.min(layout().replicas(), nodes.size())) {
+      return Optional.of("a node that can take a replica");
+    }
+    boolean led = leader.node().id() == shard.leader() || !canLead(shard.leader());
+    return shard.seats().stream()
+        .filter(seat -> seat.leaving() || !voters(shard.id()).contains(seat.id()))
+        .min(Comparator.comparing(Layout.Seat::leaving))
+        .map(
+            seat ->
+                "its replica on "
+                    + name(seat.node())
+                    + (seat.leaving() ? " to leave" : " to catch up"))
+        .or(() -> led ? Optional.empty() : Optional.of(name(shard.leader()) + " to lead it"));
+  }
+
+  private String name(int node) {
+    return peers.members().stream()
+        .filter(each -> each.id() == node)
+        .map(each -> each.address().toString())
+        .findFirst()
+        .orElse("a removed node");
   }
 
   private boolean canLead(int node) {
@@ -140,53 +159,80 @@ record Status(Replicas replicas, Peers peers, Formation formation) {
         && peers.members().stream().noneMatch(each -> each.id() == node && peers.isDiskLow(each));
   }
 
-  /// @param copying the bytes of the first migration's current chunk
+  /// @param copying returns the bytes of a migration's current chunk
   LayoutStatus describe(IntToLongFunction copying) {
     Layout layout = layout();
+    List<LayoutStatus.Move> moves = new ArrayList<>();
+    layout.migrations().forEach(each -> moves.add(describe(each, copying.applyAsLong(each.id()))));
+    moves.addAll(rowMoves(layout));
+    List<LayoutStatus.Wait> waits = new ArrayList<>();
+    if (!moves.isEmpty()) {
+      waits.addAll(
+          peers
+              .leader(0)
+              .flatMap(leader -> peers.current(leader.node()))
+              .map(Report::waits)
+              .orElse(List.of(new LayoutStatus.Wait("every migration", "a leader of shard 0"))));
+    }
+    for (Layout.Shard shard : layout.shards()) {
+      unsettled(shard)
+          .ifPresent(cause -> waits.add(new LayoutStatus.Wait("shard " + shard.id(), cause)));
+    }
     return new LayoutStatus(
         layout.slots(),
         Stream.concat(Stream.of(0), layout.shards().stream().map(Layout.Shard::id))
             .map(this::load)
             .toList(),
-        peers.members().stream()
-            .map(
-                node ->
-                    new LayoutStatus.Node(
-                        node.name(),
-                        node.address().toString(),
-                        node.zone(),
-                        layout.leaving().contains(node.id())
-                            ? "leaving"
-                            : peers.isReachable(node) ? "online" : "unreachable",
-                        peers.lastHeard(node).map(heard -> heard.report().release()).orElse(""),
-                        peers.lastHeard(node).map(heard -> heard.report().supported()).orElse(null),
-                        peers
-                            .lastHeard(node)
-                            .map(heard -> heard.report().keys())
-                            .orElse(List.of())))
-            .toList(),
-        layout.migrations().stream()
-            .map(
-                each ->
-                    new LayoutStatus.Move(
-                        each.id(),
-                        each.first(),
-                        each.last(),
-                        each.from(),
-                        each.to(),
-                        each.next() - each.first(),
-                        each.bytes()
-                            + (each.stage() == Layout.Stage.COPYING
-                                ? copying.applyAsLong(each.id())
-                                : 0),
-                        each.stage() == Layout.Stage.QUEUED && each.next() > each.first()
-                            ? "copying"
-                            : each.stage().name().toLowerCase(Locale.ROOT)))
-            .toList(),
-        !layout.migrations().isEmpty()
-            || !layout.leaving().isEmpty()
-            || SlotMap.lags(replicas.first().data().store(), layout::shardOf)
-            || !layout.shards().stream().allMatch(this::isSettled),
-        new LayoutStatus.Identity(Objects.toString(formation.id(), ""), formation.version()));
+        peers.members().stream().map(this::describe).toList(),
+        moves,
+        !moves.isEmpty() || !layout.leaving().isEmpty() || !waits.isEmpty(),
+        new LayoutStatus.Identity(Objects.toString(formation.id(), ""), formation.version()),
+        waits);
+  }
+
+  private LayoutStatus.Node describe(Member node) {
+    Optional<Report> report = peers.lastHeard(node).map(Peers.Heard::report);
+    return new LayoutStatus.Node(
+        node.name(),
+        node.address().toString(),
+        node.zone(),
+        layout().leaving().contains(node.id())
+            ? "leaving"
+            : peers.isReachable(node) ? "online" : "unreachable",
+        report.map(Report::release).orElse(""),
+        report.map(Report::supported).orElse(null),
+        report.map(Report::keys).orElse(List.of()));
+  }
+
+  private static LayoutStatus.Move describe(Layout.Migration move, long chunkBytes) {
+    return new LayoutStatus.Move(
+        move.id(),
+        move.first(),
+        move.last(),
+        move.from(),
+        move.to(),
+        move.next() - move.first(),
+        move.bytes() + (move.stage() == Layout.Stage.COPYING ? chunkBytes : 0),
+        move.stage() == Layout.Stage.QUEUED && move.next() > move.first()
+            ? "copying"
+            : move.stage().name().toLowerCase(Locale.ROOT));
+  }
+
+  /// Returns the runs of slots whose rows are not yet where the layout has them.
+  private List<LayoutStatus.Move> rowMoves(Layout layout) {
+    SlotMap rows = SlotMap.read(replicas.first().data().store());
+    List<LayoutStatus.Move> moves = new ArrayList<>();
+    for (LayoutStatus.Range range : layout.slots()) {
+      for (int first = range.first(); rows != SlotMap.INITIAL && first <= range.last(); ) {
+        int last = Math.min(range.last(), rows.endOfRange(first) - 1);
+        if (rows.shardOf(first) != range.shard()) {
+          moves.add(
+              new LayoutStatus.Move(
+                  0, first, last, rows.shardOf(first), range.shard(), 0, 0, "moving rows"));
+        }
+        first = last + 1;
+      }
+    }
+    return moves;
   }
 }

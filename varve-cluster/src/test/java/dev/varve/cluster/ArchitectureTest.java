@@ -4,6 +4,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -21,16 +22,21 @@ final class ArchitectureTest {
   private static final String ROOT = "dev.varve.cluster";
   private static final List<String> ORDER =
       List.of(
+          ROOT + ".task",
           ROOT + ".balance",
           ROOT + ".net",
           ROOT + ".storage",
           ROOT + ".backup",
+          ROOT + ".control",
           ROOT + ".group",
           ROOT + ".site",
           ROOT);
   private static final String OUTSIDE =
       "(?!dev.varve).*|dev.varve(|.kv|.fs|.sql.storage|.sql.storage.remote|.sql.session|.server.*)";
   private static final Pattern TEST_CODE = Pattern.compile(".*(/test-classes/|-tests[.]jar).*");
+  private static final Pattern NOT_SIMULATED =
+      Pattern.compile(
+          "System[.](nano|current)|(Thread|Executors|LockSupport|Random|Instant|Waits|Network)[.]");
   private static final Logger LOG = Logger.getLogger("com.tngtech");
 
   @Test
@@ -54,6 +60,22 @@ final class ArchitectureTest {
                           || type.getPackageName().matches(OUTSIDE)))
           .check(types);
     }
+  }
+
+  @Test
+  void simulated_protocols_have_no_clocks_threads_or_sockets_of_their_own() {
+    LOG.setLevel(Level.WARNING);
+    noClasses()
+        .should()
+        .accessTargetWhere(
+            describe(
+                "the target differs between runs",
+                (JavaAccess<?> access) ->
+                    NOT_SIMULATED.matcher(access.getTarget().getFullName()).find()))
+        .check(
+            new ClassFileImporter()
+                .withImportOption(new ImportOption.DoNotIncludeTests())
+                .importPackages(ROOT + ".balance", ROOT + ".control", ROOT + ".site"));
   }
 
   /// With two cores that pool has one thread, which the application or a plugin may occupy.

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It sweeps through time and keeps every state that some order of the operations so far can reach.
 /// When an operation returns, only the states that include it survive.
-final class Linearizability {
-  static final String INITIAL = "nil";
-  static final long UNKNOWN = Long.MAX_VALUE;
+public final class Linearizability {
+  public static final String INITIAL = "nil";
+  public static final long UNKNOWN = Long.MAX_VALUE;
 
   /// A read, a write, or both atomically. Operations that certainly failed are left out.
   ///
   /// @param end [#UNKNOWN] for a write that may take effect at any later time, or never
-  record Operation(long start, long end, @Nullable String read, @Nullable String written) {}
+  public record Operation(long start, long end, @Nullable String read, @Nullable String written) {}
 
   /// A value, and the running operations that have already taken effect.
   private record State(String value, Set<Operation> done) {}
@@ -31,7 +31,7 @@ final class Linearizability {
   private Linearizability() {}
 
   /// Returns the first operation that no order explains.
-  static Optional<Operation> violation(Collection<Operation> history) {
+  public static Optional<Operation> violation(Collection<Operation> history) {
     List<Operation> operations = resolveUnknown(history);
     Deque<Operation> future =
         new ArrayDeque<>(

@@ -3,6 +3,7 @@ package dev.varve.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.cluster.group.Tuning;
 import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.storage.Quota;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,6 +115,36 @@ final class NodeQuotaTest {
       }
       String count = sql(cluster, "SELECT count(*) FROM notes");
       assertTrue(count.contains("[[" + rows * 5 / 4 + "]]"), count);
+    }
+  }
+
+  @Test
+  @Tag("acceptance")
+  void rebalancing_relieves_a_full_node_and_rejects_a_plan_that_would_fill_it() {
+    try (TestCluster cluster =
+        new TestCluster(
+            root,
+            new Tuning(
+                Duration.ofSeconds(3), Duration.ofSeconds(3), TestCluster.QUICK.snapshotAfter()))) {
+      cluster.memory = "48MiB";
+      cluster.disk = Integer.toString(BOUND);
+      cluster.add(0, false);
+      cluster.awaitHealthy(1);
+      cluster.rebalance("SHARDS 1 REPLICAS 1");
+      int keys = fill(cluster, 0, key -> Nodes.call(cluster.port(0), "SET", "k" + key, noise()));
+      cluster.disk = "0";
+      cluster.add(1, false);
+      cluster.awaitHealthy(2);
+
+      cluster.rebalance("");
+
+      for (int key = keys; key < keys * 3 / 2; key++) {
+        String command = "SET k" + key + " " + noise();
+        Nodes.await(
+            () -> "" + cluster.node(0).replicas(), () -> cluster.call(1, command).equals("OK"));
+      }
+      Supplier<String> plan = () -> cluster.call(0, "CLUSTER REBALANCE REPLICAS 2 DRYRUN");
+      Nodes.await(plan, () -> plan.get().contains("does not fit: " + cluster.address(0)));
     }
   }
 

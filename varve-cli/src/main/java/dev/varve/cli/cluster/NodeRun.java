@@ -45,10 +45,12 @@ final class NodeRun {
 
   int run(Supplier<ClusterNode> start, ServerConfig config) {
     try (ClusterNode node = start.get()) {
-      while (node.isRunning()
+      long polls = 0;
+while (node.isRunning()
           && !console.interruption().isAsked()
           && (parent == null || ProcessHandle.of(parent).isPresent())) {
-        show(node, config);
+        // Describing the node takes a noticeable part of the CPU time of an idle one.
+if (polls++ % 10 == 0 || !shown.endsWith("online")) { show(node, config); }
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
       }
       if (node.failure().isPresent()) {

@@ -29,7 +29,8 @@ public final class ClusterFindings {
                 lines.add(
                     "%s is unreachable; start it, or run 'varve cluster remove %s' if it will not return"
                         .formatted(each.address(), each.id())));
-    int newest = layout.nodes().stream().mapToInt(ClusterFindings::supported).max().orElse(0);
+    layout.waits().forEach(wait -> lines.add(wait.toString().replaceAll("\\p{C}", "?")));
+int newest = layout.nodes().stream().mapToInt(ClusterFindings::supported).max().orElse(0);
     List<String> old =
         layout.nodes().stream()
             .filter(node -> supported(node) != 0 && supported(node) < newest)

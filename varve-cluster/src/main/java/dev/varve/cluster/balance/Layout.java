@@ -24,13 +24,31 @@ public record Layout(List<Node> nodes, List<Shard> shards, List<Slot> slots, int
   /// A node. Nodes with the same zone are expected to fail together.
   ///
   /// @param id any number but zero
-  public record Node(int id, String zone, State state) {}
+  /// @param freeBytes how much more it may hold; negative if it should give some up
+  public record Node(int id, String zone, State state, long freeBytes) {
+    private static final long UNBOUNDED = Long.MAX_VALUE / 2;
+
+    /// Creates a node without a bound.
+    public Node(int id, String zone, State state) {
+      this(id, zone, state, UNBOUNDED);
+    }
+
+    boolean isBounded() {
+      return freeBytes != UNBOUNDED;
+    }
+  }
 
   /// A Raft group.
   ///
   /// @param leader the id of the leading node, or zero if unknown
   /// @param draining whether the shard is to give up all its slots
-  public record Shard(int id, List<Integer> voters, int leader, boolean draining) {
+  /// @param bytes the size of one replica
+  public record Shard(int id, List<Integer> voters, int leader, boolean draining, long bytes) {
+    /// Creates an empty shard.
+    public Shard(int id, List<Integer> voters, int leader, boolean draining) {
+      this(id, voters, leader, draining, 0);
+    }
+
     public Shard {
       voters = List.copyOf(voters);
     }

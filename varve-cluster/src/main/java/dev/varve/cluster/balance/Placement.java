@@ -27,9 +27,11 @@ final class Placement {
     final Node node;
     final List<Group> groups = new ArrayList<>();
     int leads;
+    long free;
 
     Host(Node node) {
       this.node = node;
+      free = node.freeBytes();
     }
 
     boolean is(State state) {
@@ -55,11 +57,17 @@ final class Placement {
     void add(Host host) {
       voters.add(host);
       host.groups.add(this);
+      host.free -= shard.bytes();
     }
 
     void remove(Host host) {
       voters.remove(host);
       host.groups.remove(this);
+      host.free += shard.bytes();
+    }
+
+    boolean fits(Host host) {
+      return host.free >= (voters.contains(host) ? 0 : shard.bytes());
     }
 
     boolean hasChanged() {
@@ -85,6 +93,7 @@ final class Placement {
     /// Orders nodes from the best place for a replica of this shard to the worst.
     Comparator<Host> preference() {
       return Comparator.comparing((Host host) -> !host.is(State.UP))
+          .thenComparing(host -> !fits(host))
           .thenComparingInt(this::inZoneOf)
           .thenComparingInt(host -> host.groups.size())
           .thenComparing(host -> host.node.id() != leader)
@@ -128,6 +137,8 @@ final class Placement {
         warnings.add("shard " + shard.id() + " has no majority, so it cannot be changed");
       }
     }
+    // The free space of a node already accounts for the replicas that it has.
+    hosts.values().forEach(host -> host.free = host.node.freeBytes());
     groups.sort(
         Comparator.comparingLong((Group group) -> -group.count(State.DEAD))
             .thenComparingLong(Group::staying)
@@ -141,6 +152,23 @@ final class Placement {
   /// Returns the shards that have a majority.
   Set<Integer> available() {
     return groups.stream().map(group -> group.shard.id()).collect(Collectors.toSet());
+  }
+
+  /// Returns the free space under the placement so far.
+  Space space() {
+    Space space = new Space(new HashMap<>(), new HashMap<>());
+    hosts.forEach((id, host) -> space.free().put(id, host.free));
+    groups.forEach(
+        group ->
+            space
+                .voters()
+                .put(
+                    group.shard.id(),
+                    group.voters.stream()
+                        .filter(host -> host.node.isBounded())
+                        .map(host -> host.node.id())
+                        .toList()));
+    return space;
   }
 
   List<String> warnings() {
@@ -158,7 +186,7 @@ final class Placement {
     groups.forEach(this::repair);
     groups.stream().filter(Group::hasChanged).forEach(decided::add);
     while (moveReplica()) {
-      // Each move lowers the zone concentration, or keeps it and evens out the counts.
+      // Each move relieves a node, or else lowers the zone concentration, or else evens the counts.
     }
     groups.forEach(this::keepLeader);
     groups.forEach(this::chooseLeader);
@@ -241,8 +269,11 @@ final class Placement {
   private static boolean improves(Group group, Host from, Host to) {
     int crowding =
         from.node.zone().equals(to.node.zone()) ? 0 : group.inZoneOf(to) + 1 - group.inZoneOf(from);
+    boolean relieves = from.free < 0 && group.shard.bytes() > 0;
     return !group.voters.contains(to)
-        && (crowding < 0 || (crowding == 0 && from.groups.size() > to.groups.size() + 1));
+        && group.fits(to)
+        && (crowding < 0
+            || (crowding == 0 && (relieves || from.groups.size() > to.groups.size() + 1)));
   }
 
   private boolean hasLeader(Group group) {

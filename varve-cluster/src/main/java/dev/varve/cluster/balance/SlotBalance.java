@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -36,14 +37,18 @@ final class SlotBalance {
   private final long[] weights;
   private final double bytes;
   private final double load;
-  private final long mean;
+  private final Space space;
+  private final int shardCount;
+  private long mean;
 
-  SlotBalance(Layout layout, Set<Integer> available) {
+  SlotBalance(Layout layout, Set<Integer> available, Space space) {
+    this.space = space;
     slots = layout.slots();
     layout.shards().stream()
         .filter(shard -> available.contains(shard.id()))
         .sorted(Comparator.comparingInt(Layout.Shard::id))
         .forEach(shard -> (shard.draining() ? draining : keeping).add(shard.id()));
+    shardCount = keeping.size();
     owners = slots.stream().mapToInt(Slot::shard).toArray();
     bytes = slots.stream().mapToDouble(Slot::bytes).sum();
     load = slots.stream().mapToDouble(Slot::load).sum();
@@ -67,7 +72,7 @@ final class SlotBalance {
   }
 
   List<Plan.HotSlot> hotSlots() {
-    int shards = Math.max(2, keeping.size());
+    int shards = Math.max(2, shardCount);
     return IntStream.range(0, slots.size())
         .mapToObj(
             slot ->
@@ -86,9 +91,10 @@ final class SlotBalance {
       return List.of();
     }
     draining.forEach(this::drain);
+    keeping.forEach(this::relieve);
     if (deviatesBy(START)) {
-      while (deviatesBy(STOP) && fillLightest()) {
-        // Each round brings two shards closer to the mean.
+      while (deviatesBy(STOP) && (fillLightest() || excludeLightestIfFull())) {
+        // Each round brings two shards closer to the mean, or leaves one out.
       }
     }
     List<Plan.MoveSlots> steps = new ArrayList<>();
@@ -117,14 +123,62 @@ final class SlotBalance {
     return keeping.stream().min(Comparator.comparingLong(this::total)).orElseThrow();
   }
 
+  private boolean fits(int slot, int to) {
+    return space.fits(slots.get(slot).bytes(), owners[slot], to);
+  }
+
+  /// Returns the lightest shard that has space for a slot. The previous slot's shard is preferred
+  /// until it is well above that, so that slots move in ranges.
+  private Optional<Integer> target(int slot, int previous) {
+    if (total(previous) < mean && fits(slot, previous)) {
+      return Optional.of(previous);
+    }
+    return keeping.stream()
+        .filter(shard -> fits(slot, shard))
+        .min(Comparator.comparingLong(this::total))
+        .map(
+            best ->
+                total(best) >= mean
+                        && total(previous) - total(best) < START * mean
+                        && fits(slot, previous)
+                    ? previous
+                    : best);
+  }
+
+  /// A slot that fits nowhere moves too. Its migration waits if the target fills up.
   private void drain(int shard) {
     int to = lightest();
     for (int slot = 0; slot < owners.length; slot++) {
       if (owners[slot] == shard) {
-        to = total(to) >= mean ? lightest() : to;
+        to = target(slot, to).orElse(total(to) >= mean ? lightest() : to);
         move(slot, to);
       }
     }
+  }
+
+  private void relieve(int shard) {
+    int to = lightest();
+    for (int slot = owners.length - 1; slot >= 0; slot--) {
+      if (owners[slot] == shard) {
+        Optional<Integer> target = space.isShort(shard) ? target(slot, to) : Optional.empty();
+        if (target.isEmpty()) {
+          return;
+        }
+        to = target.get();
+        move(slot, to);
+      }
+    }
+  }
+
+  /// Lets the other shards even out among themselves if the lightest lacks space.
+  private boolean excludeLightestIfFull() {
+    int to = lightest();
+    if (keeping.size() == 1 || IntStream.range(0, owners.length).allMatch(slot -> fits(slot, to))) {
+      return false;
+    }
+    keeping.removeIf(shard -> shard == to);
+    mean = keeping.stream().mapToLong(this::total).sum() / keeping.size();
+    return true;
   }
 
   private boolean fillLightest() {
@@ -140,7 +194,7 @@ final class SlotBalance {
   private boolean moveRun(int from, int to, long budget) {
     long left = budget;
     for (int slot = owners.length - 1; slot >= 0 && left > 0; slot--) {
-      if (owners[slot] == from && weights[slot] <= left) {
+      if (owners[slot] == from && weights[slot] <= left && fits(slot, to)) {
         left -= weights[slot];
         move(slot, to);
       } else if (owners[slot] == from && left < budget) {
@@ -151,6 +205,7 @@ final class SlotBalance {
   }
 
   private void move(int slot, int to) {
+    space.move(slots.get(slot).bytes(), owners[slot], to);
     totals.merge(owners[slot], -weights[slot], Long::sum);
     totals.merge(to, weights[slot], Long::sum);
     owners[slot] = to;

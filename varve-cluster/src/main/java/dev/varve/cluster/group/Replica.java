@@ -29,8 +29,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -57,8 +55,7 @@ public final class Replica implements AutoCloseable {
   private final SnapshotCopies copies;
   private final NodeImpl node;
   private volatile boolean handingOver;
-  private final AtomicLong freshUntil = new AtomicLong(System.nanoTime());
-  private final AtomicBoolean probing = new AtomicBoolean();
+  private final Freshness freshness;
   private CompletableFuture<?> compaction = CompletableFuture.completedFuture(true);
   private long compactedBelow;
   private final ReclaimPace reclaims = new ReclaimPace(System.nanoTime());
@@ -78,6 +75,7 @@ public final class Replica implements AutoCloseable {
     this.tuning = tuning;
     this.space = space;
     this.listener = listener;
+    freshness = new Freshness(tuning.maxStaleness(), System.nanoTime());
     log = new RaftLog(raft, shard);
     votes = new Votes(raft, shard);
     snapshots = new Snapshots(disk, directory);
@@ -230,17 +228,10 @@ public final class Replica implements AutoCloseable {
     return false;
   }
 
-  /// A successful probe proves that all writes acknowledged before its start are applied here.
   private void probeFreshness() {
     long began = System.nanoTime();
-    if (!probing.getAndSet(true)) {
-      readIndex(
-          succeeded -> {
-            if (succeeded) {
-              freshUntil.set(began + tuning.maxStaleness().toNanos());
-            }
-            probing.set(false);
-          });
+    if (freshness.beginProbe(began, data().applied())) {
+      readIndex(succeeded -> freshness.endProbe(began, succeeded));
     }
   }
 
@@ -332,7 +323,14 @@ public final class Replica implements AutoCloseable {
 
   /// Returns whether the data is within the staleness bound.
   public boolean isFresh() {
-    return freshUntil.get() - System.nanoTime() > 0;
+    return freshness.isFresh(System.nanoTime());
+  }
+
+  /// Like [#isFresh], and keeps the data as fresh as it can be, since the client may ask again.
+  public boolean isFreshForClient() {
+    long now = System.nanoTime();
+    freshness.asked(now);
+    return freshness.isFresh(now);
   }
 
   /// Returns the latest Raft configuration, which may be uncommitted.

@@ -2,21 +2,16 @@ package dev.varve.cluster.site;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.net.Address;
-import dev.varve.cluster.net.Lane;
-import dev.varve.cluster.net.Network;
+import dev.varve.cluster.task.Tasks;
 import dev.varve.kv.UsageException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
@@ -30,8 +25,8 @@ import javax.net.ssl.SSLException;
 /// A [UsageException] means that repeating the call will not help.
 ///
 /// @threads safe; calls block
-final class Calls implements AutoCloseable {
-  private static final String NAME = "site";
+final class Calls {
+
   private static final byte DONE = 0;
   private static final byte REFUSED = 1;
   private static final byte FAILED = 2;
@@ -58,38 +53,33 @@ final class Calls implements AutoCloseable {
   /// @param site the id that the receiving site must have, or 0 for any
   record Header(String op, long site, int shard, boolean forwarded, long timeoutMillis) {}
 
-  final ExecutorService workers =
-      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("varve-site-", 0).factory());
-
   private final Host host;
-  private final Network network;
+  private final Tasks tasks;
   private final LongSupplier siteId;
-  private final Map<String, BiFunction<Replica, byte[], byte[]>> handlers =
-      new ConcurrentHashMap<>();
+  private final Map<String, BiFunction<Shard, byte[], byte[]>> handlers = new ConcurrentHashMap<>();
 
   /// Selects the node of the other site that answered last.
   private final AtomicInteger preferred = new AtomicInteger();
 
-  Calls(Host host, Network network, LongSupplier siteId) {
+  Calls(Host host, LongSupplier siteId) {
     this.host = host;
-    this.network = network;
+    tasks = host.tasks();
     this.siteId = siteId;
   }
 
-  <Q, A> void serve(Op<Q, A> op, BiFunction<Replica, Q, A> handler) {
+  <Q, A> void serve(Op<Q, A> op, BiFunction<Shard, Q, A> handler) {
     handlers.put(
         op.name,
         (replica, body) -> op.encoder.apply(handler.apply(replica, Wire.decode(body, op.request))));
   }
 
   void listen() {
-    network.handle(NAME, request -> answerLater(request, true));
-    network.handleOthers(NAME, request -> answerLater(request, false));
+    host.listen(this::answerLater);
   }
 
   private CompletableFuture<byte[]> answerLater(byte[] request, boolean fromMember) {
     try {
-      return CompletableFuture.supplyAsync(() -> answer(request, fromMember), workers);
+      return CompletableFuture.supplyAsync(() -> answer(request, fromMember), tasks);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.completedFuture(failure(FAILED, "the node is stopping"));
     }
@@ -115,9 +105,9 @@ final class Calls implements AutoCloseable {
   }
 
   private byte[] route(Header header, byte[] body) {
-    Replica replica = host.replica(header.shard);
+    Shard replica = host.replica(header.shard);
     if (replica != null && replica.leads()) {
-      BiFunction<Replica, byte[], byte[]> handler = handlers.get(header.op);
+      BiFunction<Shard, byte[], byte[]> handler = handlers.get(header.op);
       if (handler == null) {
         throw new UsageException("the sites run different versions of Varve");
       }
@@ -133,10 +123,10 @@ final class Calls implements AutoCloseable {
   private byte[] send(Address node, Header header, byte[] body) {
     byte[] answer =
         await(
-            network.call(
+            tasks,
+            host.call(
                 node,
-                header.forwarded ? Lane.CALLS : Lane.SITE,
-                NAME,
+                header.forwarded,
                 Wire.join(Wire.encode(header), body),
                 Duration.ofMillis(header.timeoutMillis)));
     byte outcome = Wire.first(answer)[0];
@@ -159,9 +149,9 @@ final class Calls implements AutoCloseable {
     for (int shard : shards) {
       pending.put(
           shard,
-          CompletableFuture.supplyAsync(() -> local(op, shard, request.apply(shard)), workers));
+          CompletableFuture.supplyAsync(() -> local(op, shard, request.apply(shard)), tasks));
     }
-    await(CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new)));
+    await(tasks, CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new)));
     Map<Integer, A> answers = new TreeMap<>();
     pending.forEach((shard, answer) -> answers.put(shard, answer.join()));
     return answers;
@@ -172,7 +162,7 @@ final class Calls implements AutoCloseable {
     Header header = new Header(op.name, site.id(), shard, false, op.timeout.toMillis());
     int first = preferred.get();
     String failure = "no address is known";
-    for (int i = 0; i < site.nodes().size() && !Thread.currentThread().isInterrupted(); i++) {
+    for (int i = 0; i < site.nodes().size() && !tasks.isClosed(); i++) {
       int choice = (first + i) % site.nodes().size();
       Address node = Address.parse(site.nodes().get(choice));
       try {
@@ -187,13 +177,10 @@ final class Calls implements AutoCloseable {
   }
 
   /// Waits without a time limit, since an abandoned proposal could still take effect.
-  static <T> T await(Future<T> result) {
+  static <T> T await(Tasks tasks, CompletableFuture<T> result) {
     try {
-      return result.get();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("the node is stopping", e);
-    } catch (ExecutionException e) {
+      return tasks.done(result).join();
+    } catch (CompletionException e) {
       throw e.getCause() instanceof UsageException refusal
           ? refusal
           : new IllegalStateException(explain(e), e);
@@ -206,11 +193,5 @@ final class Calls implements AutoCloseable {
     }
     Throwable cause = error.getCause();
     return cause == null ? String.valueOf(error.getMessage()) : explain(cause);
-  }
-
-  @Override
-  public void close() {
-    workers.shutdownNow();
-    workers.close();
   }
 }

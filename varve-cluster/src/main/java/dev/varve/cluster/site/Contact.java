@@ -81,7 +81,7 @@ final class Contact {
               }
               return react(own.with(other.self), other.state);
             });
-    heard = new Heard(other, System.currentTimeMillis());
+    heard = new Heard(other, host.tasks().currentTimeMillis());
     linkProblem = "";
     return hello(state);
   }
@@ -120,7 +120,9 @@ final class Contact {
       // The clocks of the sites may differ, so only the lag is taken over.
       SiteStatus.Standby told = other.hello.standby;
       long asOf = told.lagMillis() < 0 ? 0 : other.at - told.lagMillis();
-      standby = new SiteStatus.Standby(told.copying(), told.copiedBytes(), asOf, 0).aged();
+      standby =
+          new SiteStatus.Standby(told.copying(), told.copiedBytes(), asOf, 0)
+              .agedAt(host.tasks().currentTimeMillis());
       problem = problem.isEmpty() ? other.hello.problem : problem;
     }
     return new Report(

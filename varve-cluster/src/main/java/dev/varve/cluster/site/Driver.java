@@ -6,6 +6,7 @@ import dev.varve.cluster.site.Marker.Position;
 import dev.varve.cluster.site.State.Cut;
 import dev.varve.cluster.site.State.Role;
 import dev.varve.cluster.storage.Layout;
+import dev.varve.cluster.task.Tasks;
 import dev.varve.server.cluster.SiteStatus;
 import java.util.Collection;
 import java.util.HashSet;
@@ -46,6 +47,7 @@ final class Driver {
   private final Host host;
   private final Ledger ledger;
   private final Calls calls;
+  private final Tasks.Mutex settling;
   private @Nullable Goal goal;
   private @Nullable Frozen frozen;
   private Cut applied = Cut.NONE;
@@ -55,6 +57,7 @@ final class Driver {
     this.host = host;
     this.ledger = ledger;
     this.calls = calls;
+    settling = host.tasks().mutex();
   }
 
   /// Returns how far this site is as a standby.
@@ -64,7 +67,8 @@ final class Driver {
         last.source == state.peer().id() ? last.standby : SiteStatus.Standby.NONE;
     long asOf =
         state.cut().asOf() == 0 || !ledger.replica().leads() ? state.cut().asOf() : seen.asOf();
-    return new SiteStatus.Standby(seen.copying(), seen.copiedBytes(), asOf, 0).aged();
+    return new SiteStatus.Standby(seen.copying(), seen.copiedBytes(), asOf, 0)
+        .agedAt(host.tasks().currentTimeMillis());
   }
 
   /// Does one step, and returns whether the next should follow at once.
@@ -101,7 +105,7 @@ final class Driver {
   }
 
   private Goal request(State state) {
-    long asOf = System.currentTimeMillis();
+    long asOf = host.tasks().currentTimeMillis();
     Request request = new Request(state.id(), state.epoch(), state.role() == Role.SWITCHING);
     return new Goal(state, calls.remote(state.peer(), CUT, Host.FIRST, request), asOf);
   }
@@ -170,7 +174,11 @@ final class Driver {
   }
 
   /// Applies the committed cut, and freezes or thaws the shards as the role requires.
-  synchronized Turn settle() {
+  Turn settle() {
+    return settling.holding(this::settleShards);
+  }
+
+  private Turn settleShards() {
     Turn turn = ledger.turn();
     State state = turn.state();
     if (state.role() == Role.PRIMARY) {
@@ -211,8 +219,7 @@ final class Driver {
           shard ->
               markers.getOrDefault(shard, Marker.INITIAL).head() >= limits.getOrDefault(shard, 0L));
     }
-    byte[] layout =
-        Keyspaces.get(ledger.replica().data().store(), Stored.KEYSPACE, Keyspaces.LAYOUT);
+    byte[] layout = ledger.replica().data().own(Stored.KEYSPACE, Keyspaces.LAYOUT);
     if (layout != null) {
       host.adoptLayout(Layout.parse(layout));
     }
@@ -231,13 +238,13 @@ final class Driver {
               state,
               each ->
                   each.with(Role.HANDING_OVER, each.epoch())
-                      .withDivergence(System.currentTimeMillis()));
+                      .withDivergence(host.tasks().currentTimeMillis()));
       var _ = host.cut(); // Lets running transactions finish, now that new ones are refused.
     }
-    return lastOffer(request);
+    return settling.holding(() -> lastOffer(request));
   }
 
-  private synchronized Offer lastOffer(Request request) {
+  private Offer lastOffer(Request request) {
     Turn turn = ledger.turn();
     requirePrimaryOf(turn.state(), request);
     Map<Integer, Long> indexes =

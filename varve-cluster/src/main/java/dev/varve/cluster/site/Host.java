@@ -1,12 +1,15 @@
 package dev.varve.cluster.site;
 
-import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.net.Address;
 import dev.varve.cluster.storage.Layout;
 import dev.varve.cluster.storage.Member;
+import dev.varve.cluster.task.Tasks;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// What a [Site] needs from its own cluster.
@@ -17,12 +20,20 @@ public interface Host {
   int FIRST = 0;
 
   /// Returns this node's replica of a shard, if it has one.
-  @Nullable Replica replica(int shard);
+  @Nullable Shard replica(int shard);
 
   /// Returns the peer address of a shard's leader, if that is known and another node.
   @Nullable Address leader(int shard);
 
   List<Member> members();
+
+  Tasks tasks();
+
+  /// Calls a node of this site or of the other. The request arrives at most once.
+  CompletableFuture<byte[]> call(Address node, boolean isMember, byte[] request, Duration limit);
+
+  /// Starts to answer [#call]. The handler also learns whether the caller belongs to this cluster.
+  void listen(BiFunction<byte[], Boolean, CompletableFuture<byte[]>> handler);
 
   /// Returns the ids of all shards, including the first.
   Set<Integer> shards();

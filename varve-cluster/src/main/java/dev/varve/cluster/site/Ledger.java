@@ -2,7 +2,7 @@ package dev.varve.cluster.site;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.cluster.group.Replica;
+import dev.varve.cluster.task.Tasks;
 import dev.varve.server.shard.NotCommittedException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,17 +18,17 @@ final class Ledger {
   record Turn(State state, long raftTerm, long token) {}
 
   private final Host host;
-  private final Object lock;
+  private final Tasks.Mutex lock;
   private final Stored<State> stored = new Stored<>("state", State.class, State.INITIAL);
   private final AtomicInteger turns = new AtomicInteger();
 
   /// Creates a ledger that holds `lock`, as the first shard's [Mirror] does, while it proposes.
-  Ledger(Host host, Object lock) {
+  Ledger(Host host, Tasks.Mutex lock) {
     this.host = host;
     this.lock = lock;
   }
 
-  Replica replica() {
+  Shard replica() {
     return requireNonNull(host.replica(Host.FIRST));
   }
 
@@ -39,34 +39,36 @@ final class Ledger {
 
   /// Confirms that this node leads, and starts a turn.
   Turn turn() {
-    synchronized (lock) {
-      long raftTerm = replica().raftTerm();
-      var _ = Calls.await(replica().propose(replica().committer().term(), List.of()));
-      long token = raftTerm << Integer.SIZE | Integer.toUnsignedLong(turns.incrementAndGet());
-      return new Turn(local(), raftTerm, token);
-    }
+    return lock.holding(
+        () -> {
+          long raftTerm = replica().raftTerm();
+          var _ = Calls.await(host.tasks(), replica().propose(replica().term(), List.of()));
+          long token = raftTerm << Integer.SIZE | Integer.toUnsignedLong(turns.incrementAndGet());
+          return new Turn(local(), raftTerm, token);
+        });
   }
 
   /// Changes the state atomically, and returns the result.
   State update(UnaryOperator<State> change) {
-    synchronized (lock) {
-      long term = replica().committer().term();
-      if (!replica().leads(term)) {
-        throw new NotCommittedException("the leader changed");
-      }
-      State old = local();
-      State next = change.apply(old);
-      if (!next.equals(old)) {
-        var _ = Calls.await(replica().propose(term, List.of(stored.save(next))));
-      }
-      if (next.role() != old.role()) {
-        LOG.log(
-            System.Logger.Level.INFO,
-            "This site's role is now " + next.role().text + ", in epoch " + next.epoch());
-        host.reached("site-" + next.role());
-      }
-      return next;
-    }
+    return lock.holding(
+        () -> {
+          long term = replica().term();
+          if (!replica().leads(term)) {
+            throw new NotCommittedException("the leader changed");
+          }
+          State old = local();
+          State next = change.apply(old);
+          if (!next.equals(old)) {
+            var _ = Calls.await(host.tasks(), replica().propose(term, List.of(stored.save(next))));
+          }
+          if (next.role() != old.role()) {
+            LOG.log(
+                System.Logger.Level.INFO,
+                "This site's role is now " + next.role().text + ", in epoch " + next.epoch());
+            host.reached("site-" + next.role());
+          }
+          return next;
+        });
   }
 
   /// Changes the state unless its role, epoch, primary or cut have changed since `basis`.

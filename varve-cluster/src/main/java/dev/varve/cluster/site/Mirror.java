@@ -2,13 +2,12 @@ package dev.varve.cluster.site;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.site.Calls.Op;
 import dev.varve.cluster.site.Marker.Position;
 import dev.varve.cluster.site.Source.Chunk;
+import dev.varve.cluster.task.Tasks;
 import dev.varve.kv.Change;
 import dev.varve.kv.KeyRange;
-import dev.varve.kv.Keyspace;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,26 +49,42 @@ final class Mirror {
 
   private final Stored<Marker> marker = new Stored<>("marker", Marker.class, Marker.INITIAL);
 
-  Marker marker(Replica replica) {
+  private final Tasks tasks;
+
+  /// Held while an entry is proposed.
+  final Tasks.Mutex lock;
+
+  Mirror(Tasks tasks) {
+    this.tasks = tasks;
+    lock = tasks.mutex();
+  }
+
+  Marker marker(Shard replica) {
     return marker.read(replica.data());
   }
 
   /// Commits the entry that `decide` derives from the current marker, and returns its index.
-  private synchronized long write(Replica replica, long token, Function<Marker, Step> decide) {
-    long term = replica.committer().term();
-    Marker current = marker(replica);
-    if (!replica.leads(term) || token < current.token()) {
-      throw new IllegalStateException("a leader changed");
-    }
-    Step step = decide.apply(current);
-    List<Change> changes = new ArrayList<>(step.changes);
-    changes.add(marker.save(step.next));
-    return Calls.await(
-        step.foreign ? replica.proposeForeign(term, changes) : replica.propose(term, changes));
+  private long write(Shard replica, long token, Function<Marker, Step> decide) {
+    return lock.holding(
+        () -> {
+          long term = replica.term();
+          Marker current = marker(replica);
+          if (!replica.leads(term) || token < current.token()) {
+            throw new IllegalStateException("a leader changed");
+          }
+          Step step = decide.apply(current);
+          List<Change> changes = new ArrayList<>(step.changes);
+          changes.add(marker.save(step.next));
+          return Calls.await(
+              tasks,
+              step.foreign
+                  ? replica.proposeForeign(term, changes)
+                  : replica.propose(term, changes));
+        });
   }
 
   /// Stops this site's writes, and returns a log index after the last of them.
-  long freeze(Replica replica, long token) {
+  long freeze(Shard replica, long token) {
     return write(
         replica,
         token,
@@ -82,7 +97,7 @@ final class Mirror {
   }
 
   /// Discards what is staged, and makes the data this site's own.
-  long thaw(Replica replica, long token) {
+  long thaw(Shard replica, long token) {
     return write(
         replica,
         token,
@@ -96,31 +111,29 @@ final class Mirror {
   }
 
   /// Stages chunks for a limited time. It holds no lock while it waits for the primary.
-  Marker fetch(Replica replica, Fetch fetch, Calls calls) {
-    long began = System.nanoTime();
+  Marker fetch(Shard replica, Fetch fetch, Calls calls) {
+    long began = tasks.nanoTime();
     long source = fetch.primary.id();
-    int bytesMax =
-        (int) Math.min(CHUNK_BYTES_MAX, replica.data().store().options().memory().bytes() / 64);
+    int bytesMax = (int) Math.min(CHUNK_BYTES_MAX, replica.data().memoryBytes() / 64);
     Marker current = marker(replica);
     if (current.frozen() && current.at().source() == 0 && fetch.base > 0) {
       stage(
           replica, fetch, current, new Chunk(Position.of(source, fetch.base), false, new byte[0]));
       current = marker(replica);
     }
-    while (System.nanoTime() - began < TURN_NANOS
+    while (tasks.nanoTime() - began < TURN_NANOS
         && (current.at().source() != source
             || current.at().copying()
             || current.at().index() < fetch.upTo)) {
       replica.requireDiskSpace();
       Source.Read read = new Source.Read(source, current.at(), fetch.upTo, bytesMax);
-      stage(
-          replica, fetch, current, calls.remote(fetch.primary, Source.READ, replica.shard(), read));
+      stage(replica, fetch, current, calls.remote(fetch.primary, Source.READ, replica.id(), read));
       current = marker(replica);
     }
     return current;
   }
 
-  private void stage(Replica replica, Fetch fetch, Marker expected, Chunk chunk) {
+  private void stage(Shard replica, Fetch fetch, Marker expected, Chunk chunk) {
     write(
         replica,
         fetch.token,
@@ -148,7 +161,7 @@ final class Mirror {
   }
 
   /// Makes reads of several shards start again until this shard has applied the cut.
-  Marker seal(Replica replica, Apply apply) {
+  Marker seal(Shard replica, Apply apply) {
     Marker current = marker(replica);
     if (current.head() < apply.limit && current.seal() < apply.limit) {
       write(
@@ -171,24 +184,22 @@ final class Mirror {
   }
 
   /// Applies staged chunks for a limited time.
-  Marker apply(Replica replica, Apply apply) {
-    long began = System.nanoTime();
-    while (marker(replica).head() < apply.limit && System.nanoTime() - began < TURN_NANOS) {
+  Marker apply(Shard replica, Apply apply) {
+    long began = tasks.nanoTime();
+    while (marker(replica).head() < apply.limit && tasks.nanoTime() - began < TURN_NANOS) {
       write(replica, apply.token, old -> applyFirst(replica, apply, old));
     }
     return marker(replica);
   }
 
-  private static Step applyFirst(Replica replica, Apply apply, Marker old) {
+  private static Step applyFirst(Shard replica, Apply apply, Marker old) {
     if (old.head() >= apply.limit) {
       throw new IllegalStateException("another request applied the same changes");
     }
     byte[] key = number(old.head());
-    Chunk chunk =
-        Chunk.decode(requireNonNull(Keyspaces.get(replica.data().store(), Keyspaces.INBOX, key)));
+    Chunk chunk = Chunk.decode(requireNonNull(replica.data().own(Keyspaces.INBOX, key)));
     List<Change> changes = new ArrayList<>();
-    for (Keyspace keyspace :
-        chunk.reset() ? Keyspaces.shared(replica.data()) : List.<Keyspace>of()) {
+    for (Shard.Table keyspace : chunk.reset() ? replica.data().shared() : List.<Shard.Table>of()) {
       changes.add(
           Keyspaces.isPlain(keyspace.name())
               ? new Change.DropKeyspace(keyspace.name())

@@ -2,10 +2,9 @@ package dev.varve.cluster.site;
 
 import dev.varve.cluster.group.Gate;
 import dev.varve.cluster.group.Replica;
-import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.net.Address;
-import dev.varve.cluster.net.Network;
 import dev.varve.cluster.site.State.Role;
+import dev.varve.cluster.task.Tasks;
 import dev.varve.kv.Change;
 import dev.varve.kv.UsageException;
 import dev.varve.server.cluster.SiteStatus;
@@ -37,13 +36,16 @@ public final class Site implements Sites, Gate, AutoCloseable {
   private final Calls calls;
   private final Driver driver;
   private final Contact contact;
-  private final long graceEnd = System.nanoTime() + GRACE.toNanos();
+  private final long graceEnd;
+  private final Tasks tasks;
   private volatile boolean checked;
   private volatile SiteStatus last = SiteStatus.STANDALONE;
 
-  public Site(Host host, Network network) {
-    ledger = new Ledger(host, mirror(Host.FIRST));
-    calls = new Calls(host, network, () -> ledger.local().id());
+  public Site(Host host) {
+    tasks = host.tasks();
+    graceEnd = tasks.nanoTime() + GRACE.toNanos();
+    ledger = new Ledger(host, mirror(Host.FIRST).lock);
+    calls = new Calls(host, () -> ledger.local().id());
     driver = new Driver(host, ledger, calls);
     contact = new Contact(host, ledger, calls, driver);
     Transitions transitions = new Transitions(host, ledger, calls, driver, contact);
@@ -74,11 +76,15 @@ public final class Site implements Sites, Gate, AutoCloseable {
   }
 
   private Mirror mirror(int shard) {
-    return mirrors.computeIfAbsent(shard, _ -> new Mirror());
+    return mirrors.computeIfAbsent(shard, _ -> new Mirror(tasks));
   }
 
-  private Mirror mirror(Replica replica) {
-    return mirror(replica.shard());
+  private Mirror mirror(Shard replica) {
+    return mirror(replica.id());
+  }
+
+  private Marker marker(Shard replica) {
+    return mirror(replica).marker(replica);
   }
 
   /// Starts the periodic work, once the first shard's replica runs.
@@ -91,16 +97,12 @@ public final class Site implements Sites, Gate, AutoCloseable {
 
   /// Runs `step` until the node stops, pausing whenever it returns false or fails.
   private void repeat(Duration pause, BooleanSupplier step) {
-    calls.workers.execute(
+    tasks.execute(
         () -> {
-          try {
-            while (!calls.workers.isShutdown()) {
-              if (!attempt(step)) {
-                Thread.sleep(pause);
-              }
+          while (!tasks.isClosed()) {
+            if (!attempt(step)) {
+              tasks.sleep(pause);
             }
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
           }
         });
   }
@@ -125,7 +127,7 @@ public final class Site implements Sites, Gate, AutoCloseable {
       return busy;
     } catch (RuntimeException | OutOfMemoryError e) {
       String problem = Calls.explain(e);
-      if (contact.driverProblem.isEmpty() && !calls.workers.isShutdown()) {
+      if (contact.driverProblem.isEmpty() && !tasks.isClosed()) {
         LOG.log(System.Logger.Level.WARNING, "Site replication is delayed: " + problem);
       }
       contact.driverProblem = problem;
@@ -153,7 +155,7 @@ public final class Site implements Sites, Gate, AutoCloseable {
   public @Nullable String writeRefusal() {
     State state = ledger.local();
     if (state.role() == Role.PRIMARY) {
-      return checked || !state.isPaired() || System.nanoTime() - graceEnd > 0
+      return checked || !state.isPaired() || tasks.nanoTime() - graceEnd > 0
           ? null
           : "TRYAGAIN the command had no effect: checking whether this site is still the primary";
     }
@@ -167,9 +169,13 @@ public final class Site implements Sites, Gate, AutoCloseable {
 
   @Override
   public void checkWrite(Replica replica, List<Change> changes) {
+    checkWrite(new RaftShard(replica), changes);
+  }
+
+  void checkWrite(Shard replica, List<Change> changes) {
     String refusal = writeRefusal();
     // During a handover, transactions that have begun may finish until their shards are frozen.
-    if ((mirror(replica).marker(replica).frozen()
+    if ((marker(replica).frozen()
             || (refusal != null && ledger.local().role() != Role.HANDING_OVER))
         && changes.stream().anyMatch(change -> Keyspaces.isShared(change.keyspace()))) {
       throw new CommandException(refusal == null ? EXCHANGING : refusal);
@@ -178,14 +184,14 @@ public final class Site implements Sites, Gate, AutoCloseable {
 
   @Override
   public void checkRead(Replica replica) {
-    if (mirror(replica).marker(replica).loading()) {
+    if (marker(new RaftShard(replica)).loading()) {
       throw new CommandException("LOADING this standby is applying a full copy");
     }
   }
 
   /// Returns whether the shard is about to apply a cut that other shards may already show.
   public boolean isSealed(Replica replica) {
-    return mirror(replica).marker(replica).sealed();
+    return marker(new RaftShard(replica)).sealed();
   }
 
   @Override
@@ -193,7 +199,7 @@ public final class Site implements Sites, Gate, AutoCloseable {
     return describe(last, last.problem());
   }
 
-  private static SiteStatus describe(SiteStatus status, String problem) {
+  private SiteStatus describe(SiteStatus status, String problem) {
     return new SiteStatus(
         status.role(),
         status.epoch(),
@@ -201,7 +207,7 @@ public final class Site implements Sites, Gate, AutoCloseable {
         status.otherRole(),
         status.otherNodes(),
         status.heardAt(),
-        status.standby().aged(),
+        status.standby().agedAt(tasks.currentTimeMillis()),
         status.divergedAt(),
         problem);
   }
@@ -243,7 +249,7 @@ public final class Site implements Sites, Gate, AutoCloseable {
 
   /// Repeats a transition through changes of leader.
   private <Q> void command(Calls.Op<Q, Boolean> op, Q request, Duration patience) {
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = tasks.nanoTime() + patience.toNanos();
     while (true) {
       try {
         var _ = calls.local(op, Host.FIRST, request);
@@ -251,16 +257,16 @@ public final class Site implements Sites, Gate, AutoCloseable {
       } catch (UsageException e) {
         throw e;
       } catch (RuntimeException e) {
-        if (System.nanoTime() - deadline > 0 || calls.workers.isShutdown()) {
+        if (tasks.nanoTime() - deadline > 0 || tasks.isClosed()) {
           throw new CommandException("TRYAGAIN " + Calls.explain(e));
         }
-        Waits.pause(CUT_INTERVAL);
+        tasks.sleep(CUT_INTERVAL);
       }
     }
   }
 
   @Override
   public void close() {
-    calls.close();
+    tasks.close();
   }
 }

@@ -1,12 +1,8 @@
 package dev.varve.cluster.site;
 
-import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.site.Marker.Position;
-import dev.varve.cluster.storage.ShardStore;
 import dev.varve.kv.Change;
-import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
-import dev.varve.kv.Keyspace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,6 +10,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Serves a shard's changes to the other site. It keeps no state, so any leader can continue.
@@ -49,19 +46,19 @@ final class Source {
   static final Calls.Op<Read, Chunk> READ =
       new Calls.Op<>("read", Duration.ofSeconds(30), Read.class, Chunk::encode, Chunk::decode);
 
-  private final Replica replica;
-  private final ShardStore data;
+  private final Shard replica;
+  private final Shard.Data data;
   private final Read read;
   private final List<Change> changes = new ArrayList<>();
   private long bytes;
 
-  private Source(Replica replica, Read read) {
+  private Source(Shard replica, Read read) {
     this.replica = replica;
     this.data = replica.data();
     this.read = read;
   }
 
-  static Chunk read(Replica replica, Read read) {
+  static Chunk read(Shard replica, Read read) {
     return new Source(replica, read).chunk();
   }
 
@@ -69,7 +66,7 @@ final class Source {
     Position from = read.from;
     boolean continues = from.source() == read.source;
     if (data.applied() < Math.max(read.upTo, continues ? from.index() : 0)) {
-      throw new IllegalStateException("the leader of shard " + replica.shard() + " changed");
+      throw new IllegalStateException("the leader of shard " + replica.id() + " changed");
     }
     Position next = continues ? addEntries(from) : null;
     if (next == null) {
@@ -140,21 +137,24 @@ final class Source {
   /// Sends the users with the first chunk, so that the standby is never without them.
   private Position beginCopy() {
     long start = data.applied();
-    for (Keyspace keyspace : Keyspaces.shared(data)) {
+    for (Shard.Table keyspace : data.shared()) {
       addCreation(keyspace);
       if (keyspace.name().equals(Keyspaces.USERS)) {
-        keyspace
-            .entries(KeyRange.all(), Integer.MAX_VALUE)
-            .forEach(user -> add(new Change.Put(Keyspaces.USERS, user.key(), user.value())));
+        keyspace.scan(
+            KeyRange.all(),
+            (key, value) -> {
+              add(new Change.Put(Keyspaces.USERS, key, value.get()));
+              return true;
+            });
       }
     }
-    if (replica.shard() == Host.FIRST) {
+    if (replica.id() == Host.FIRST) {
       addLayout(data.layout().toBytes());
     }
     return new Position(read.source, start, true, "", "", data.storedIndex(), 0);
   }
 
-  private void addCreation(Keyspace keyspace) {
+  private void addCreation(Shard.Table keyspace) {
     if (Keyspaces.isPlain(keyspace.name())) {
       add(new Change.CreateKeyspace(keyspace.name(), keyspace.options()));
     }
@@ -164,7 +164,7 @@ final class Source {
     long before = bytes;
     String name = from.keyspace();
     byte[] after = Base64.getDecoder().decode(from.after());
-    for (Keyspace keyspace : Keyspaces.shared(data)) {
+    for (Shard.Table keyspace : data.shared()) {
       if (!isFull() && keyspace.name().compareTo(name) >= 0) {
         addCreation(keyspace);
         after = addPage(keyspace, keyspace.name().equals(name) ? after : new byte[0]);
@@ -183,31 +183,43 @@ final class Source {
 
   /// Adds the lowest keys above `after` until the chunk is full, and returns the last. An unordered
   /// keyspace, which is always in memory, is scanned whole for each page.
-  private byte[] addPage(Keyspace keyspace, byte[] after) {
+  private byte[] addPage(Shard.Table keyspace, byte[] after) {
     boolean ordered = keyspace.options().engine().isOrdered();
-    long wanted = read.bytesMax - bytes;
-    NavigableMap<byte[], byte[]> page = new TreeMap<>(Arrays::compareUnsigned);
-    long size = 0;
-    try (Cursor cursor =
-        keyspace.cursor(
-            ordered && after.length > 0 ? KeyRange.greaterThan(after) : KeyRange.all())) {
-      for (cursor.seekToFirst(); cursor.isValid() && (!ordered || size < wanted); cursor.next()) {
-        byte[] key = cursor.key();
-        if (Arrays.compareUnsigned(key, after) > 0
-            && (size < wanted
-                || page.isEmpty()
-                || Arrays.compareUnsigned(key, page.lastKey()) < 0)) {
-          byte[] value = cursor.value();
-          page.put(key, value);
-          size += size(key, value);
-          while (page.size() > 1
-              && size - size(page.lastKey(), page.lastEntry().getValue()) >= wanted) {
-            size -= size(page.lastKey(), page.pollLastEntry().getValue());
+    Page page = new Page(read.bytesMax - bytes);
+    keyspace.scan(
+        ordered && after.length > 0 ? KeyRange.greaterThan(after) : KeyRange.all(),
+        (key, value) -> {
+          if (Arrays.compareUnsigned(key, after) > 0) {
+            page.offer(key, value);
           }
+          return !ordered || page.size < page.wanted;
+        });
+    page.entries.forEach((key, value) -> add(new Change.Put(keyspace.name(), key, value)));
+    return page.entries.isEmpty() ? after : page.entries.lastKey();
+  }
+
+  /// The fewest lowest entries that reach a size.
+  private static final class Page {
+    final NavigableMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
+    final long wanted;
+    long size;
+
+    Page(long wanted) {
+      this.wanted = wanted;
+    }
+
+    void offer(byte[] key, Supplier<byte[]> read) {
+      if (size < wanted
+          || entries.isEmpty()
+          || Arrays.compareUnsigned(key, entries.lastKey()) < 0) {
+        byte[] value = read.get();
+        entries.put(key, value);
+        size += size(key, value);
+        while (entries.size() > 1
+            && size - size(entries.lastKey(), entries.lastEntry().getValue()) >= wanted) {
+          size -= size(entries.lastKey(), entries.pollLastEntry().getValue());
         }
       }
     }
-    page.forEach((key, value) -> add(new Change.Put(keyspace.name(), key, value)));
-    return page.isEmpty() ? after : page.lastKey();
   }
 }

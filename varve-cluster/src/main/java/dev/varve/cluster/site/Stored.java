@@ -2,7 +2,6 @@ package dev.varve.cluster.site;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.varve.cluster.storage.ShardStore;
 import dev.varve.kv.Change;
 import dev.varve.kv.StoreClosedException;
 import java.util.Arrays;
@@ -15,7 +14,7 @@ final class Stored<T> {
   static final String KEYSPACE = "site";
 
   private record Cached<T>(
-      @Nullable ShardStore data, long applied, byte @Nullable [] bytes, T value) {}
+      Shard.@Nullable Data data, long applied, byte @Nullable [] bytes, T value) {}
 
   private final byte[] key;
   private final Class<T> type;
@@ -29,7 +28,7 @@ final class Stored<T> {
     cached = new Cached<>(null, 0, null, absent);
   }
 
-  T read(ShardStore data) {
+  T read(Shard.Data data) {
     Cached<T> last = cached;
     long applied = data.applied();
     if (data.equals(last.data) && applied == last.applied) {
@@ -37,7 +36,7 @@ final class Stored<T> {
     }
     byte[] bytes;
     try {
-      bytes = Keyspaces.get(data.store(), KEYSPACE, key);
+      bytes = data.own(KEYSPACE, key);
     } catch (StoreClosedException e) {
       return last.value; // A snapshot is replacing the store, so this replica does not lead.
     }

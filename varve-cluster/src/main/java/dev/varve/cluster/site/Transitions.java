@@ -1,13 +1,11 @@
 package dev.varve.cluster.site;
 
-import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.site.Calls.Op;
 import dev.varve.cluster.site.Contact.Hello;
 import dev.varve.cluster.site.State.Cut;
 import dev.varve.cluster.site.State.Peer;
 import dev.varve.cluster.site.State.Role;
 import dev.varve.kv.UsageException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -19,7 +17,6 @@ import java.util.Map;
 /// @threads safe
 final class Transitions {
   private static final Duration TURN = Duration.ofSeconds(5);
-  private static final SecureRandom RANDOM = new SecureRandom();
 
   record Follow(List<String> peers, boolean discard) {}
 
@@ -43,12 +40,8 @@ final class Transitions {
     this.contact = contact;
   }
 
-  private static long newId() {
-    return RANDOM.nextLong(1, Long.MAX_VALUE);
-  }
-
   private State identified() {
-    return ledger.update(state -> state.id() == 0 ? state.withId(newId()) : state);
+    return ledger.update(state -> state.id() == 0 ? state.withId(host.tasks().uniqueId()) : state);
   }
 
   boolean follow(Follow follow) {
@@ -115,8 +108,8 @@ final class Transitions {
       throw new UsageException("this site is not a standby; run the switchover on the standby");
     }
     if (state.role() == Role.STANDBY) {
-      long began = System.currentTimeMillis();
-      if (!Waits.until(TURN, () -> driver.progress(ledger.local()).asOf() >= began)) {
+      long began = host.tasks().currentTimeMillis();
+      if (!host.tasks().until(TURN, () -> driver.progress(ledger.local()).asOf() >= began)) {
         String problem = contact.report().status().problem();
         throw new IllegalStateException(
             "the switchover has not started, since the standby is not current"
@@ -126,7 +119,7 @@ final class Transitions {
           ledger.update(
               each -> each.role() == Role.STANDBY ? each.with(Role.SWITCHING, each.epoch()) : each);
     }
-    if (!Waits.until(TURN, () -> ledger.local().role() == Role.PRIMARY)) {
+    if (!host.tasks().until(TURN, () -> ledger.local().role() == Role.PRIMARY)) {
       throw new IllegalStateException(
           "the switchover has started, and completes when both sites are available");
     }
@@ -169,7 +162,7 @@ final class Transitions {
             state ->
                 state.isPaired()
                     ? new State(
-                        newId(),
+                        host.tasks().uniqueId(),
                         state.role() == Role.PRIMARY ? Role.PRIMARY : Role.PROMOTING,
                         state.epoch(),
                         Peer.NONE,

@@ -4,7 +4,6 @@ import dev.varve.kv.UsageException;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.datatype.Slots;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.NavigableMap;
@@ -229,16 +228,20 @@ public record Layout(
 
     /// Gives the slots from `first` to `last` to a shard.
     public void assign(int first, int last, int shard) {
-      int[] owners = new int[Slots.COUNT];
-      slots.forEach(range -> Arrays.fill(owners, range.first(), range.last() + 1, range.shard()));
-      Arrays.fill(owners, first, last + 1, shard);
+      List<LayoutStatus.Range> before = List.copyOf(slots);
       slots.clear();
-      int start = 0;
-      for (int slot = 1; slot <= Slots.COUNT; slot++) {
-        if (slot == Slots.COUNT || owners[slot] != owners[start]) {
-          slots.add(new LayoutStatus.Range(start, slot - 1, owners[start]));
-          start = slot;
-        }
+      before.forEach(
+          range -> append(range.first(), Math.min(range.last(), first - 1), range.shard()));
+      append(first, last, shard);
+      before.forEach(
+          range -> append(Math.max(range.first(), last + 1), range.last(), range.shard()));
+    }
+
+    private void append(int first, int last, int shard) {
+      if (first <= last) {
+        boolean continues = !slots.isEmpty() && slots.getLast().shard() == shard;
+        slots.add(
+            new LayoutStatus.Range(continues ? slots.removeLast().first() : first, last, shard));
       }
     }
   }

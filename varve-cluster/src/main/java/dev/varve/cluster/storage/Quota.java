@@ -79,6 +79,12 @@ public record Quota(long boundBytes, long usedBytes) {
     return boundBytes == 0 ? Long.MAX_VALUE : boundBytes / 16 * (shard == 0 ? 13 : 12) - usedBytes;
   }
 
+  /// Returns how much a plan may add to a bounded node. That leaves an eighth of the bound for
+  /// writes.
+  public long plannableBytes() {
+    return boundBytes / 16 * 10 - usedBytes;
+  }
+
   /// Returns whether the node accepts no more data for a data shard.
   public boolean isReached() {
     return availableBytes(1) <= 0;

@@ -23,6 +23,7 @@ final class SimulatedCluster {
   final Map<Integer, Node> nodes = new TreeMap<>();
   final List<Shard> shards = new ArrayList<>();
   final List<Slot> slots = new ArrayList<>();
+  final Map<Integer, Long> capacities = new TreeMap<>();
   int replicas = 3;
   long copiedBytes;
   long migratedBytes;
@@ -35,7 +36,38 @@ final class SimulatedCluster {
   }
 
   Layout layout() {
-    return new Layout(List.copyOf(nodes.values()), shards, slots, replicas);
+    if (capacities.isEmpty()) {
+      return new Layout(List.copyOf(nodes.values()), shards, slots, replicas);
+    }
+    return new Layout(
+        nodes.values().stream()
+            .map(
+                node ->
+                    new Node(
+                        node.id(),
+                        node.zone(),
+                        node.state(),
+                        capacities.getOrDefault(node.id(), node.freeBytes()) - used(node.id())))
+            .toList(),
+        shards.stream()
+            .map(
+                shard ->
+                    new Shard(
+                        shard.id(),
+                        shard.voters(),
+                        shard.leader(),
+                        shard.draining(),
+                        bytes(shard.id())))
+            .toList(),
+        slots,
+        replicas);
+  }
+
+  long used(int node) {
+    return shards.stream()
+        .filter(shard -> shard.voters().contains(node))
+        .mapToLong(shard -> bytes(shard.id()))
+        .sum();
   }
 
   void addNode(String zone) {

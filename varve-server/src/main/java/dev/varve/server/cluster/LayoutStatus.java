@@ -7,15 +7,29 @@ import org.jspecify.annotations.Nullable;
 /// Where a cluster's slots and load are, and what is moving.
 ///
 /// @param balancing whether replicas, leaders or slots are still to be moved
+/// @param waits the moves that are held up
 public record LayoutStatus(
     List<Range> slots,
     List<ShardLoad> shards,
     List<Node> nodes,
     List<Move> migrations,
     boolean balancing,
-    Identity cluster) {
+    Identity cluster,
+    List<Wait> waits) {
   public LayoutStatus {
-    cluster = Objects.requireNonNullElse(cluster, Identity.NONE); // Older servers send none.
+    cluster = Objects.requireNonNullElse(cluster, Identity.NONE); // Older servers send neither.
+    waits = Objects.requireNonNullElse(waits, List.of());
+  }
+
+  /// Creates the status of a cluster in which nothing waits.
+  public LayoutStatus(
+      List<Range> slots,
+      List<ShardLoad> shards,
+      List<Node> nodes,
+      List<Move> migrations,
+      boolean balancing,
+      Identity cluster) {
+    this(slots, shards, nodes, migrations, balancing, cluster, List.of());
   }
 
   /// Creates the status of a cluster without an id.
@@ -46,7 +60,23 @@ public record LayoutStatus(
         nodes,
         migrations,
         balancing,
-        cluster);
+        cluster,
+        waits);
+  }
+
+  /// Work that is held up. The two parts form the sentence "SUBJECT waits for CAUSE".
+  public record Wait(String subject, String cause) {
+    /// Describes the move of the `keys` or the `rows` of some slots.
+    public static Wait ofMove(String what, int first, int last, int from, int to, String cause) {
+      return new Wait(
+          "moving the %s of slots %s-%s from shard %s to %s".formatted(what, first, last, from, to),
+          cause);
+    }
+
+    @Override
+    public String toString() {
+      return subject + " waits for " + cause;
+    }
   }
 
   /// Names a cluster.
@@ -97,7 +127,8 @@ public record LayoutStatus(
 
   /// A migration of the slots `first` to `last` between two shards.
   ///
-  /// @param state `queued`, `copying`, `switching` or `cancelling`
+  /// @param state `queued`, `copying`, `switching` or `cancelling`; or `moving rows`, with id 0,
+  ///   for slots whose keys have moved and whose SQL rows are yet to follow
   public record Move(
       int id,
       int first,

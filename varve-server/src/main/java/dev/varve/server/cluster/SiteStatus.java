@@ -34,9 +34,9 @@ public record SiteStatus(
   public record Standby(boolean copying, long copiedBytes, long asOf, long lagMillis) {
     public static final Standby NONE = new Standby(false, 0, 0, -1);
 
-    /// Returns the progress with the lag as it is now.
-    public Standby aged() {
-      long lag = asOf == 0 ? -1 : Math.max(0, System.currentTimeMillis() - asOf);
+    /// Returns the progress with the lag as it is at a time.
+    public Standby agedAt(long nowMillis) {
+      long lag = asOf == 0 ? -1 : Math.max(0, nowMillis - asOf);
       return new Standby(copying, copiedBytes, asOf, lag);
     }
   }

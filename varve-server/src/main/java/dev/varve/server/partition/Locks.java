@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 /// The exclusive locks of a shard's transactions.
 ///
@@ -50,8 +51,8 @@ final class Locks {
   }
 
   @SuppressWarnings("ByteBufferBackingArray") // Each wraps a whole key.
-  boolean anyWithin(Ownership.Move move) {
-    return held.all || held.keys.stream().anyMatch(key -> move.covers(Slots.of(key.array())));
+  boolean anyWithin(IntPredicate slots) {
+    return held.all || held.keys.stream().anyMatch(key -> slots.test(Slots.of(key.array())));
   }
 
   /// Takes the locks unless another transaction holds or awaits one of them.

@@ -10,7 +10,7 @@ import java.util.BitSet;
 
 /// The slots that a shard owns and its role in the latest migration. They are stored with its data,
 /// so they change in the order of its log.
-final class Ownership {
+public final class Ownership {
   private static final byte[] KEY = {'s'};
 
   /// What the shard does with the slots from `first` to `last`.
@@ -38,7 +38,7 @@ final class Ownership {
   private BitSet slots = new BitSet();
   private Move move = new Move(0, Role.NONE, 0, 0);
 
-  Ownership(View view, int shard) {
+  public Ownership(View view, int shard) {
     this.table = view.table("slots", KeyspaceOptions.of(EngineKind.RBTREE));
     this.shard = shard;
     load();
@@ -65,7 +65,7 @@ final class Ownership {
     return (BitSet) slots.clone();
   }
 
-  boolean serves(int slot) {
+  public boolean serves(int slot) {
     return slots.get(slot) && !(move.role == Role.FENCED && move.covers(slot));
   }
 

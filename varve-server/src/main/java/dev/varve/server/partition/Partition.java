@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -83,12 +84,36 @@ public final class Partition {
     ownership = new Ownership(shard.view(), id);
     participant = new Participant(this);
     transfer =
-        new Transfer(this, Math.min(store.options().memory().bytes() / 128, readBytesMax / 8));
+        new Transfer(
+            databases,
+            ownership,
+            new Migrations(),
+            Transfer.Sizes.of(Math.min(store.options().memory().bytes() / 128, readBytesMax / 8)));
     databases.reserve(key -> !isAvailable(key));
     databases.upgradeOnlyIf(host.sharding()::isUpgraded);
     databases.useLatestFormatOnlyIf(() -> host.sharding().version() >= 3);
     // Transactions across shards roll back their trial runs, which makes a log be replayed.
     databases.limitLiveValues(256 << 10, 8 << 20);
+  }
+
+  private final class Migrations implements Transfer.Surroundings {
+    @Override
+    public boolean isLocked(IntPredicate slots) {
+      return participant.locks.anyWithin(slots);
+    }
+
+    @Override
+    public boolean isFlushing() {
+      return participant.isFlushing();
+    }
+
+    @Override
+    public void servedSlotsChanged(boolean gaveUp) {
+      if (gaveUp) {
+        host.slotsMoved();
+      }
+      host.keysReleased();
+    }
   }
 
   private final class Changes implements KeyListener {
@@ -272,7 +297,10 @@ public final class Partition {
         Optional.ofNullable(pins.remove(in.id())).ifPresent(Image::close);
         response.complete(Request.done().toBytes());
       }
-      default -> respond(response, transfer.handle(kind, in));
+      default -> {
+        databases.begin(System.currentTimeMillis());
+        respond(response, transfer.handle(kind, in).integer(latency.slowdown(System.nanoTime())));
+      }
     }
   }
 

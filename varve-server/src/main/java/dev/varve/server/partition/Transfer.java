@@ -6,12 +6,13 @@ import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.shard.NotCommittedException;
 import java.util.BitSet;
+import java.util.function.IntPredicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// A shard's side of migrations. Every request names its attempt, and a shard rejects those of
 /// attempts before the latest that it has seen, so a deposed driver can do no harm.
-final class Transfer {
+public final class Transfer {
   private static final int SMALL_PAGE_BYTES = 128 << 10;
 
   /// Small entries take many times their size in the target's batch.
@@ -20,18 +21,39 @@ final class Transfer {
   /// The digest is computed while the slots are fenced, so it covers only their first bytes.
   private static final int DIGEST_BYTES = 1 << 20;
 
-  private final Partition partition;
+  /// What a transfer needs from its shard, besides the data.
+  public interface Surroundings {
+    /// Returns whether a transaction holds a key in one of the slots.
+    boolean isLocked(IntPredicate slots);
+
+    /// Returns whether a transaction is emptying a database.
+    boolean isFlushing();
+
+    /// Reports that the shard may serve other slots than before.
+    void servedSlotsChanged(boolean gaveUp);
+  }
+
+  /// The most that a page holds, and that a digest covers.
+  public record Sizes(int pageBytes, int digestBytes) {
+    /// @param pageBytes the size of a page that fits the memory of a node like this one
+    static Sizes of(long pageBytes) {
+      return new Sizes(Math.clamp(pageBytes, SMALL_PAGE_BYTES, 1 << 20), DIGEST_BYTES);
+    }
+  }
+
+  private final Databases databases;
   private final Ownership ownership;
-  private final int pageBytesMax;
+  private final Surroundings shard;
+  private final Sizes sizes;
 
   /// Changes are tracked in memory, so a new leader cannot continue a copy.
   private @Nullable SlotCopy copy;
 
-  /// @param pageBytes the size of a page that fits the memory of a node like this one
-  Transfer(Partition partition, long pageBytes) {
-    pageBytesMax = Math.clamp(pageBytes, SMALL_PAGE_BYTES, 1 << 20);
-    this.partition = partition;
-    this.ownership = partition.ownership;
+  public Transfer(Databases databases, Ownership ownership, Surroundings shard, Sizes sizes) {
+    this.databases = databases;
+    this.ownership = ownership;
+    this.shard = shard;
+    this.sizes = sizes;
   }
 
   void dropCopy() {
@@ -41,33 +63,27 @@ final class Transfer {
     }
   }
 
-  Packet handle(Request kind, Packet.Reader in) {
+  /// Carries out a request in the command that has begun. Its result may be revealed after the
+  /// commit.
+  public Packet handle(Request kind, Packet.Reader in) {
     Ownership.Move asked =
         new Ownership.Move(in.number(), Ownership.Role.NONE, in.integer(), in.integer());
     Ownership.Move move = ownership.move();
-    boolean starts = kind == Request.SEND || kind == Request.RECEIVE || kind == Request.ABANDON;
-    if (starts ? asked.attempt() <= move.attempt() : asked.attempt() != move.attempt()) {
-      throw new NotCommittedException("the attempt is over");
-    }
-    Databases databases = partition.databases();
-    databases.begin(System.currentTimeMillis());
+    requireCurrent(kind, asked.attempt(), move.attempt());
     Packet out = Request.done();
     switch (kind) {
       case SEND -> start(asked.as(Ownership.Role.SENDING));
       case RECEIVE -> start(asked.as(Ownership.Role.RECEIVING));
       case ABANDON -> start(asked);
       case READ_PAGE -> {
-        int bytes = in.hasMore() ? Math.min(in.integer(), pageBytesMax) : SMALL_PAGE_BYTES;
+        int bytes = in.hasMore() ? Math.min(in.integer(), sizes.pageBytes) : SMALL_PAGE_BYTES;
         byte[] page = requireCopy().page(bytes, PAGE_ENTRIES_MAX);
         boolean current = requireCopy().isCurrent();
         out.bytes(page)
             .integer(checksum(page))
             .flag(requireCopy().isScanned())
             .flag(current)
-            .flag(
-                current
-                    && move.role() == Ownership.Role.FENCED
-                    && !partition.participant.locks.anyWithin(move));
+            .flag(current && move.role() == Ownership.Role.FENCED && !shard.isLocked(move::covers));
       }
       case WRITE_PAGE -> {
         byte[] page = in.bytes();
@@ -79,11 +95,11 @@ final class Transfer {
       case FENCE -> {
         var _ = requireCopy();
         ownership.save(move.as(in.flag() ? Ownership.Role.FENCED : Ownership.Role.SENDING));
-        partition.host.keysReleased();
+        shard.servedSlotsChanged(false);
       }
       case DIGEST -> {
         try (SlotCopy stored = new SlotCopy(databases, move.first(), move.last())) {
-          out.integer(checksum(stored.page(DIGEST_BYTES)));
+          out.integer(checksum(stored.page(sizes.digestBytes)));
         }
       }
       case SWITCH -> switchOwner(move);
@@ -94,7 +110,14 @@ final class Transfer {
       }
       default -> throw new IllegalArgumentException("not part of a migration: " + kind);
     }
-    return out.integer(partition.latency.slowdown(System.nanoTime()));
+    return out;
+  }
+
+  private static void requireCurrent(Request kind, long attempt, long latest) {
+    boolean starts = kind == Request.SEND || kind == Request.RECEIVE || kind == Request.ABANDON;
+    if (starts ? attempt <= latest : attempt != latest) {
+      throw new NotCommittedException("the attempt is over");
+    }
   }
 
   private void start(Ownership.Move move) {
@@ -103,13 +126,13 @@ final class Transfer {
         move.role() == Ownership.Role.NONE
             || owned(move) == (sends ? move.last() - move.first() + 1 : 0),
         "the shard's slots differ from the slot map");
-    if (partition.participant.isFlushing()) {
+    if (shard.isFlushing()) {
       throw new NotCommittedException("a database is being emptied");
     }
     ownership.save(move);
     dropCopy();
-    copy = sends ? new SlotCopy(partition.databases(), move.first(), move.last()) : null;
-    partition.host.keysReleased();
+    copy = sends ? new SlotCopy(databases, move.first(), move.last()) : null;
+    shard.servedSlotsChanged(false);
   }
 
   private void switchOwner(Ownership.Move move) {
@@ -118,11 +141,8 @@ final class Transfer {
       BitSet slots = ownership.slots();
       slots.set(move.first(), move.last() + 1, move.role() == Ownership.Role.RECEIVING);
       ownership.save(move.as(Ownership.Role.NONE), slots);
-      if (move.role() != Ownership.Role.RECEIVING) {
-        partition.host.slotsMoved();
-      }
       dropCopy();
-      partition.host.keysReleased();
+      shard.servedSlotsChanged(move.role() != Ownership.Role.RECEIVING);
     }
   }
 

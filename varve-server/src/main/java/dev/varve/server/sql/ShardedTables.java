@@ -3,6 +3,7 @@ package dev.varve.server.sql;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.Store;
+import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.Sharding;
 import dev.varve.server.partition.Request;
 import dev.varve.server.shard.Committer;
@@ -21,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /// A node's part in the distributed tables: it serves the data shards that it leads, and as the
 /// coordinator it makes the rows follow the layout.
@@ -34,6 +36,7 @@ public final class ShardedTables implements AutoCloseable {
   private static final int BUSY_COMMANDS = 100;
 
   private static final long REST_NANOS_MAX = TimeUnit.SECONDS.toNanos(12);
+  private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   final Sharding sharding;
   final Executor workers;
@@ -53,6 +56,10 @@ public final class ShardedTables implements AutoCloseable {
               .factory());
   private volatile boolean closed;
   private String lastFailure = "";
+
+  // The slot map that the rows last agreed with, and when that was checked.
+  private List<LayoutStatus.Range> followed = List.of();
+  private long followedAt;
 
   ShardedTables(SqlService service, Store first, Sharding sharding) {
     this.service = service;
@@ -104,6 +111,16 @@ public final class ShardedTables implements AutoCloseable {
     return mover != null ? mover.uses(shard) : first.layers().contains(Storage.LAYER);
   }
 
+  /// On the leader of shard 0, returns what keeps rows from moving, or null.
+  public LayoutStatus.@Nullable Wait waiting() {
+    RowMover mover = service.openMover();
+    RowMover.Obstacle step = mover == null ? null : mover.obstacle();
+    return step == null
+        ? null
+        : LayoutStatus.Wait.ofMove(
+            "rows", step.first(), step.last(), step.from(), step.to(), step.cause());
+  }
+
   /// Answers a [Request#SQL] from any node.
   public CompletableFuture<byte[]> answer(int shard, byte[] request) {
     DataShard data = shards.get(shard);
@@ -134,11 +151,17 @@ public final class ShardedTables implements AutoCloseable {
   private void moveRows() {
     RowMover mover = service.openMover();
     long began = System.nanoTime();
+    List<LayoutStatus.Range> slots = sharding.slots();
+    if (slots.equals(followed) && began - followedAt < RECHECK_NANOS) {
+      return;
+    }
     try {
       while (mover != null && !closed && mover.isNeeded()) {
         began = System.nanoTime();
         long bytes = mover.step();
         if (bytes < 0) {
+          followed = slots;
+          followedAt = began;
           return;
         }
         long took = System.nanoTime() - began;

@@ -14,7 +14,10 @@ export function drawCluster({ replicas, layout, site }) {
     sites: sites(site),
     slots: slotMap(layout),
     shards: [shards(layout, replicas)],
-    migrations: [migrations(layout)],
+    migrations: [
+      migrations(layout),
+      ...layout.waits.map(({ subject, cause }) => element("p", warning(`${subject} waits for ${cause}`))),
+    ],
     nodes: [nodes(layout, replicas)],
     replicas: [replicaTable(replicas)],
   };

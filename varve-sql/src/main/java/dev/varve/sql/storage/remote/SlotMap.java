@@ -59,10 +59,9 @@ public final class SlotMap {
         store.findLayerKeyspace(Storage.LAYER, KEYSPACE).map(k -> k.get(KEY)).orElse(null));
   }
 
-  /// Returns whether rows have yet to move to the shards that a layout gives their slots.
-  public static boolean lags(Store store, IntUnaryOperator layout) {
-    SlotMap map = read(store);
-    return map != INITIAL && map.firstMisplaced(layout) < HashSlots.COUNT;
+  /// Returns the next slot whose rows are in another shard, or the number of slots.
+  public int endOfRange(int slot) {
+    return ends[rangeOf(slot)];
   }
 
   /// Returns the first slot that a layout gives another shard, or the number of slots.

@@ -24,11 +24,15 @@ import dev.varve.sql.storage.remote.StatementShards;
 import dev.varve.sql.storage.schema.ShardSchema;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Moves the rows of distributed tables to the shards that the cluster's layout gives their slots.
 ///
@@ -40,6 +44,7 @@ public final class RowMover implements Feature {
   private static final int FIRST_STEP_SLOTS = 16;
   private static final long STEP_ROWS = 2000;
   private static final long STEP_BYTES = 1 << 20;
+  private static final int BLOCKERS_MAX = 8;
 
   /// How long a step waits for open transactions. Each failure doubles it, so that long ones delay
   /// a move but cannot prevent it.
@@ -47,10 +52,21 @@ public final class RowMover implements Feature {
 
   private static final long WAIT_MILLIS_MAX = 4000;
 
+  /// A step that cannot complete, and what it waits for.
+  public record Obstacle(int first, int last, int from, int to, String cause) {}
+
+  private record Step(BitSet slots, int from, int to, Interrupts session) {
+    Obstacle waitsFor(String cause) {
+      return new Obstacle(slots.nextSetBit(0), slots.length() - 1, from, to, cause);
+    }
+  }
+
   private final ShardCoordinator coordinator;
 
-  /// The shard that the running step gives slots to.
-  private volatile int target;
+  private volatile @Nullable Step running;
+
+  /// Stays between the attempts at a step.
+  private final AtomicReference<@Nullable Obstacle> obstacle = new AtomicReference<>();
 
   // Guarded by this.
   private int stepSlots = FIRST_STEP_SLOTS;
@@ -66,7 +82,34 @@ public final class RowMover implements Feature {
 
   /// Returns whether a shard has, or is about to get, a copy of the distributed tables.
   public boolean uses(int shard) {
-    return target == shard || coordinator.slots.shards().contains(shard);
+    Step step = running;
+    return (step != null && step.to == shard) || coordinator.slots.shards().contains(shard);
+  }
+
+  /// Returns what keeps rows from moving, or null. It names sessions that a call has seen in the
+  /// way.
+  public @Nullable Obstacle obstacle() {
+    return obstacle.updateAndGet(
+        last -> {
+          Step step = running;
+          String sessions =
+              step == null || last == null
+                  ? ""
+                  : coordinator.store.lockWaits.allBlockers(step.session).stream()
+                      .map(
+                          other ->
+                              "pid "
+                                  + other.activity().pid()
+                                  + " ("
+                                  + other.activity().state()
+                                  + ")")
+                      .sorted()
+                      .limit(BLOCKERS_MAX)
+                      .collect(Collectors.joining(", "));
+          return step == null || sessions.isEmpty()
+              ? last
+              : step.waitsFor("the transaction of " + sessions);
+        });
   }
 
   /// Returns whether the cluster has, or has had, distributed tables.
@@ -118,19 +161,21 @@ public final class RowMover implements Feature {
     SlotMap map = coordinator.slots;
     ShardLink link = coordinator.link;
     if (map == SlotMap.INITIAL) {
-      change(new BitSet(), SlotMap.decode(map.encoded), _ -> {});
+      change(new Interrupts(), new BitSet(), SlotMap.decode(map.encoded), _ -> {});
       return 0;
     }
     int first = map.firstMisplaced(link::plannedShard);
     if (first == HashSlots.COUNT) {
       stepSlots = FIRST_STEP_SLOTS;
+      obstacle.set(null);
       return dismiss(map);
     }
     int from = map.shardOf(first);
     int to = link.plannedShard(first);
-    target = to;
+    BitSet slots = new BitSet();
+    Step step = new Step(slots, from, to, new Interrupts());
+    running = step;
     try {
-      BitSet slots = new BitSet();
       int left = Math.max(stepSlots, slotsAtLeast);
       for (int slot = first; slot < HashSlots.COUNT && left > 0; slot++) {
         if (map.shardOf(slot) == from && link.plannedShard(slot) == to) {
@@ -141,15 +186,21 @@ public final class RowMover implements Feature {
       if (slots.isEmpty()) {
         return 0;
       }
-      change(slots, map.moving(slots, to), context -> move(context, slots, from, to));
+      change(step.session, slots, map.moving(slots, to), context -> move(context, slots, from, to));
       resize(slots.cardinality());
+      obstacle.set(null);
       return bytes;
     } catch (SqlException | VarveException e) {
       // A smaller step waits for fewer transactions, and may fit a shard that is nearly full.
       stepSlots = Math.max(1, stepSlots / 2);
+      if (e instanceof SqlException sql && sql.state() == SqlState.LOCK_NOT_AVAILABLE) {
+        obstacle.compareAndSet(null, step.waitsFor("an open transaction"));
+      } else {
+        obstacle.set(step.waitsFor("another attempt, after: " + e.getMessage()));
+      }
       throw e;
     } finally {
-      target = 0;
+      running = null;
     }
   }
 
@@ -168,15 +219,16 @@ public final class RowMover implements Feature {
       if (shard != ShardAccess.LOCAL
           && !map.holdsSlots(shard)
           && coordinator.link.isLeaving(shard)) {
-        change(anySlot(), map.without(shard), _ -> {});
+        change(new Interrupts(), anySlot(), map.without(shard), _ -> {});
         return 0;
       }
     }
     return -1;
   }
 
-  private void change(BitSet slots, SlotMap changed, Consumer<StatementContext> work) {
-    Interrupts session = new Interrupts();
+  private void change(
+      Interrupts session, BitSet slots, SlotMap changed, Consumer<StatementContext> work) {
+
     session.settings().set(SettingTable.LOCK_TIMEOUT, waitMillis, false);
     waitMillis = Math.min(WAIT_MILLIS_MAX, 2 * waitMillis);
     try (SqlTransaction transaction =

@@ -1,97 +1,119 @@
-package dev.varve.cluster;
+package dev.varve.cluster.control;
 
 import dev.varve.cluster.storage.Layout;
-import dev.varve.server.cluster.Sharding;
+import dev.varve.cluster.task.Tasks;
+import dev.varve.server.cluster.LayoutStatus;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// On the leader of shard 0, runs a [Mover] for each migration that can proceed. A shard takes part
 /// in one migration at a time, and all of them share the layout's limit on the rate.
 ///
-/// @threads one calls [#run]; the rest is safe
-final class Movers {
+/// @threads safe
+public final class Movers implements AutoCloseable {
   /// Every page passes through this node.
   private static final int RUNNING_MAX = 8;
 
-  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
   final Controller controller;
-  final Status status;
-  final Sharding sharding;
+  final Host host;
+  final Tasks tasks;
   private final Map<Integer, Mover> running = new ConcurrentHashMap<>();
 
-  /// An unexpected error of a mover, which stops the others and which [#run] then throws.
+  /// What each migration has waited for since it last completed a step.
+  final Map<Integer, String> obstacles = new ConcurrentHashMap<>();
+
+  /// An unexpected error of a mover, which stops the others and which [#tick] then throws.
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
   private volatile boolean stopped;
 
   // Guarded by this: the bytes that the limit has yet to allow, and when they were counted.
   private double owed;
-  private long owedAt = System.nanoTime();
+  private long owedAt;
 
-  Movers(Controller controller, Status status, Sharding sharding) {
+  public Movers(Controller controller, Host host, Tasks tasks) {
     this.controller = controller;
-    this.status = status;
-    this.sharding = sharding;
+    this.host = host;
+    this.tasks = tasks;
+    owedAt = tasks.nanoTime();
   }
 
   /// Returns the bytes that the current attempt of a migration has copied.
-  long copied(int migration) {
+  public long copied(int migration) {
     Mover mover = running.get(migration);
     return mover == null ? 0 : mover.copied();
   }
 
-  void stop() {
+  /// On the leader, returns the migrations that are held up by more than their place in the queue.
+  public List<LayoutStatus.Wait> waits() {
+    List<LayoutStatus.Wait> waits = new ArrayList<>();
+    for (Layout.Migration move :
+        mayRun() ? host.layout().migrations() : List.<Layout.Migration>of()) {
+      Stream.of(move.from(), move.to())
+          .filter(shard -> !isReady(shard))
+          .map(shard -> "shard " + shard + " to have a leader and a majority of its replicas")
+          .findFirst()
+          .or(() -> Optional.ofNullable(obstacles.get(move.id())))
+          .ifPresent(
+              cause ->
+                  waits.add(
+                      LayoutStatus.Wait.ofMove(
+                          "keys", move.next(), move.last(), move.from(), move.to(), cause)));
+    }
+    return waits;
+  }
+
+  /// Starts no further step.
+  public synchronized void stop() {
     stopped = true;
   }
 
-  boolean mayRun() {
-    return !stopped
-        && failure.get() == null
-        && status.replicas().first().leads()
-        && sharding.writeRefusal() == null;
+  /// Stops, and waits for the movers.
+  @Override
+  public void close() {
+    stop();
+    tasks.close();
   }
 
-  /// Works until no migration can proceed.
-  void run() {
-    if (!mayRun() || controller.layout().migrations().isEmpty()) {
-      return;
-    }
-    try (ExecutorService threads =
-        Executors.newThreadPerTaskExecutor(Thread.ofPlatform().name("varve-mover-", 0).factory())) {
-      Thread scheduler = Thread.currentThread();
-      for (List<Layout.Migration> moves = startable();
-          mayRun() && !(moves.isEmpty() && running.isEmpty());
-          moves = startable()) {
-        for (Layout.Migration move : moves) {
-          Mover mover = new Mover(this, move);
-          running.put(move.id(), mover);
-          threads.execute(() -> work(mover, scheduler));
-        }
-        LockSupport.parkNanos(POLL_NANOS);
-      }
-    }
+  boolean mayRun() {
+    return !stopped && failure.get() == null && host.leads() && host.isWritable();
+  }
+
+  /// Starts the migrations that can proceed. Does not block.
+  public void tick() {
     Throwable thrown = failure.getAndSet(null);
     if (thrown instanceof Error error) {
       throw error;
     } else if (thrown instanceof RuntimeException exception) {
       throw exception;
     }
+    obstacles
+        .keySet()
+        .removeIf(id -> host.layout().migrations().stream().noneMatch(move -> move.id() == id));
+    start();
   }
 
-  /// A migration that is interrupted starts again at the next poll, and its successor at once.
-  private void work(Mover mover, Thread scheduler) {
+  private synchronized void start() {
+    if (!host.layout().migrations().isEmpty() && mayRun()) {
+      for (Layout.Migration move : startable()) {
+        Mover mover = new Mover(this, move);
+        running.put(move.id(), mover);
+        tasks.execute(() -> work(mover));
+      }
+    }
+  }
+
+  /// A migration that is interrupted starts again at the next tick, and its successor at once.
+  private void work(Mover mover) {
     boolean ended = false;
     try {
       ended = mover.run();
@@ -101,7 +123,7 @@ final class Movers {
       running.remove(mover.migration().id());
     }
     if (ended) {
-      LockSupport.unpark(scheduler);
+      start();
     }
   }
 
@@ -109,7 +131,7 @@ final class Movers {
     // A leader of an earlier release knows only one migration at a time, the first.
     List<Layout.Migration> queue = controller.layout().migrations();
     return choose(
-        sharding.isUpgraded() ? queue : queue.stream().limit(1).toList(),
+        host.isUpgraded() ? queue : queue.stream().limit(1).toList(),
         running.values().stream().map(Mover::migration).toList(),
         this::isReady);
   }
@@ -144,8 +166,7 @@ final class Movers {
 
   /// Slots move only between shards that have a leader and a majority of their planned voters.
   boolean isReady(int shard) {
-    return status
-        .lead(shard)
+    return host.group(shard)
         .filter(
             lead ->
                 controller
@@ -161,7 +182,7 @@ final class Movers {
   /// Counts copied bytes, and returns whether the migrations are ahead of their limit. The limit is
   /// read each time, so that raising it takes effect at once.
   synchronized boolean exceedLimit(long bytes) {
-    long now = System.nanoTime();
+    long now = tasks.nanoTime();
     long limit = controller.layout().bytesPerSecond();
     // A tenth of a second of credit covers the time that a page itself takes.
     owed = Math.max(-limit / 10.0, owed - (now - owedAt) / 1e9 * limit) + bytes;

@@ -1,4 +1,4 @@
-package dev.varve.cluster;
+package dev.varve.cluster.control;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,10 +1,9 @@
-package dev.varve.cluster;
+package dev.varve.cluster.control;
 
 import dev.varve.cluster.balance.Layout.State;
-import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.storage.Layout;
 import dev.varve.cluster.storage.Member;
-import dev.varve.cluster.storage.ShardStore;
+import dev.varve.cluster.task.Tasks;
 import dev.varve.kv.UsageException;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.Sharding;
@@ -24,83 +23,79 @@ import java.util.function.UnaryOperator;
 /// leaving. The shards' leaders and the [Mover] carry the changes out.
 ///
 /// @threads safe; the methods block
-final class Controller {
+public final class Controller {
   private static final System.Logger LOG = System.getLogger(Controller.class.getName());
   private static final int SHARDS_MAX = 256;
-  static final int REPLICAS_MAX = 7;
+  public static final int REPLICAS_MAX = 7;
 
   /// Each costs threads, memory and heartbeats.
-  static final int SEATS_PER_NODE_MAX = 32;
+  public static final int SEATS_PER_NODE_MAX = 32;
 
   private static final int MIGRATIONS_MAX = 1024;
 
-  private final Replica first;
-  private final Peers peers;
-  private final Status status;
-  private final Membership membership;
+  private final Host host;
+  private final Tasks tasks;
+  private final Tasks.Mutex updates;
   private final Duration replaceAfter;
   private final Map<Integer, Long> seenAt = new ConcurrentHashMap<>();
 
-  Controller(Status status, Membership membership, Duration replaceAfter) {
-    this.first = status.replicas().first();
-    this.peers = status.peers();
-    this.status = status;
-    this.membership = membership;
+  public Controller(Host host, Tasks tasks, Duration replaceAfter) {
+    this.host = host;
+    this.tasks = tasks;
     this.replaceAfter = replaceAfter;
+    updates = tasks.mutex();
   }
 
-  Layout layout() {
-    return first.data().layout();
+  public Layout layout() {
+    return host.layout();
   }
 
   /// Replicates a change of the current layout, and returns the result.
-  synchronized Layout update(UnaryOperator<Layout> change) {
-    long term = first.committer().term();
-    if (!first.leads(term)) {
-      throw new NotCommittedException("this node is not the leader");
-    }
-    Layout before = layout();
-    Layout after = change.apply(before);
-    if (!after.equals(before)) {
-      var _ = ClusterService.await(first.propose(term, List.of(ShardStore.save(after))));
-    }
-    return after;
+  public Layout update(UnaryOperator<Layout> change) {
+    return updates.holding(
+        () -> {
+          long term = host.leadingTerm();
+          Layout before = layout();
+          Layout after = change.apply(before);
+          if (!after.equals(before)) {
+            host.save(term, after);
+          }
+          return after;
+        });
   }
 
-  Layout edit(Consumer<Layout.Draft> change) {
+  public Layout edit(Consumer<Layout.Draft> change) {
     return update(layout -> layout.edit(change));
   }
 
   /// Places a shard whose id another site has chosen.
-  void addShard(Layout.Draft draft, int id) {
-    new Planner(layout(), draft, status, this::state).add(id);
+  public void addShard(Layout.Draft draft, int id) {
+    new Planner(layout(), draft, host, this::state).add(id);
   }
 
   private State state(Member node) {
-    if (peers.isReachable(node)) {
+    if (host.isReachable(node)) {
       return layout().leaving().contains(node.id()) ? State.LEAVING : State.UP;
     }
     boolean overdue =
-        System.nanoTime() - seenAt.getOrDefault(node.id(), System.nanoTime())
+        tasks.nanoTime() - seenAt.getOrDefault(node.id(), tasks.nanoTime())
             > replaceAfter.toNanos();
     return overdue || layout().leaving().contains(node.id()) ? State.DEAD : State.DOWN;
   }
 
   /// Does the periodic work.
-  void tick(ShardService sharding) {
-    for (Member node : peers.members()) {
-      if (!first.leads() || peers.isReachable(node) || !seenAt.containsKey(node.id())) {
-        seenAt.put(node.id(), System.nanoTime());
+  public void tick() {
+    for (Member node : host.members()) {
+      if (!host.leads() || host.isReachable(node) || !seenAt.containsKey(node.id())) {
+        seenAt.put(node.id(), tasks.nanoTime());
       }
     }
-    if (!first.leads() || layout().shards().isEmpty()) {
+    if (!host.leads() || layout().shards().isEmpty()) {
       return;
     }
     try {
-      edit(
-          draft ->
-              List.copyOf(draft.shards.values()).forEach(shard -> settle(draft, shard, sharding)));
-      if (status.formation().problem() != null) {
+      edit(draft -> List.copyOf(draft.shards.values()).forEach(shard -> settle(draft, shard)));
+      if (!host.isFormed()) {
         return; // After a restore or a recovery, the nodes of some seats are yet to arrive.
       }
       edit(this::retireDeadNode);
@@ -115,9 +110,9 @@ final class Controller {
   }
 
   /// Records what a shard's leader has achieved.
-  private void settle(Layout.Draft draft, Layout.Shard shard, ShardService sharding) {
-    boolean mayDelete = sharding.writeRefusal() == null;
-    Report.Lead lead = status.lead(shard.id()).orElse(null);
+  private void settle(Layout.Draft draft, Layout.Shard shard) {
+    boolean mayDelete = host.isWritable();
+    Host.Group lead = host.group(shard.id()).orElse(null);
     if (lead == null) {
       if (shard.founder() > 0 && hasLostFounder(shard) && mayDelete) {
         draft.shards.remove(shard.id());
@@ -139,15 +134,16 @@ final class Controller {
     if (mayDelete
         && shard.draining()
         && unused
-        && !sharding.mayHoldRows(shard.id())
-        && isQuiet(sharding, shard.id())) {
+        && !host.mayHoldRows(shard.id())
+        && isQuiet(shard.id())) {
       draft.shards.remove(shard.id());
     }
   }
 
   /// Asks the leader, since a report may be older than the shard's last decision.
-  private static boolean isQuiet(Sharding sharding, int shard) {
-    return Request.send(sharding, Request.IN_DOUBT.to(shard))
+  private boolean isQuiet(int shard) {
+    return tasks
+        .done(host.send(Request.IN_DOUBT.to(shard)))
         .handle((in, error) -> error == null && in.reply().equals(Reply.EMPTY))
         .join();
   }
@@ -157,14 +153,14 @@ final class Controller {
         .filter(seat -> seat.id() == shard.founder())
         .noneMatch(
             seat ->
-                peers.members().stream()
+                host.members().stream()
                     .anyMatch(node -> node.id() == seat.node() && state(node) != State.DEAD));
   }
 
   /// A dead node leaves if enough others remain for all replicas.
   private void retireDeadNode(Layout.Draft draft) {
     List<Member> voters =
-        peers.members().stream().filter(node -> node.goal() == Member.Goal.VOTER).toList();
+        host.members().stream().filter(node -> node.goal() == Member.Goal.VOTER).toList();
     if (voters.stream().filter(node -> state(node) == State.UP).count()
         >= Math.max(3, draft.replicas)) {
       voters.stream()
@@ -178,16 +174,16 @@ final class Controller {
   }
 
   private void repair(Layout base, Layout.Draft draft) {
-    Planner planner = new Planner(base, draft, status, this::state);
+    Planner planner = new Planner(base, draft, host, this::state);
     if (base.shards().stream().anyMatch(planner::needsRepair)) {
       planner.place(planner::needsRepair);
     }
   }
 
   private void removeVacatedNode() {
-    edit(draft -> draft.leaving.retainAll(peers.members().stream().map(Member::id).toList()));
+    edit(draft -> draft.leaving.retainAll(host.members().stream().map(Member::id).toList()));
     Layout layout = layout();
-    peers.members().stream()
+    host.members().stream()
         .filter(node -> layout.leaving().contains(node.id()))
         .filter(
             node ->
@@ -195,12 +191,11 @@ final class Controller {
                     .flatMap(shard -> shard.seats().stream())
                     .noneMatch(seat -> seat.node() == node.id()))
         .findFirst()
-        .ifPresent(
-            node -> ClusterService.await(membership.setGoal(node.with(Member.Goal.REMOVED))));
+        .ifPresent(host::remove);
   }
 
   /// See [Sharding#rebalance].
-  List<String> rebalance(int shards, int replicas, boolean dryRun) {
+  public List<String> rebalance(int shards, int replicas, boolean dryRun) {
     if (shards > SHARDS_MAX || replicas > REPLICAS_MAX) {
       throw new UsageException(
           "a cluster has at most " + SHARDS_MAX + " shards, of " + REPLICAS_MAX + " replicas");
@@ -212,7 +207,7 @@ final class Controller {
             throw new UsageException("slots are migrating; wait for that to end, or cancel it");
           }
           Layout planned = base.edit(draft -> lines.addAll(plan(base, draft, shards, replicas)));
-          for (Member node : peers.members()) {
+          for (Member node : host.members()) {
             if (planned.shards().stream().filter(shard -> shard.nodes().contains(node.id())).count()
                 > SEATS_PER_NODE_MAX) {
               throw new UsageException(
@@ -226,7 +221,7 @@ final class Controller {
 
   private List<String> plan(Layout base, Layout.Draft draft, int shards, int replicas) {
     draft.replicas = replicas == 0 ? draft.replicas : replicas;
-    Planner planner = new Planner(base, draft, status, this::state);
+    Planner planner = new Planner(base, draft, host, this::state);
     if (shards != 0) {
       planner.resize(shards);
     }
@@ -235,11 +230,12 @@ final class Controller {
     }
     planner.place(_ -> true);
     planner.moveSlots();
+    planner.checkSpace();
     return planner.lines;
   }
 
   /// See [Sharding#migrate].
-  void migrate(int firstSlot, int lastSlot, int to) {
+  public void migrate(int firstSlot, int lastSlot, int to) {
     edit(
         draft -> {
           if (layout().shard(to).filter(shard -> !shard.draining()).isEmpty()) {
@@ -264,7 +260,7 @@ final class Controller {
   }
 
   /// See [Sharding#cancelMigrations].
-  void cancelMigrations() {
+  public void cancelMigrations() {
     edit(
         draft -> {
           draft.migrations.removeIf(each -> each.stage() == Layout.Stage.QUEUED);

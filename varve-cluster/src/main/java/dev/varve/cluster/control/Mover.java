@@ -1,23 +1,23 @@
-package dev.varve.cluster;
+package dev.varve.cluster.control;
 
 import dev.varve.cluster.storage.Layout;
+import dev.varve.cluster.task.Tasks;
 import dev.varve.server.cluster.LayoutStatus;
-import dev.varve.server.cluster.Sharding;
 import dev.varve.server.partition.Request;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.shard.ClientLatency;
 import dev.varve.server.shard.NotCommittedException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out one migration of the layout, a chunk of slots at a time: copy, catch up, fence,
@@ -49,18 +49,19 @@ final class Mover {
 
   private final Movers movers;
   private final Controller controller;
-  private final Status status;
-  private final Sharding sharding;
+  private final Host host;
+  private final Tasks tasks;
   private final Layout.Migration migration;
-  private final Pace pace = new Pace(System.nanoTime());
+  private final Pace pace;
   private final AtomicLong copied = new AtomicLong();
 
   Mover(Movers movers, Layout.Migration migration) {
     this.movers = movers;
     this.migration = migration;
     controller = movers.controller;
-    status = movers.status;
-    sharding = movers.sharding;
+    host = movers.host;
+    tasks = movers.tasks;
+    pace = new Pace(tasks.nanoTime());
   }
 
   /// Returns the migration as it was at the start.
@@ -85,14 +86,21 @@ final class Mover {
           return found.isEmpty();
         }
         copied.set(0);
+        movers.obstacles.remove(migration.id());
       }
     } catch (NotCommittedException | IllegalStateException e) {
       LOG.log(System.Logger.Level.DEBUG, "A migration is interrupted", e);
+      waitsFor("another attempt, after: " + e.getMessage());
     } catch (CommandException e) {
       LOG.log(System.Logger.Level.WARNING, "Repeating a step of a migration: " + e.getMessage());
+      waitsFor("another attempt, after: " + e.getMessage());
       rest(TimeUnit.SECONDS.toNanos(1), () -> true);
     }
     return false;
+  }
+
+  private void waitsFor(String cause) {
+    movers.obstacles.put(migration.id(), cause);
   }
 
   private boolean step(Layout.Migration found) {
@@ -138,7 +146,7 @@ final class Mover {
   }
 
   private int chunkEnd(Layout.Migration move) {
-    LayoutStatus.ShardLoad load = status.load(move.from());
+    LayoutStatus.ShardLoad load = host.load(move.from());
     return chunkEnd(move, load.slots(), load.bytes());
   }
 
@@ -173,7 +181,7 @@ final class Mover {
   /// Sends every key once. The source reads a page while the target writes the one before it.
   private void scan(Layout.Migration move) {
     for (Page page = read(move); ; ) {
-      long began = System.nanoTime();
+      long began = tasks.nanoTime();
       CompletableFuture<Packet.Reader> written = write(move, page);
       Page next = page.scanned ? null : read(move);
       finishWrite(move, page, written);
@@ -192,15 +200,15 @@ final class Mover {
   private void copy(Layout.Migration move) {
     copied.set(0);
     scan(move);
-    sharding.reached("copied");
+    host.reached("copied");
     while (!fence(move)) {
+      waitsFor("transactions that hold keys of slots " + move.next() + "-" + move.end());
       var _ = call(request(Request.FENCE, move.from(), move).flag(false));
       rest(2 * FENCE_NANOS, () -> true);
     }
-    sharding.reached("fenced");
-    CompletableFuture<Packet.Reader> source = send(request(Request.DIGEST, move.from(), move));
-    if (call(request(Request.DIGEST, move.to(), move)).integer()
-        != Request.await(source).integer()) {
+    host.reached("fenced");
+    CompletableFuture<Packet.Reader> source = host.send(request(Request.DIGEST, move.from(), move));
+    if (call(request(Request.DIGEST, move.to(), move)).integer() != await(source).integer()) {
       LOG.log(
           System.Logger.Level.ERROR,
           "The copy of slots " + move.next() + "-" + move.end() + " differs; copying them again");
@@ -212,7 +220,7 @@ final class Mover {
           draft.assign(move.next(), move.end(), move.to());
           return move.at(Layout.Stage.SWITCHING, move.end(), move.attempt());
         });
-    sharding.reached("switched");
+    host.reached("switched");
     finish(move.at(Layout.Stage.SWITCHING, move.end(), move.attempt()));
   }
 
@@ -223,10 +231,10 @@ final class Mover {
         break;
       }
     }
-    long began = System.nanoTime();
+    long began = tasks.nanoTime();
     var _ = call(request(Request.FENCE, move.from(), move).flag(true));
     for (Page page = copyPage(move); !page.last; page = copyPage(move)) {
-      if (page.current && System.nanoTime() - began > FENCE_NANOS) {
+      if (page.current && tasks.nanoTime() - began > FENCE_NANOS) {
         return false;
       }
     }
@@ -256,15 +264,16 @@ final class Mover {
   private @Nullable CompletableFuture<Packet.Reader> write(Layout.Migration move, Page page) {
     return page.data.length == 0
         ? null
-        : send(
+        : host.send(
             request(Request.WRITE_PAGE, move.to(), move).bytes(page.data).integer(page.checksum));
   }
 
   private void finishWrite(
       Layout.Migration move, Page page, @Nullable CompletableFuture<Packet.Reader> written) {
     if (written != null) {
-      noteLatency(move.to(), Request.await(written));
+      noteLatency(move.to(), await(written));
       copied.addAndGet(page.data.length);
+      movers.obstacles.remove(migration.id());
     }
   }
 
@@ -278,10 +287,10 @@ final class Mover {
   }
 
   private void finish(Layout.Migration move) {
-    CompletableFuture<?> released = send(request(Request.SWITCH, move.from(), move));
+    CompletableFuture<?> released = host.send(request(Request.SWITCH, move.from(), move));
     var _ = call(request(Request.SWITCH, move.to(), move));
-    var _ = Request.await(released);
-    sharding.reached("released");
+    var _ = await(released);
+    host.reached("released");
     purge(move.from(), move);
     replace(
         move,
@@ -306,7 +315,7 @@ final class Mover {
       if (!movers.mayRun()) {
         throw new NotCommittedException("this node is not the leader");
       }
-      long began = System.nanoTime();
+      long began = tasks.nanoTime();
       Packet request = Request.PURGE.to(shard).number(move.attempt());
       Packet.Reader in = call(request.integer(slot).integer(move.end()).flag(!pace.hasClients()));
       slot = in.integer();
@@ -318,16 +327,16 @@ final class Mover {
   /// Returns how long to rest after a step that began at this time.
   private long restAfter(long began) {
     long commands =
-        sharding.shards().stream().mapToLong(shard -> status.load(shard).commandsPerSecond()).sum();
-    long now = System.nanoTime();
+        IntStream.concat(
+                IntStream.of(0), host.layout().shards().stream().mapToInt(Layout.Shard::id))
+            .mapToLong(shard -> host.load(shard).commandsPerSecond())
+            .sum();
+    long now = tasks.nanoTime();
     return pace.rest(now - began, commands >= BUSY_COMMANDS, now);
   }
 
   private void rest(long nanos, BooleanSupplier needed) {
-    long began = System.nanoTime();
-    while (System.nanoTime() - began < nanos && movers.mayRun() && needed.getAsBoolean()) {
-      LockSupport.parkNanos(2_000_000);
-    }
+    var _ = tasks.until(Duration.ofNanos(nanos), () -> !movers.mayRun() || !needed.getAsBoolean());
   }
 
   private static Packet request(Request kind, int shard, Layout.Migration move) {
@@ -335,14 +344,10 @@ final class Mover {
   }
 
   private Packet.Reader call(Packet request) {
-    return Request.await(send(request));
+    return await(host.send(request));
   }
 
-  private CompletableFuture<Packet.Reader> send(Packet request) {
-    try {
-      return Request.send(sharding, request);
-    } catch (RejectedExecutionException e) {
-      throw new NotCommittedException("the node is stopping");
-    }
+  private <T> T await(CompletableFuture<T> result) {
+    return Request.await(tasks.done(result));
   }
 }

@@ -1,4 +1,4 @@
-package dev.varve.cluster;
+package dev.varve.cluster.control;
 
 import dev.varve.server.shard.ClientLatency;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package dev.varve.cluster;
+package dev.varve.cluster.control;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
@@ -11,13 +11,16 @@ import dev.varve.cluster.balance.Layout.State;
 import dev.varve.cluster.balance.Plan;
 import dev.varve.cluster.storage.Layout;
 import dev.varve.cluster.storage.Member;
+import dev.varve.cluster.storage.Quota;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.UsageException;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.datatype.Slots;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +28,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /// Asks the balancing policy for a plan, and writes it into a draft of the layout.
 final class Planner {
@@ -36,14 +38,17 @@ final class Planner {
   private final Layout.Draft draft;
   private final List<Node> nodes;
   private final Map<Integer, String> names = new HashMap<>();
-  private final Status status;
+  private final Map<Integer, Quota> quotas = new HashMap<>();
+  private final Map<Integer, LayoutStatus.ShardLoad> loads = new HashMap<>();
+  private final Host host;
 
-  Planner(Layout base, Layout.Draft draft, Status status, Function<Member, State> state) {
+  Planner(Layout base, Layout.Draft draft, Host host, Function<Member, State> state) {
     this.base = base;
     this.draft = draft;
-    this.status = status;
-    List<Member> members = status.peers().members();
+    this.host = host;
+    List<Member> members = host.members();
     members.forEach(member -> names.put(member.id(), member.address().toString()));
+    members.forEach(member -> quotas.put(member.id(), host.quota(member)));
     nodes =
         members.stream()
             .filter(member -> member.goal() == Member.Goal.VOTER)
@@ -54,7 +59,70 @@ final class Planner {
   private dev.varve.cluster.balance.Layout model(List<Shard> shards, List<Slot> slots) {
     long staying = nodes.stream().filter(node -> !draft.leaving.contains(node.id())).count();
     return new dev.varve.cluster.balance.Layout(
-        nodes, shards, slots, Math.clamp(staying, 1, draft.replicas));
+        nodes.stream().map(this::withSpace).toList(),
+        shards,
+        slots,
+        Math.clamp(staying, 1, draft.replicas));
+  }
+
+  private LayoutStatus.ShardLoad load(int shard) {
+    return loads.computeIfAbsent(shard, host::load);
+  }
+
+  private Quota quota(Node node) {
+    return requireNonNull(quotas.get(node.id()));
+  }
+
+  private Node withSpace(Node node) {
+    return quota(node).boundBytes() == 0
+        ? node
+        : new Node(
+            node.id(), node.zone(), node.state(), quota(node).plannableBytes() - growth(node.id()));
+  }
+
+  /// Returns the bytes that a node gains until the draft is carried out.
+  private long growth(int node) {
+    long bytes = 0;
+    Set<Integer> kept = new HashSet<>(Set.of(0));
+    for (Layout.Shard shard : draft.shards.values()) {
+      List<Integer> voters = host.group(shard.id()).map(Host.Group::voters).orElse(List.of());
+      if (shard.seats().stream()
+          .anyMatch(seat -> seat.node() == node && voters.contains(seat.id()))) {
+        bytes -= load(shard.id()).bytes();
+      }
+      if (shard.nodes().contains(node)) {
+        bytes += load(shard.id()).bytes();
+        kept.add(shard.id());
+      }
+    }
+    for (Layout.Migration move : draft.migrations) {
+      long moving = size(move.from(), move.next(), move.last());
+      bytes += (kept.contains(move.to()) ? moving : 0) - (kept.contains(move.from()) ? moving : 0);
+    }
+    return bytes;
+  }
+
+  private long size(int shard, int first, int last) {
+    return load(shard).bytes() * (last - first + 1) / Math.max(1, load(shard).slots());
+  }
+
+  /// Rejects a draft that would take a node to its bound, and warns of a node that stays there.
+  void checkSpace() {
+    for (Node node : nodes) {
+      long growth = growth(node.id());
+      Quota after = new Quota(quota(node).boundBytes(), quota(node).usedBytes() + growth);
+      String usage =
+          "%s would use about %s, and its store.disk is %s; add nodes, delete data or raise store.disk"
+              .formatted(
+                  name(node.id()),
+                  ByteSize.ofBytes(Math.max(0, after.usedBytes())).rounded(),
+                  ByteSize.ofBytes(after.boundBytes()));
+      if (after.isReached() && growth > 0) {
+        throw new UsageException("the data does not fit: " + usage);
+      } else if (after.isTight()) {
+        lines.add("warning: " + usage);
+      }
+    }
   }
 
   private List<Shard> shards() {
@@ -65,7 +133,8 @@ final class Planner {
                     shard.id(),
                     shard.nodes(),
                     shard.nodes().contains(shard.leader()) ? shard.leader() : 0,
-                    shard.draining()))
+                    shard.draining(),
+                    load(shard.id()).bytes()))
         .toList();
   }
 
@@ -168,23 +237,18 @@ final class Planner {
 
   /// Queues the migrations that even out size and load. Shard 0 gives up all its slots.
   void moveSlots() {
-    Map<Integer, LayoutStatus.ShardLoad> loads = new HashMap<>();
-    base.slots().forEach(range -> loads.computeIfAbsent(range.shard(), status::load));
+
     List<Shard> shards = new ArrayList<>(shards());
-    shards.addFirst(new Shard(0, shards.getFirst().voters(), shards.getFirst().leader(), true));
-    Plan plan = Balancer.plan(model(shards, slots(loads)));
+    shards.addFirst(new Shard(0, nodes.stream().map(Node::id).toList(), 0, true));
+    Plan plan = Balancer.planSlots(model(shards, slots()));
     for (Plan.Step step : plan.steps()) {
       if (step instanceof Plan.MoveSlots(int first, int last, int from, int to, long _)) {
-        LayoutStatus.ShardLoad load = requireNonNull(loads.get(from));
+
         draft.queue(first, last, from, to);
         lines.add(
             "move slots %s-%s from shard %s to shard %s (about %s)"
                 .formatted(
-                    first,
-                    last,
-                    from,
-                    to,
-                    ByteSize.ofBytes(load.bytes() * (last - first + 1) / load.slots()).rounded()));
+                    first, last, from, to, ByteSize.ofBytes(size(from, first, last)).rounded()));
       }
     }
     plan.hotSlots()
@@ -199,26 +263,26 @@ final class Planner {
   }
 
   /// A shard reports totals and hot keys, so the rest is taken as even across its slots.
-  private List<Slot> slots(Map<Integer, LayoutStatus.ShardLoad> loads) {
-    double[] hot = new double[Slots.COUNT];
-    Map<Integer, Double> even = new HashMap<>();
-    for (LayoutStatus.ShardLoad load : loads.values()) {
-      load.hotKeys()
-          .forEach(key -> hot[Slots.of(key.key().getBytes(UTF_8))] += key.commandsPerSecond());
+  private List<Slot> slots() {
+    List<Slot> slots = new ArrayList<>(Slots.COUNT);
+    for (LayoutStatus.Range range : base.slots()) {
+      LayoutStatus.ShardLoad load = load(range.shard());
       long rest =
           load.commandsPerSecond()
               - load.hotKeys().stream().mapToLong(LayoutStatus.HotKey::commandsPerSecond).sum();
-      even.put(load.shard(), (double) Math.max(0, rest) / load.slots());
+      Slot even =
+          new Slot(
+              load.shard(), load.bytes() / load.slots(), (double) Math.max(0, rest) / load.slots());
+      slots.addAll(Collections.nCopies(range.last() - range.first() + 1, even));
     }
-    return IntStream.range(0, Slots.COUNT)
-        .mapToObj(
-            slot -> {
-              LayoutStatus.ShardLoad load = requireNonNull(loads.get(base.shardOf(slot)));
-              return new Slot(
-                  load.shard(),
-                  load.bytes() / load.slots(),
-                  even.getOrDefault(load.shard(), 0.0) + hot[slot]);
-            })
-        .toList();
+    for (LayoutStatus.ShardLoad load : loads.values()) {
+      for (LayoutStatus.HotKey key : load.hotKeys()) {
+        int slot = Slots.of(key.key().getBytes(UTF_8));
+        Slot cold = slots.get(slot);
+        slots.set(
+            slot, new Slot(cold.shard(), cold.bytes(), cold.load() + key.commandsPerSecond()));
+      }
+    }
+    return slots;
   }
 }

@@ -1,0 +1,283 @@
+package dev.varve.cluster.control;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.cluster.Linearizability;
+import dev.varve.cluster.net.Address;
+import dev.varve.cluster.storage.Layout;
+import dev.varve.cluster.storage.Member;
+import dev.varve.cluster.task.SimulatedTasks;
+import dev.varve.kv.UsageException;
+import dev.varve.server.cluster.LayoutStatus;
+import dev.varve.server.datatype.Databases;
+import dev.varve.server.datatype.KeyListener;
+import dev.varve.server.datatype.Slots;
+import dev.varve.server.partition.Ownership;
+import dev.varve.server.reply.CommandException;
+import dev.varve.server.shard.NotCommittedException;
+import dev.varve.simulation.Nemesis;
+import dev.varve.simulation.Node;
+import dev.varve.simulation.ReplicatedLog;
+import dev.varve.simulation.Simulation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/// An operator rebalances, migrates, cancels and removes nodes, under faults and while clients read
+/// and swap keys.
+final class MigrationScenario {
+  /// Plays one run.
+  static final class Play implements Consumer<Simulation> {
+    @Override
+    public void accept(Simulation run) {
+      new MigrationScenario(run).play();
+    }
+  }
+
+  final List<Node> nodes;
+  final List<Member> members;
+  final Map<Integer, SimulatedShard> shards = new TreeMap<>();
+  private final Simulation run;
+  private final Nemesis nemesis;
+  private final List<ReplicatedLog<?>> logs = new ArrayList<>();
+  private final Map<Node, SimulatedHost> hosts = new HashMap<>();
+  private final List<byte[]> keys;
+
+  /// For each key, its operations by their number.
+  private final Map<Integer, Map<Integer, Linearizability.Operation>> histories = new TreeMap<>();
+
+  private int operations;
+  boolean operating = true;
+
+  private MigrationScenario(Simulation run) {
+    this.run = run;
+    nodes =
+        IntStream.rangeClosed(1, run.random().nextInt(3, 6))
+            .mapToObj(id -> run.node("n" + id))
+            .toList();
+    members =
+        nodes.stream()
+            .map(
+                node ->
+                    new Member(
+                        node.id() + 1,
+                        new Address(node.toString(), 1),
+                        2,
+                        Member.Goal.VOTER,
+                        "z" + run.random().nextInt(3)))
+            .toList();
+    keys =
+        IntStream.range(0, 12)
+            .mapToObj(key -> (key + ":" + run.random().nextInt(1000)).getBytes(UTF_8))
+            .toList();
+    nemesis = new Nemesis(run, nodes, logs);
+    found(0);
+    nodes.forEach(
+        node ->
+            node.onStart(
+                () -> hosts.put(node, new SimulatedHost(this, new SimulatedTasks(run, node)))));
+  }
+
+  private void found(int id) {
+    if (!shards.containsKey(id)) {
+      shards.put(id, new SimulatedShard(run, id, nodes, this::checkOwners));
+      logs.add(shards.get(id).log);
+    }
+  }
+
+  private Layout layout() {
+    return shards.get(0).truth.layout;
+  }
+
+  private boolean exists(int shard) {
+    return shard == 0 || layout().shard(shard).isPresent();
+  }
+
+  <T> CompletableFuture<T> call(
+      SimulatedTasks caller,
+      int shard,
+      Function<SimulatedShard.Leader, CompletableFuture<T>> request) {
+    return exists(shard)
+        ? shards.get(shard).call(caller, request)
+        : CompletableFuture.failedFuture(new NotCommittedException("the shard is deleted"));
+  }
+
+  /// Checks that no shard serves a slot that the committed layout gives to another.
+  private void checkOwners() {
+    layout().shards().forEach(shard -> found(shard.id()));
+    for (SimulatedShard shard : shards.values()) {
+      Ownership owned = new Ownership(shard.truth.data, shard.id);
+      for (LayoutStatus.Range range : layout().slots()) {
+        run.check(
+            range.shard() == shard.id
+                ? exists(shard.id)
+                : !owned.serves(range.first()) && !owned.serves(range.last()),
+            () -> "wrong owner: shard " + shard.id + " and " + range);
+      }
+    }
+  }
+
+  private void play() {
+    repeat(
+        5,
+        150,
+        () -> {
+          var _ = use(run.random().nextInt(keys.size()), run.chance(0.7));
+        });
+    repeat(50, 1500, this::operate);
+    nemesis.runFor(Duration.ofSeconds(5));
+    operating = false;
+    run.runFor(Duration.ofSeconds(1));
+    assertTrue(
+        run.runUntil(Duration.ofMinutes(2), this::isSettled), () -> "no convergence: " + layout());
+    for (SimulatedShard shard : shards.values()) {
+      Databases stored = new Databases(shard.truth.data.copy(), KeyListener.NONE, 1 << 20);
+      keys.stream()
+          .filter(key -> layout().shardOf(Slots.of(key)) != shard.id)
+          .forEach(
+              key ->
+                  assertFalse(
+                      stored.get(0).entry(key).exists(), "stray copy in shard " + shard.id));
+    }
+    IntStream.range(0, keys.size()).forEach(this::checkHistory);
+  }
+
+  /// The last read shows that the key is served, and that no acknowledged write is lost.
+  private void checkHistory(int key) {
+    for (int tries = 0; ; tries++) {
+      CompletableFuture<String> read = use(key, false);
+      if (run.runUntil(Duration.ofSeconds(1), read::isDone) && !read.isCompletedExceptionally()) {
+        break;
+      }
+      assertTrue(tries < 100, () -> "unavailable key in " + layout());
+      run.runFor(Duration.ofMillis(200));
+    }
+    assertEquals(
+        Optional.empty(),
+        Linearizability.violation(histories.get(key).values()),
+        "not linearizable");
+  }
+
+  private boolean isSettled() {
+    Set<Integer> removed = shards.get(0).truth.removed;
+    int replicas = Math.min(layout().replicas(), nodes.size() - removed.size());
+    return layout().migrations().isEmpty()
+        && (layout().leaving().isEmpty() || layout().shards().isEmpty())
+        && layout().shards().stream()
+            .allMatch(
+                shard ->
+                    shard.founder() == 0
+                        && !(shard.draining() && layout().slotsOf(shard.id()) == 0)
+                        && shard.seats().size() >= replicas
+                        && shard.seats().stream()
+                            .noneMatch(seat -> seat.leaving() || removed.contains(seat.node())));
+  }
+
+  private void repeat(int leastMillis, int mostMillis, Runnable action) {
+    run.after(
+        run.millis(leastMillis, mostMillis),
+        () -> {
+          if (operating) {
+            action.run();
+            repeat(leastMillis, mostMillis, action);
+          }
+        });
+  }
+
+  /// Sends a client's command through any node, whose slot map may be out of date.
+  private CompletableFuture<String> use(int key, boolean writes) {
+    SimulatedHost host = hosts.get(run.pick(nodes));
+    if (!host.tasks.node().isRunning()) {
+      return CompletableFuture.failedFuture(new NotCommittedException("the node is down"));
+    }
+    int number = operations++;
+    long began = run.now();
+    String value = writes ? "v" + number : null;
+    Map<Integer, Linearizability.Operation> history =
+        histories.computeIfAbsent(key, _ -> new TreeMap<>());
+    if (writes) {
+      history.put(
+          number, new Linearizability.Operation(began, Linearizability.UNKNOWN, null, value));
+    }
+    return call(
+            host.tasks,
+            host.layout().shardOf(Slots.of(keys.get(key))),
+            leader -> leader.swap(keys.get(key), value))
+        .whenComplete(
+            (read, error) -> {
+              if (error == null) {
+                history.put(number, new Linearizability.Operation(began, run.now(), read, value));
+              } else if (error instanceof NotCommittedException) {
+                history.remove(number);
+              }
+            });
+  }
+
+  /// Sometimes injects a fault, a command or a burst of writes between two steps of a migration.
+  void disturb() {
+    if (run.chance(0.1)) {
+      nemesis.strike();
+    } else if (operating && run.chance(0.1)) {
+      operate();
+    } else if (operating && run.chance(0.2)) {
+      IntStream.range(0, keys.size())
+          .forEach(
+              key -> {
+                var _ = use(key, true);
+              });
+    }
+  }
+
+  private void operate() {
+    for (Node node : nodes) {
+      SimulatedHost host = hosts.get(node);
+      if (host.leads()) {
+        node.spawn(
+            () -> {
+              try {
+                command(host);
+              } catch (UsageException | NotCommittedException | CommandException e) {
+                run.trace(() -> "the operator gets " + e);
+              }
+            });
+      }
+    }
+  }
+
+  private void command(SimulatedHost host) {
+    Controller controller = host.controller;
+    RandomGenerator random = run.random();
+    if (run.chance(0.05)) {
+      var _ = controller.rebalance(random.nextInt(1, 5), random.nextInt(4), false);
+    } else if (host.layout().shards().isEmpty()) {
+      controller.edit(
+          draft -> IntStream.range(0, 3).forEach(_ -> controller.addShard(draft, draft.nextShard)));
+    } else if (run.chance(0.2)) {
+      controller.cancelMigrations();
+    } else if (run.chance(0.1)) {
+      controller.edit(
+          draft -> {
+            if (host.members().size() - draft.leaving.size() > 2) {
+              draft.leaving.add(run.pick(host.members()).id());
+            }
+          });
+    } else {
+      int first = random.nextInt(Slots.COUNT);
+      controller.migrate(
+          first, random.nextInt(first, Slots.COUNT), run.pick(host.layout().shards()).id());
+    }
+  }
+}

@@ -1,0 +1,191 @@
+package dev.varve.cluster.control;
+
+import dev.varve.cluster.storage.Layout;
+import dev.varve.cluster.storage.Member;
+import dev.varve.cluster.storage.Quota;
+import dev.varve.cluster.task.SimulatedTasks;
+import dev.varve.server.cluster.LayoutStatus;
+import dev.varve.server.partition.Request;
+import dev.varve.server.reply.CommandException;
+import dev.varve.server.reply.Packet;
+import dev.varve.server.shard.NotCommittedException;
+import dev.varve.simulation.Node;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/// One life of a simulated node, with the production [Controller] and [Movers].
+final class SimulatedHost implements Host {
+  final SimulatedTasks tasks;
+  final Controller controller;
+  private final MigrationScenario cluster;
+  private final Node node;
+  private final SimulatedShard first;
+
+  SimulatedHost(MigrationScenario cluster, SimulatedTasks tasks) {
+    this.cluster = cluster;
+    this.tasks = tasks;
+    node = tasks.node();
+    first = cluster.shards.get(0);
+    controller = new Controller(this, tasks, Duration.ofSeconds(2));
+    tick(new Movers(controller, this, tasks));
+    node.spawn(
+        () -> {
+          while (node.isUp()) {
+            controller.tick();
+            node.sleep(Duration.ofMillis(400));
+          }
+        });
+  }
+
+  private void tick(Movers movers) {
+    movers.tick();
+    layout().shards().forEach(this::followSeats);
+    node.after(Duration.ofMillis(200), () -> tick(movers));
+  }
+
+  /// Stands in for a group's changes of membership: it adds the new voters, then removes the old.
+  private void followSeats(Layout.Shard planned) {
+    SimulatedShard shard = cluster.shards.get(planned.id());
+    SimulatedShard.State state = shard.on(node);
+    if (state.leader != null) {
+      planned.seats().stream()
+          .filter(
+              seat ->
+                  !state.gone.contains(seat.id())
+                      && (seat.leaving() || !state.voters.contains(seat.id())))
+          .sorted(Comparator.comparing(Layout.Seat::leaving))
+          .forEach(
+              seat -> {
+                var _ =
+                    shard.log.propose(
+                        node,
+                        each -> {
+                          (seat.leaving() ? each.gone : each.voters).add(seat.id());
+                          each.voters.removeAll(each.gone);
+                        });
+              });
+    }
+  }
+
+  @Override
+  public Layout layout() {
+    return first.on(node).layout;
+  }
+
+  @Override
+  public boolean leads() {
+    return first.log.leadingTerm(node) != 0;
+  }
+
+  @Override
+  public long leadingTerm() {
+    if (!leads()) {
+      throw new NotCommittedException("this node is not the leader");
+    }
+    return first.log.leadingTerm(node);
+  }
+
+  @Override
+  public void save(long term, Layout layout) {
+    if (term != leadingTerm()) {
+      throw new NotCommittedException("the term is over");
+    }
+    tasks.run().trace(() -> node + " proposes " + layout);
+    commit(state -> state.layout = layout);
+  }
+
+  private void commit(Consumer<SimulatedShard.State> entry) {
+    if (tasks.done(first.log.propose(node, entry)).isCompletedExceptionally()) {
+      throw new CommandException("UNCERTAIN leadership was lost");
+    }
+  }
+
+  @Override
+  public List<Member> members() {
+    return cluster.members.stream()
+        .filter(each -> !first.on(node).removed.contains(each.id()))
+        .toList();
+  }
+
+  @Override
+  public void remove(Member member) {
+    commit(state -> state.removed.add(member.id()));
+  }
+
+  @Override
+  public boolean isReachable(Member member) {
+    return hears(cluster.nodes.get(member.id() - 1));
+  }
+
+  private boolean hears(Node other) {
+    return other.isRunning() && tasks.run().network().reaches(other, node);
+  }
+
+  @Override
+  public Quota quota(Member member) {
+    return Quota.NONE;
+  }
+
+  @Override
+  public Optional<Group> group(int id) {
+    return Optional.ofNullable(cluster.shards.get(id))
+        .flatMap(shard -> shard.log.leaderKnownTo(node).filter(this::hears).map(shard::on))
+        .filter(state -> state.leader != null)
+        .map(state -> new Group(List.copyOf(state.voters), List.copyOf(state.gone)));
+  }
+
+  @Override
+  public LayoutStatus.ShardLoad load(int shard) {
+    return new LayoutStatus.ShardLoad(shard, layout().slotsOf(shard), 0, 0, 0, List.of());
+  }
+
+  @Override
+  public boolean isFormed() {
+    return true;
+  }
+
+  @Override
+  public boolean isWritable() {
+    return true;
+  }
+
+  @Override
+  public boolean isUpgraded() {
+    return true;
+  }
+
+  @Override
+  public boolean mayHoldRows(int shard) {
+    return false;
+  }
+
+  @Override
+  public CompletableFuture<Packet.Reader> send(Packet request) {
+    Packet.Reader in = new Packet.Reader(request.toBytes());
+    Request kind = Request.read(in);
+    int shard = in.integer();
+    if (cluster.operating && tasks.run().chance(0.02)) {
+      // The request waits in a queue until after its sender has given up.
+      node.after(
+          tasks.run().millis(100, 1000),
+          () -> {
+            var _ = cluster.call(tasks, shard, leader -> leader.answer(kind, in));
+          });
+      return CompletableFuture.failedFuture(new TimeoutException());
+    }
+    return cluster
+        .call(tasks, shard, leader -> leader.answer(kind, in))
+        .whenComplete(
+            (_, error) -> tasks.run().trace(() -> node + " " + kind + " " + shard + ": " + error));
+  }
+
+  @Override
+  public void reached(String step) {
+    cluster.disturb();
+  }
+}
