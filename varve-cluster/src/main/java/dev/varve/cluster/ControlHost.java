@@ -10,6 +10,7 @@ import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.partition.Request;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.shard.NotCommittedException;
+import dev.varve.server.sql.ShardedTables;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -92,7 +93,27 @@ record ControlHost(Status status, Membership membership, ShardService sharding) 
 
   @Override
   public boolean mayHoldRows(int shard) {
-    return sharding.mayHoldRows(shard);
+    return sharding.tables().map(tables -> tables.uses(shard)).orElse(true);
+  }
+
+  @Override
+  public boolean hasRows() {
+    return sharding.tables().filter(ShardedTables::hasRows).isPresent();
+  }
+
+  @Override
+  public boolean hasSqlClients() {
+    return sharding.tables().filter(ShardedTables::hasClients).isPresent();
+  }
+
+  @Override
+  public CompletableFuture<Long> moveRows() {
+    return sharding
+        .tables()
+        .map(ShardedTables::moveRows)
+        .orElseGet(
+            () ->
+                CompletableFuture.failedFuture(new NotCommittedException("the node is starting")));
   }
 
   @Override

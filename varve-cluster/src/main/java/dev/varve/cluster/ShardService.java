@@ -19,9 +19,11 @@ import dev.varve.server.partition.Request;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.shard.NotCommittedException;
+import dev.varve.server.sql.ShardedTables;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -143,15 +145,9 @@ final class ShardService implements Sharding {
     return controller.layout().shard(shard).map(Layout.Shard::draining).orElse(isDeleted(shard));
   }
 
-  /// On the leader of shard 0, returns whether a data shard may still be needed for SQL rows.
-  boolean mayHoldRows(int shard) {
-    VarveServer server = holder.server();
-    return server == null || server.partitions().tables().uses(shard);
-  }
-
-  @Override
-  public long migrationLimit() {
-    return controller.layout().bytesPerSecond();
+  /// Returns nothing while the server starts.
+  Optional<ShardedTables> tables() {
+    return Optional.ofNullable(holder.server()).map(server -> server.partitions().tables());
   }
 
   @Override
@@ -223,10 +219,7 @@ final class ShardService implements Sharding {
 
   /// Returns what the moves of keys and rows that this node drives are waiting for.
   List<LayoutStatus.Wait> waits() {
-    VarveServer server = holder.server();
-    return Stream.concat(
-            Stream.ofNullable(server == null ? null : server.partitions().tables().waiting()),
-            mover.waits().stream())
+    return Stream.concat(tables().map(ShardedTables::waiting).stream(), mover.waits().stream())
         .limit(WAITS_MAX)
         .toList();
   }

@@ -136,7 +136,15 @@ record ClusterReport(Console console) {
           .filter(node -> node.state().equals("leaving"))
           .forEach(node -> console.line(node.address() + " is leaving"));
     }
-    layout.migrations().forEach(this::migration); if (console.isJson()) { layout.waits().forEach(wait -> console.json(new JsonLine().put("waiting", wait.subject()).put("for", wait.cause()))); }
+    layout.migrations().forEach(this::migration);
+    if (console.isJson()) {
+      layout
+          .waits()
+          .forEach(
+              wait ->
+                  console.json(
+                      new JsonLine().put("waiting", wait.subject()).put("for", wait.cause())));
+    }
   }
 
   private void migration(LayoutStatus.Move move) {
@@ -151,7 +159,11 @@ record ClusterReport(Console console) {
               .put("slotsDone", move.slotsDone())
               .put("bytesCopied", move.bytesCopied())
               .put("state", move.state()));
-    } else if (move.id() == 0) { console.line("slots %s-%s from shard %s to %s: %s".formatted(move.first(), move.last(), move.from(), move.to(), move.state())); } else {
+    } else if (move.id() == 0) {
+      console.line(
+          "slots %s-%s from shard %s to %s: %s"
+              .formatted(move.first(), move.last(), move.from(), move.to(), move.state()));
+    } else {
       console.line(
           "slots %s-%s from shard %s to %s: %s, %s slots done, %s copied"
               .formatted(

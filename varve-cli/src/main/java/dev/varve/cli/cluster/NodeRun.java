@@ -46,11 +46,13 @@ final class NodeRun {
   int run(Supplier<ClusterNode> start, ServerConfig config) {
     try (ClusterNode node = start.get()) {
       long polls = 0;
-while (node.isRunning()
+      while (node.isRunning()
           && !console.interruption().isAsked()
           && (parent == null || ProcessHandle.of(parent).isPresent())) {
         // Describing the node takes a noticeable part of the CPU time of an idle one.
-if (polls++ % 10 == 0 || !shown.endsWith("online")) { show(node, config); }
+        if (polls++ % 10 == 0 || !shown.endsWith("online")) {
+          show(node, config);
+        }
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
       }
       if (node.failure().isPresent()) {

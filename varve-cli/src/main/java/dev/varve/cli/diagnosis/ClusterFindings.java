@@ -30,7 +30,7 @@ public final class ClusterFindings {
                     "%s is unreachable; start it, or run 'varve cluster remove %s' if it will not return"
                         .formatted(each.address(), each.id())));
     layout.waits().forEach(wait -> lines.add(wait.toString().replaceAll("\\p{C}", "?")));
-int newest = layout.nodes().stream().mapToInt(ClusterFindings::supported).max().orElse(0);
+    int newest = layout.nodes().stream().mapToInt(ClusterFindings::supported).max().orElse(0);
     List<String> old =
         layout.nodes().stream()
             .filter(node -> supported(node) != 0 && supported(node) < newest)

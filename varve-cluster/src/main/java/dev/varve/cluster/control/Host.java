@@ -60,6 +60,16 @@ public interface Host {
   /// Returns whether a data shard may still be needed for SQL rows.
   boolean mayHoldRows(int shard);
 
+  /// Returns whether this node coordinates distributed tables.
+  boolean hasRows();
+
+  /// Returns whether a SQL session has worked lately.
+  boolean hasSqlClients();
+
+  /// Moves the rows of some slots to where the layout has them, in one transaction. The result is
+  /// their size, or -1 if all are in place.
+  CompletableFuture<Long> moveRows();
+
   /// See [dev.varve.server.partition.Request#send]. A request arrives at most once.
   CompletableFuture<Packet.Reader> send(Packet request);
 

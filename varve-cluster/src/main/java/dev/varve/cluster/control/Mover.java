@@ -8,16 +8,13 @@ import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.shard.ClientLatency;
 import dev.varve.server.shard.NotCommittedException;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out one migration of the layout, a chunk of slots at a time: copy, catch up, fence,
@@ -41,9 +38,6 @@ final class Mover {
   private static final int SMALL_PAGE_BYTES = 128 << 10;
 
   private static final int LARGE_PAGE_BYTES = 1 << 20;
-
-  /// A cluster with at least this many commands per second is busy.
-  private static final int BUSY_COMMANDS = 100;
 
   private record Page(byte[] data, int checksum, boolean scanned, boolean current, boolean last) {}
 
@@ -94,7 +88,7 @@ final class Mover {
     } catch (CommandException e) {
       LOG.log(System.Logger.Level.WARNING, "Repeating a step of a migration: " + e.getMessage());
       waitsFor("another attempt, after: " + e.getMessage());
-      rest(TimeUnit.SECONDS.toNanos(1), () -> true);
+      movers.rest(TimeUnit.SECONDS.toNanos(1), () -> true);
     }
     return false;
   }
@@ -186,9 +180,9 @@ final class Mover {
       Page next = page.scanned ? null : read(move);
       finishWrite(move, page, written);
       if (page.data.length > 0) {
-        var _ = movers.exceedLimit(page.data.length);
-        rest(restAfter(began), () -> isCurrent(move));
-        rest(Long.MAX_VALUE, () -> isCurrent(move) && movers.exceedLimit(0));
+        double total = movers.charge(page.data.length);
+        movers.rest(restAfter(began), () -> isCurrent(move));
+        movers.rest(Long.MAX_VALUE, () -> isCurrent(move) && !movers.allows(total));
       }
       if (next == null) {
         return;
@@ -204,7 +198,7 @@ final class Mover {
     while (!fence(move)) {
       waitsFor("transactions that hold keys of slots " + move.next() + "-" + move.end());
       var _ = call(request(Request.FENCE, move.from(), move).flag(false));
-      rest(2 * FENCE_NANOS, () -> true);
+      movers.rest(2 * FENCE_NANOS, () -> true);
     }
     host.reached("fenced");
     CompletableFuture<Packet.Reader> source = host.send(request(Request.DIGEST, move.from(), move));
@@ -320,23 +314,14 @@ final class Mover {
       Packet.Reader in = call(request.integer(slot).integer(move.end()).flag(!pace.hasClients()));
       slot = in.integer();
       noteLatency(shard, in);
-      rest(slot > move.end() ? 0 : restAfter(began), () -> true);
+      movers.rest(slot > move.end() ? 0 : restAfter(began), () -> true);
     }
   }
 
   /// Returns how long to rest after a step that began at this time.
   private long restAfter(long began) {
-    long commands =
-        IntStream.concat(
-                IntStream.of(0), host.layout().shards().stream().mapToInt(Layout.Shard::id))
-            .mapToLong(shard -> host.load(shard).commandsPerSecond())
-            .sum();
     long now = tasks.nanoTime();
-    return pace.rest(now - began, commands >= BUSY_COMMANDS, now);
-  }
-
-  private void rest(long nanos, BooleanSupplier needed) {
-    var _ = tasks.until(Duration.ofNanos(nanos), () -> !movers.mayRun() || !needed.getAsBoolean());
+    return pace.rest(now - began, movers.commandRates().sum() >= Movers.BUSY_COMMANDS, now);
   }
 
   private static Packet request(Request kind, int shard, Layout.Migration move) {

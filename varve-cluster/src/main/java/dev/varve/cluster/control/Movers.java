@@ -3,6 +3,7 @@ package dev.varve.cluster.control;
 import dev.varve.cluster.storage.Layout;
 import dev.varve.cluster.task.Tasks;
 import dev.varve.server.cluster.LayoutStatus;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -11,21 +12,29 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// On the leader of shard 0, runs a [Mover] for each migration that can proceed. A shard takes part
-/// in one migration at a time, and all of them share the layout's limit on the rate.
+/// On the leader of shard 0, runs a [Mover] for each migration that can proceed, and the
+/// [RowFollower]. A shard takes part in one migration at a time. Keys and rows share the layout's
+/// limit on the rate.
 ///
 /// @threads safe
 public final class Movers implements AutoCloseable {
   /// Every page passes through this node.
   private static final int RUNNING_MAX = 8;
 
+  /// This many commands per second mean that there are clients.
+  static final int BUSY_COMMANDS = 100;
+
   final Controller controller;
   final Host host;
   final Tasks tasks;
+  private final RowFollower rows;
   private final Map<Integer, Mover> running = new ConcurrentHashMap<>();
 
   /// What each migration has waited for since it last completed a step.
@@ -36,15 +45,17 @@ public final class Movers implements AutoCloseable {
 
   private volatile boolean stopped;
 
-  // Guarded by this: the bytes that the limit has yet to allow, and when they were counted.
-  private double owed;
-  private long owedAt;
+  // Guarded by this: the bytes copied, and those that the limit has allowed up to a time.
+  private double charged;
+  private double allowed;
+  private long allowedAt;
 
   public Movers(Controller controller, Host host, Tasks tasks) {
     this.controller = controller;
     this.host = host;
     this.tasks = tasks;
-    owedAt = tasks.nanoTime();
+    allowedAt = tasks.nanoTime();
+    rows = new RowFollower(this, host, tasks);
   }
 
   /// Returns the bytes that the current attempt of a migration has copied.
@@ -103,6 +114,9 @@ public final class Movers implements AutoCloseable {
   }
 
   private synchronized void start() {
+    if (mayRun() && rows.begin()) {
+      tasks.execute(rows::run);
+    }
     if (!host.layout().migrations().isEmpty() && mayRun()) {
       for (Layout.Migration move : startable()) {
         Mover mover = new Mover(this, move);
@@ -179,14 +193,38 @@ public final class Movers implements AutoCloseable {
         .isPresent();
   }
 
-  /// Counts copied bytes, and returns whether the migrations are ahead of their limit. The limit is
-  /// read each time, so that raising it takes effect at once.
-  synchronized boolean exceedLimit(long bytes) {
+  /// Counts copied bytes, and returns the total that the caller must wait for. Callers thus take
+  /// turns in order, whatever their sizes.
+  synchronized double charge(long bytes) {
+    refill();
+    charged += bytes;
+    return charged;
+  }
+
+  /// Returns whether the limit has allowed a result of [#charge].
+  synchronized boolean allows(double total) {
+    refill();
+    return allowed >= total;
+  }
+
+  /// The limit is read each time, so that raising it takes effect at once.
+  private void refill() {
     long now = tasks.nanoTime();
-    long limit = controller.layout().bytesPerSecond();
+    long limit = host.layout().bytesPerSecond();
     // A tenth of a second of credit covers the time that a page itself takes.
-    owed = Math.max(-limit / 10.0, owed - (now - owedAt) / 1e9 * limit) + bytes;
-    owedAt = now;
-    return owed > 0;
+    allowed = Math.min(charged + limit / 10.0, allowed + (now - allowedAt) / 1e9 * limit);
+    allowedAt = now;
+  }
+
+  /// Returns the commands per second of each shard.
+  LongStream commandRates() {
+    return IntStream.concat(
+            IntStream.of(0), host.layout().shards().stream().mapToInt(Layout.Shard::id))
+        .mapToLong(shard -> host.load(shard).commandsPerSecond());
+  }
+
+  /// Pauses the caller for a time, or until it is not needed or cannot go on.
+  void rest(long nanos, BooleanSupplier needed) {
+    var _ = tasks.until(Duration.ofNanos(nanos), () -> !mayRun() || !needed.getAsBoolean());
   }
 }

@@ -118,6 +118,9 @@ final class MigrationScenario {
   /// Checks that no shard serves a slot that the committed layout gives to another.
   private void checkOwners() {
     layout().shards().forEach(shard -> found(shard.id()));
+    run.check(
+        shards.get(0).truth.rows.stream().allMatch(range -> exists(range.shard())),
+        () -> "wrong owner: rows are in a deleted shard");
     for (SimulatedShard shard : shards.values()) {
       Ownership owned = new Ownership(shard.truth.data, shard.id);
       for (LayoutStatus.Range range : layout().slots()) {
@@ -175,6 +178,7 @@ final class MigrationScenario {
     Set<Integer> removed = shards.get(0).truth.removed;
     int replicas = Math.min(layout().replicas(), nodes.size() - removed.size());
     return layout().migrations().isEmpty()
+        && layout().slots().equals(shards.get(0).truth.rows)
         && (layout().leaving().isEmpty() || layout().shards().isEmpty())
         && layout().shards().stream()
             .allMatch(

@@ -59,7 +59,7 @@ final class MigrationSimulationTest {
     "skips the last changes, Transfer, handle, isCurrent, 1, not linearizable",
     "never takes the slots, Transfer, handle, switchOwner, 0, no convergence",
     "obeys an earlier attempt, Transfer, handle, requireCurrent, 0, owner|linearizable|stray",
-    "deletes a shard that has slots, Controller, settle, slotsOf, 0, wrong owner",
+    "deletes a shard that has rows, Controller, settle, mayHoldRows, 0, deleted shard",
     "replaces no node, Controller, tick, repair, 0, no convergence"
   })
   void finds_an_injected_bug(

@@ -4,9 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.cluster.storage.Layout;
 import dev.varve.cluster.storage.Layout.Migration;
 import dev.varve.cluster.storage.Layout.Stage;
+import dev.varve.cluster.task.SimulatedTasks;
+import dev.varve.cluster.task.Tasks;
 import dev.varve.server.shard.ClientLatency;
+import dev.varve.simulation.Simulation;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.DoubleUnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -39,6 +47,40 @@ final class MoversTest {
   void a_begun_chunk_keeps_its_shards_after_a_change_of_leader() {
     assertEquals(
         List.of(2), chosen(List.of(), move(1, 1, 2, Stage.QUEUED), move(2, 9, 2, Stage.SWITCHING)));
+  }
+
+  @Test
+  void keys_and_rows_take_turns_within_one_limit() {
+    Host leader =
+        (Host)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Host.class},
+                (_, method, _) ->
+                    method.getName().equals("layout")
+                        ? Layout.INITIAL.edit(draft -> draft.bytesPerSecond = 1000)
+                        : true);
+    Simulation.sweep(
+        1,
+        run -> {
+          Tasks tasks = new SimulatedTasks(run, run.node("leader"));
+          Movers movers = new Movers(new Controller(leader, tasks, Duration.ZERO), leader, tasks);
+          List<Integer> copied = new ArrayList<>();
+          for (int bytes : List.of(100, 900)) {
+            tasks.execute(
+                () -> {
+                  while (!tasks.isClosed()) {
+                    double total = movers.charge(bytes);
+                    movers.rest(Long.MAX_VALUE, () -> !movers.allows(total));
+                    copied.add(bytes);
+                  }
+                });
+          }
+          long began = tasks.nanoTime();
+          assertTrue(run.runUntil(Duration.ofMinutes(1), () -> copied.size() == 20));
+          assertEquals(10, Collections.frequency(copied, 900));
+          assertEquals(10, (tasks.nanoTime() - began) / 1e9, 0.2);
+        });
   }
 
   private static int chunkSlots(int moved, long movedBytes, int sourceSlots, long sourceBytes) {

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// One life of a simulated node, with the production [Controller] and [Movers].
 final class SimulatedHost implements Host {
@@ -25,6 +26,7 @@ final class SimulatedHost implements Host {
   private final MigrationScenario cluster;
   private final Node node;
   private final SimulatedShard first;
+  private List<LayoutStatus.Range> rowsInFlight = List.of();
 
   SimulatedHost(MigrationScenario cluster, SimulatedTasks tasks) {
     this.cluster = cluster;
@@ -161,7 +163,36 @@ final class SimulatedHost implements Host {
 
   @Override
   public boolean mayHoldRows(int shard) {
-    return false;
+    return Stream.concat(first.on(node).rows.stream(), rowsInFlight.stream())
+        .anyMatch(range -> range.shard() == shard);
+  }
+
+  @Override
+  public boolean hasRows() {
+    return true;
+  }
+
+  @Override
+  public boolean hasSqlClients() {
+    return cluster.operating;
+  }
+
+  /// Stands in for the transaction that moves rows. Clients often keep it from its locks.
+  @Override
+  public CompletableFuture<Long> moveRows() {
+    List<LayoutStatus.Range> wanted = layout().slots();
+    if (wanted.equals(first.on(node).rows)) {
+      return CompletableFuture.completedFuture(-1L);
+    }
+    if (cluster.operating && tasks.run().chance(0.7)) {
+      return CompletableFuture.failedFuture(new TimeoutException());
+    }
+    rowsInFlight = wanted;
+    return first
+        .log
+        .propose(node, state -> state.rows = wanted)
+        .whenComplete((_, _) -> rowsInFlight = List.of())
+        .thenApply(_ -> 8L << 20);
   }
 
   @Override

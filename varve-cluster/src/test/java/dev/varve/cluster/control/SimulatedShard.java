@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.varve.cluster.Linearizability;
 import dev.varve.cluster.storage.Layout;
 import dev.varve.cluster.task.SimulatedTasks;
+import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.datatype.KeyListener;
 import dev.varve.server.datatype.Slots;
@@ -42,6 +43,10 @@ final class SimulatedShard {
     final Set<Integer> voters = new TreeSet<>();
     final Set<Integer> gone = new TreeSet<>();
     Layout layout = Layout.INITIAL;
+
+    /// The slot map of the SQL rows.
+    List<LayoutStatus.Range> rows = Layout.INITIAL.slots();
+
     @Nullable Leader leader;
   }
 

@@ -58,7 +58,7 @@ final class SiteSimulationTest {
       throws ReflectiveOperationException {
     String found =
         new InjectedBug(SITE + "." + type, method, callee, result)
-            .find(SiteScenario.Play.class,  200, SITE)
+            .find(SiteScenario.Play.class, 200, SITE)
             .map(AssertionError::getMessage)
             .orElse("");
     assertTrue(Pattern.compile(symptom).matcher(found).find(), bug + ": " + found);

@@ -37,9 +37,6 @@ public interface Sharding {
   /// Returns whether a shard is to be deleted once it is unused, or has been.
   boolean isDraining(int shard);
 
-  /// Returns the bytes that migrations may copy per second.
-  long migrationLimit();
-
   /// Returns whether the local replica may evaluate commands in this committer term.
   boolean leads(int shard, long term);
 

@@ -19,24 +19,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// A node's part in the distributed tables: it serves the data shards that it leads, and as the
-/// coordinator it makes the rows follow the layout.
+/// coordinator it moves rows on request.
 ///
 /// @threads safe
 public final class ShardedTables implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ShardedTables.class.getName());
   private static final int TICK_MILLIS = 200;
-
-  /// A shard with this many commands per second has clients. The row mover's own count too.
-  private static final int BUSY_COMMANDS = 100;
-
-  private static final long REST_NANOS_MAX = TimeUnit.SECONDS.toNanos(12);
-  private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   final Sharding sharding;
   final Executor workers;
@@ -57,10 +51,6 @@ public final class ShardedTables implements AutoCloseable {
   private volatile boolean closed;
   private String lastFailure = "";
 
-  // The slot map that the rows last agreed with, and when that was checked.
-  private List<LayoutStatus.Range> followed = List.of();
-  private long followedAt;
-
   ShardedTables(SqlService service, Store first, Sharding sharding) {
     this.service = service;
     this.first = first;
@@ -70,11 +60,9 @@ public final class ShardedTables implements AutoCloseable {
   }
 
   void start(Vitals vitals) {
-    for (Runnable task : List.<Runnable>of(this::tick, this::moveRows)) {
-      vitals.watch(
-          "varve-sql-shards",
-          timer.scheduleWithFixedDelay(task, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS));
-    }
+    vitals.watch(
+        "varve-sql-shards",
+        timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS));
   }
 
   private void tick() {
@@ -146,50 +134,39 @@ public final class ShardedTables implements AutoCloseable {
     }
   }
 
-  /// Moves rows until they are where the layout has their slots. While the cluster has clients, it
-  /// rests after each step for as long as the step took. It also keeps the limit on migrations.
-  private void moveRows() {
+  /// Returns whether this node coordinates distributed tables, or did so until they were dropped.
+  public boolean hasRows() {
     RowMover mover = service.openMover();
-    long began = System.nanoTime();
-    List<LayoutStatus.Range> slots = sharding.slots();
-    if (slots.equals(followed) && began - followedAt < RECHECK_NANOS) {
-      return;
-    }
+    return mover != null && mover.isNeeded();
+  }
+
+  /// See [RowMover#hasClients].
+  public boolean hasClients() {
+    RowMover mover = service.openMover();
+    return mover != null && mover.hasClients();
+  }
+
+  /// Starts a [RowMover#step]. The next may start when it has ended.
+  public CompletableFuture<Long> moveRows() {
     try {
-      while (mover != null && !closed && mover.isNeeded()) {
-        began = System.nanoTime();
-        long bytes = mover.step();
-        if (bytes < 0) {
-          followed = slots;
-          followedAt = began;
-          return;
-        }
-        long took = System.nanoTime() - began;
-        boolean rests = mover.hasClients() || servesCommands();
-        while (bytes > 0
-            && !closed
-            && System.nanoTime() - began
-                < Math.max(rests ? 2.0 * took : 0, 1e9 * bytes / sharding.migrationLimit())) {
-          LockSupport.parkNanos(2_000_000);
-        }
-      }
-    } catch (RuntimeException | OutOfMemoryError e) {
+      return CompletableFuture.supplyAsync(this::step, timer);
+    } catch (RejectedExecutionException stopping) {
+      return CompletableFuture.failedFuture(stopping);
+    }
+  }
+
+  private long step() {
+    RowMover mover = service.openMover();
+    try {
+      return mover == null || closed || !mover.isNeeded() ? -1 : mover.step();
+    } catch (RuntimeException | Error e) {
       boolean passing = e instanceof SqlException sql && sql.code().matches("40...|55P03|57P01");
       if (!passing && !closed && service.isLeader() && !lastFailure.equals(e.toString())) {
         lastFailure = e.toString();
         LOG.log(System.Logger.Level.WARNING, "Cannot move rows to their shard yet", e);
       }
-      // The step has kept writers from its slots in vain.
-      long rest = Math.min(REST_NANOS_MAX, 3 * (System.nanoTime() - began));
-      for (long from = System.nanoTime(); !closed && System.nanoTime() - from < rest; ) {
-        LockSupport.parkNanos(2_000_000);
-      }
+      throw e;
     }
-  }
-
-  private boolean servesCommands() {
-    return sharding.layout().shards().stream()
-        .anyMatch(shard -> shard.commandsPerSecond() >= BUSY_COMMANDS);
   }
 
   /// Closes the data shards. The coordinator's storage must have ended, which stops a move.
