@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -79,6 +80,50 @@ final class SqlClusterTest {
     } finally {
       running.parallelStream().forEach(ClusterNode::close);
     }
+  }
+
+  @Test
+  void the_copy_of_a_template_follows_the_leader() throws Exception {
+    SqlNodes nodes = new SqlNodes(root);
+    List<ClusterNode> running = new ArrayList<>();
+    try {
+      running.add(SqlNodes.start(nodes.path(0), nodes.ports.get(0)));
+      nodes.onLeader(
+          "DROP TABLE IF EXISTS t; CREATE TABLE t AS SELECT generate_series(1, 100) n; CREATE INDEX"
+              + " ON t (n)");
+      without(0)
+          .forEach(node -> running.add(SqlNodes.start(nodes.path(node), nodes.ports.get(node))));
+      ALL.forEach(node -> awaitVoters(nodes, node));
+      nodes.onLeader("DROP DATABASE IF EXISTS a; CREATE DATABASE a TEMPLATE varve");
+      nodes.onLeader("DELETE FROM t WHERE n > 90");
+      lead(nodes, 1);
+      nodes.onLeader("UPDATE t SET n = 0 WHERE n > 80");
+      inCopy(nodes, 1, "DELETE FROM t WHERE n = 50");
+      nodes.onLeader("DROP TABLE IF EXISTS t");
+      ALL.forEach(node -> assertEquals("5000", inCopy(nodes, node, "SELECT sum(n) FROM t")));
+    } finally {
+      running.parallelStream().forEach(ClusterNode::close);
+    }
+  }
+
+  private static String inCopy(SqlNodes nodes, int node, String sql) {
+    AtomicReference<String> outcome = new AtomicReference<>("");
+    Nodes.await(
+        outcome::get,
+        () -> {
+          try (Connection copy =
+              nodes.connect(
+                  List.of(node),
+                  "any",
+                  "a?user=default&options=-c%20follower_reads=linearizable")) {
+            outcome.set(SqlNodes.run(copy, sql));
+            return true;
+          } catch (SQLException e) {
+            outcome.set(e.toString());
+            return false;
+          }
+        });
+    return outcome.get();
   }
 
   /// The second and third nodes join after the tables exist, so they receive a snapshot.

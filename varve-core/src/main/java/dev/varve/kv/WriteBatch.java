@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /// Mutations that commit atomically across the keyspaces of one store. The last mutation of a key
 /// wins; [#deduplicate] removes the others in advance.
@@ -181,8 +182,7 @@ public final class WriteBatch {
   /// Returns copies of the puts, deletes and range deletions in order, for example to replicate
   /// them.
   public List<Change> changes() {
-    Map<Integer, String> names = new HashMap<>();
-    keyspaces.forEach(keyspace -> names.put(keyspace.id(), keyspace.name()));
+
     List<Change> changes = new ArrayList<>(size());
     for (SortedRun run : runs) {
       try (SortedRun.Scan scan = run.scan(KeyRange.all(), false)) {
@@ -192,11 +192,20 @@ public final class WriteBatch {
         }
       }
     }
+    forEachLogged(changes::add);
+    return changes;
+  }
+
+  /// Passes a copy of each put and delete to `action`, in order. Unlike [#changes], it leaves out
+  /// the [#runs], and needs memory for only one change at a time.
+  public void forEachLogged(Consumer<Change> action) {
+    Map<Integer, String> names = new HashMap<>();
+    keyspaces.forEach(keyspace -> names.put(keyspace.id(), keyspace.name()));
     MutationReader reader =
         new MutationReader().reset(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end());
     while (reader.next()) {
       String name = Objects.requireNonNull(names.get(reader.keyspace()));
-      changes.add(
+      action.accept(
           switch (reader.kind()) {
             case PUT -> new Change.Put(name, reader.key(), reader.value());
             case DELETE -> new Change.Delete(name, reader.key());
@@ -204,7 +213,6 @@ public final class WriteBatch {
             default -> throw new IllegalStateException("a batch cannot hold " + reader.kind());
           });
     }
-    return changes;
   }
 
   /// Returns whether the batch only deletes. Such a batch is accepted even if memory or disk is

@@ -50,11 +50,11 @@ record IndexCheck(Layout<?> layout, DerivedView view, Tail<?> tail) {
     try (RowCursor rows = view.scan()) {
       while (rows.next()) {
         @Nullable Object[] values = view.values(rows);
-        if (tail.contains(rows.key()) || layout.fields(values).isEmpty()) {
+        if (tail.contains(view.key(rows)) || layout.fields(values).isEmpty()) {
           continue;
         }
         if (contains(
-            reader, new Term(Layout.KEY, new BytesRef(rows.key())), Layout.checksum(values))) {
+            reader, new Term(Layout.KEY, new BytesRef(view.key(rows))), Layout.checksum(values))) {
           found++;
         } else {
           missing++;

@@ -224,7 +224,7 @@ final class Indexer {
                     try (RowCursor rows = view.scan()) {
                       while (rows.next()) {
                         checkCancelled.run();
-                        out.put(rows.key(), view.values(rows));
+                        out.put(view.key(rows), view.values(rows));
                       }
                     }
                     return view;

@@ -55,7 +55,9 @@ abstract class Search<D> implements DerivedIndex.Reader {
             });
     hits.addAll(tailHits);
     hits.sort(BEST_FIRST);
-    return hits.subList(0, Math.min(count, hits.size()));
+    List<Hit> best = hits.subList(0, Math.min(count, hits.size()));
+    best.replaceAll(hit -> new Hit(view.tableKey(hit.rowKey()), hit.score()));
+    return best;
   }
 
   private List<Hit> current(ScoreDoc[] documents) throws IOException {

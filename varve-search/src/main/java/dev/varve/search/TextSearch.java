@@ -136,7 +136,7 @@ final class TextSearch extends Search<TextDocument> {
       if (!hasNext()) {
         throw new NoSuchElementException();
       }
-      return ready.remove();
+      return view.tableKey(ready.remove());
     }
 
     private boolean read() throws IOException {

@@ -155,6 +155,33 @@ class ConsistencyTest {
   }
 
   @Test
+  void copies_of_a_template_use_its_files_and_its_tail() {
+    Notes.create(sql);
+    Notes.insert(sql, 100);
+    List.of("words", "near").forEach(sql::optimize);
+    Random random = new Random(1);
+    String template = "varve";
+    for (String name : List.of("a", "b")) {
+      Notes.insert(sql, 10);
+      sql.run("CREATE DATABASE " + name + " TEMPLATE " + template);
+      String count = sql.run(COUNT);
+      sql.run("DELETE FROM t");
+      List.of("words", "near").forEach(sql::optimize);
+      sql.run("USE " + name);
+      assertEquals(count, sql.run(COUNT));
+      for (int i = 0; i < 4; i++) {
+        Notes.change(sql, random);
+        Notes.compare(sql);
+      }
+      sql.verify();
+      List.of("words", "near").forEach(sql::optimize);
+      Notes.compare(sql);
+      template = name;
+    }
+    sql.verify();
+  }
+
+  @Test
   void backups_and_read_only_stores_have_the_indexes(@TempDir Path directory) {
     try (Sql source = new Sql(Database.open(directory.resolve("db")))) {
       Notes.create(source);

@@ -29,6 +29,7 @@ class ArchitectureTest {
           "shard",
           "storage.row",
           "storage.column",
+          "storage.borrow",
           "storage",
           "storage.spatial",
           "storage.search",

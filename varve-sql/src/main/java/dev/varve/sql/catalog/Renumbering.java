@@ -4,9 +4,11 @@ import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.ObjectId;
 import dev.varve.sql.type.ObjectIdType;
+import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.RowValue;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -66,6 +68,21 @@ public final class Renumbering {
       return copy.with(new Hints(hints));
     }
     return copy;
+  }
+
+  /// Returns whether [#redirect] can change a table's rows or the keys of its indexes.
+  public static boolean redirects(Table table) {
+    return table.columns().stream().anyMatch(column -> redirects(column.type()))
+        || table.indexes().stream()
+            .flatMap(index -> index.shape().expressions().values().stream())
+            .anyMatch(part -> redirects(part.type()));
+  }
+
+  private static boolean redirects(SqlType type) {
+    return type.definition() instanceof ObjectIdType
+        || (type.isArray() && redirects(type.element()))
+        || (type.definition() instanceof RowType row
+            && row.fields().stream().anyMatch(field -> redirects(field.type())));
   }
 
   /// Makes each `regclass` and the like among some values name the copy of its object. Returns

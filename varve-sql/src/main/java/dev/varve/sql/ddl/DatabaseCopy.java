@@ -11,6 +11,7 @@ import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.SequenceAccess;
+import dev.varve.sql.storage.BorrowedTables;
 import dev.varve.sql.storage.Sequences;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.schema.TableCopy;
@@ -22,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// Creates a database with the objects and data that its template has in the statement's snapshot.
+/// Creates a database with the objects and data that its template has in one snapshot.
 final class DatabaseCopy {
   private final DdlContext ddl;
   private final StatementContext context;
@@ -51,21 +52,32 @@ final class DatabaseCopy {
 
   void run() {
     Schema changed = ddl.schema().with(database);
+    List<BorrowedTables.Pair> unchanged = new ArrayList<>();
     for (Entry original : originals) {
       Entry copy = copy(original);
       copy.definition().spaces().forEach(context.transaction()::create);
       changed = changed.with(copy);
+      if (original.definition() instanceof Table from && !Renumbering.redirects(from)) {
+        unchanged.add(new BorrowedTables.Pair(from, (Table) copy.definition()));
+      }
     }
-    ddl.editor().set(withDefaultPrivileges(changed));
+    try (StatementContext snapshot =
+        BorrowedTables.of(context.transaction()).borrow(context, unchanged)) {
+      ddl.editor().set(withDefaultPrivileges(changed));
+      copyData(snapshot);
+    }
+  }
+
+  private void copyData(StatementContext snapshot) {
     // The functions of index expressions resolve their names in the session's database.
     int home = ddl.schema().path().database();
     enter(database.id());
     try {
-      originals.forEach(this::copyData);
+      originals.forEach(original -> copyData(original, snapshot));
     } finally {
       enter(home);
     }
-    context.session().largeObjects(template.id()).copyTo(database.id());
+    snapshot.session().largeObjects(template.id()).copyTo(database.id());
   }
 
   private void enter(int id) {
@@ -107,14 +119,14 @@ final class DatabaseCopy {
     return changed;
   }
 
-  private void copyData(Entry original) {
+  private void copyData(Entry original, StatementContext snapshot) {
     Entry copy = ddl.schema().entry(ids.id(original.id()));
     if (copy.definition() instanceof Sequence sequence) {
       SequenceAccess.Position position = new Sequences(context).position(original.id());
       ddl.editor().start(sequence, position.last(), position.called());
     } else if (original.definition() instanceof Table from
         && copy.definition() instanceof Table to) {
-      new TableCopy(context, ddl.editor(), ids).run(from, to);
+      new TableCopy(context, ddl.editor(), ids).run(snapshot, from, to);
       Pins pins = new Pins(context);
       pins.list(from).forEach(range -> pins.set(to, range, true));
     }

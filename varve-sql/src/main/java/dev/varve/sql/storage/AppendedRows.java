@@ -62,7 +62,7 @@ final class AppendedRows implements Appended {
     this.transaction = transaction;
     this.writes = writes;
     state = SpaceState.of(writes);
-    view = new SeriesView(transaction.store.columns, state.space, state.keyspace, true);
+    view = new SeriesView(transaction.store.columns, state.space, state.latest(), true);
     if (series) {
       try (Cursor segments = view.segments()) {
         floor = segments.seekToLast() ? SeriesKey.of(segments.borrowKey()) : null;
@@ -203,7 +203,7 @@ final class AppendedRows implements Appended {
 
   /// Returns whether a stored segment has rows on both sides of a row of the part.
   boolean overlaps(AppendedPart part) {
-    SeriesView latest = new SeriesView(view.host, state.space, state.keyspace, false);
+    SeriesView latest = new SeriesView(view.host, state.space, state.latest(), false);
     try (Cursor segments = latest.segments()) {
       return segments.seek(part.first().bytes(latest.segmentPrefix))
           && !latest.segment(segments).first().isAfter(part.last());

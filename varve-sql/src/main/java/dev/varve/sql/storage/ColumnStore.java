@@ -1,6 +1,7 @@
 package dev.varve.sql.storage;
 
-import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceView;
+import dev.varve.kv.Snapshot;
 import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.storage.column.ColumnCache;
@@ -27,8 +28,8 @@ final class ColumnStore implements SegmentHost {
   }
 
   @Override
-  public Keyspace keyspace(Space space) {
-    return tables.keyspace(space.engine());
+  public KeyspaceView at(Space space, Snapshot snapshot) {
+    return tables.borrowed.at(space, tables.keyspace(space.engine()).at(snapshot), snapshot);
   }
 
   @Override

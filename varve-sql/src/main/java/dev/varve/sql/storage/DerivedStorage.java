@@ -19,11 +19,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The key range in which a [DerivedIndex] keeps its data. Keys that start with a zero byte are
-/// reserved for the change records.
+/// reserved for the change records, and the empty key for [#ROW_PREFIX].
 ///
 /// @threads safe
 public final class DerivedStorage {
   static final byte[] CHANGES = {0};
+
+  /// In the copy of an index, the key of the prefix that its row keys have kept from the original.
+  static final byte[] ROW_PREFIX = {};
 
   private final SqlStore store;
   private final int tableId;
@@ -63,7 +66,7 @@ public final class DerivedStorage {
 
   /// Returns the latest value of a key.
   public byte @Nullable [] get(byte[] key) {
-    return keyspace().get(key(index.space(), key));
+    return store.latest(index.space()).get(key(index.space(), key));
   }
 
   private Keyspace keyspace() {

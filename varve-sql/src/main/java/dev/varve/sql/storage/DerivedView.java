@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.row.Entries;
+import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.RowCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -39,11 +40,15 @@ public final class DerivedView {
 
   private @Nullable IndexKeys computed;
 
+  /// Null if the index has the same row keys as its table.
+  private final byte @Nullable [] rowPrefix;
+
   DerivedView(StatementContext context, Table table, Index index) {
     this.context = context;
     this.table = table;
     space = index.space();
     this.index = index;
+    rowPrefix = get(DerivedStorage.ROW_PREFIX);
     columns = new int[index.isComputed() ? table.columns().size() : index.columns().size()];
     Arrays.setAll(columns, i -> index.isComputed() ? i : index.columns().get(i));
   }
@@ -75,15 +80,16 @@ public final class DerivedView {
             space, KeyRange.prefix(DerivedStorage.key(space, DerivedStorage.CHANGES)), false)) {
       while (entries.next()
           && (changes.size() < limit
-              || entries.value().compareTo(changes.getLast().rowKey()) == 0)) {
-        changes.add(new Change(entries.key(), entries.value().toArray()));
+              || Arrays.equals(indexKey(entries.value().toArray()), changes.getLast().rowKey()))) {
+        changes.add(new Change(entries.key(), indexKey(entries.value().toArray())));
       }
     }
     return changes;
   }
 
   /// Returns a row's indexed values. They are all null if the index lacks the row.
-  public @Nullable Object[] values(byte[] rowKey) {
+  public @Nullable Object[] values(byte[] indexKey) {
+    byte[] rowKey = tableKey(indexKey);
     context.checkCancelled();
     byte[] stored = context.read(table.space(), rowKey);
     if (stored == null) {
@@ -109,6 +115,21 @@ public final class DerivedView {
               table, index, context.transaction.store.compiler(context.schema().homeOf(table)));
     }
     return computed.valuesOrNulls(context, row);
+  }
+
+  /// Returns the key by which the index knows the current row of a [#scan].
+  public byte[] key(RowCursor rows) {
+    return indexKey(rows.key());
+  }
+
+  private byte[] indexKey(byte[] rowKey) {
+    return rowPrefix == null ? rowKey : Keys.moved(rowKey, rowPrefix);
+  }
+
+  /// Returns a row's key in the table, as a reader must return it. It differs from the index's key
+  /// only in the copy of a template.
+  public byte[] tableKey(byte[] rowKey) {
+    return rowPrefix == null ? rowKey : Keys.moved(rowKey, Keys.start(table.space()).toByteArray());
   }
 
   /// Scans all rows.

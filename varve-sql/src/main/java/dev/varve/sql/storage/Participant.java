@@ -22,7 +22,8 @@ public interface Participant {
     TRIGGERS,
     PREPARED,
     APPENDS,
-    CHANGES
+    CHANGES,
+    COPIES
   }
 
   /// Why a mark is taken.

@@ -42,6 +42,7 @@ public final class ReadView {
   private @Nullable AtomicInteger sharers;
 
   private @Nullable Map<Space, SeriesView> series;
+  private @Nullable Map<Space, KeyspaceView> copies;
   private @Nullable EngineKind lastEngine;
   private @Nullable KeyspaceView lastView;
   private @Nullable Table lastTable;
@@ -65,7 +66,14 @@ public final class ReadView {
       lastView = atSnapshot(store.keyspace(space.engine()));
       lastEngine = space.engine();
     }
-    return lastView;
+    return store.borrowed.mayBorrow(space) ? withBorrowed(space, lastView) : lastView;
+  }
+
+  private KeyspaceView withBorrowed(Space space, KeyspaceView stored) {
+    if (copies == null) {
+      copies = new HashMap<>();
+    }
+    return copies.computeIfAbsent(space, _ -> store.borrowed.at(space, stored, snapshot));
   }
 
   public SeriesView series(Space space) {

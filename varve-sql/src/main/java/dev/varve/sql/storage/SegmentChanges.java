@@ -12,7 +12,6 @@ import dev.varve.sql.storage.column.SegmentWriter;
 import dev.varve.sql.storage.column.SeriesEntries;
 import dev.varve.sql.storage.column.SeriesView;
 import dev.varve.sql.storage.row.SeriesKey;
-import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -76,15 +75,15 @@ final class SegmentChanges {
 
   void put(byte[] key, byte[] value) {
     batch.put(keyspace, key, value);
-    size += key.length + value.length;
+    size += view.counted(key.length) + value.length;
   }
 
   void delete(byte[] key, long valueSize) {
     batch.delete(keyspace, key);
-    size -= key.length + valueSize;
+    size -= view.counted(key.length) + valueSize;
   }
 
   void finish() {
-    batch.put(keyspace, view.sizeKey, ByteBuffer.allocate(Long.BYTES).putLong(size).array());
+    batch.put(keyspace, view.sizeKey, view.sizeValue(size, view.sizeKey));
   }
 }

@@ -2,7 +2,7 @@ package dev.varve.sql.storage;
 
 import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
-import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.RangeEstimate;
 import dev.varve.kv.VarveException;
 import dev.varve.kv.WriteBatch;
@@ -230,7 +230,7 @@ final class SegmentMerges {
 
   /// Returns the batch that replaces the segments, or null if they have changed.
   private @Nullable WriteBatch replace(SeriesView view, Run run, List<Encoded> merged) {
-    Keyspace keyspace = store.keyspace(view.space.engine());
+    KeyspaceView keyspace = store.latest(view.space);
     try (Cursor headers = keyspace.cursor(run.keys(view.segmentPrefix))) {
       headers.seekToFirst();
       for (Segment segment : run.segments) {

@@ -52,7 +52,7 @@ final class SeriesCommit {
     this.writes = writes;
     this.batch = batch;
     keyspace = writes.space.keyspace;
-    view = new SeriesView(store.columns, table.space(), keyspace, true);
+    view = new SeriesView(store.columns, table.space(), store.latest(table.space()), true);
     changes = new SegmentChanges(store, view, batch);
   }
 
@@ -137,7 +137,7 @@ final class SeriesCommit {
       bytes += version != null && version.value() != null ? version.value().length : 0;
     }
     if (segment != null && segment.rows > QUICK_ROWS) {
-      RangeEstimate loose = keyspace.estimate(span);
+      RangeEstimate loose = view.stored.estimate(span);
       if (2 * (count + loose.count()) >= segment.rows
           && batch.byteSize()
               < SegmentLimits.of(store.storage.store(), store.tuning, table).bytes()) {
@@ -148,7 +148,7 @@ final class SeriesCommit {
       }
       return false;
     }
-    try (Cursor loose = keyspace.cursor(span)) {
+    try (Cursor loose = view.stored.cursor(span)) {
       for (loose.seekToFirst(); loose.isValid(); loose.next()) {
         count++;
         bytes += loose.valueSize();
@@ -169,8 +169,8 @@ final class SeriesCommit {
       WriteSet.Version version = node.version();
       if (version != null) {
         last = node.key;
-        byte[] old = keyspace.get(last);
-        changes.size -= old == null ? 0 : last.length + old.length;
+        byte[] old = view.stored.get(last);
+        changes.size -= old == null ? 0 : view.counted(last.length) + old.length;
         if (version.value() != null || overSegment) {
           changes.put(last, version.value() == null ? new byte[0] : version.value());
         } else {
@@ -212,11 +212,11 @@ final class SeriesCommit {
   private void removeLoose(KeyRange span) {
     byte[] first = null;
     byte[] last = null;
-    try (Cursor loose = keyspace.cursor(span)) {
+    try (Cursor loose = view.stored.cursor(span)) {
       for (loose.seekToFirst(); loose.isValid(); loose.next()) {
         last = loose.key();
         first = first == null ? last : first;
-        changes.size -= last.length + loose.valueSize();
+        changes.size -= view.counted(last.length) + loose.valueSize();
         if (table.space().engine() == EngineKind.LSM) {
           batch.delete(keyspace, last);
         }

@@ -25,6 +25,7 @@ record SinkHost(SqlTransaction transaction, SqlStore store) implements BulkSink.
         && store.staged.mayBypassLog()
         && transaction.vote == null
         && store.staged.of(space) == null
+        && store.borrowed.current.from(space.id()).isEmpty()
         && !transaction.onlyRemoves()
         && !transaction.usesReserve;
   }

@@ -3,6 +3,7 @@ package dev.varve.sql.storage;
 import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.Snapshot;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
@@ -59,6 +60,7 @@ public final class SpaceState extends SharedSpace {
   private final @Nullable SeriesView series;
 
   private final StagedCommits staged;
+  private final BorrowedSpaces borrowed;
 
   /// The first rows of the id ranges that transactions are [appending][AppendedRows] in.
   final NavigableSet<SeriesKey> fences = new ConcurrentSkipListSet<>(SeriesKey.ORDER);
@@ -69,7 +71,11 @@ public final class SpaceState extends SharedSpace {
   SpaceState(SqlStore store, Space space, Keyspace keyspace) {
     super(space, keyspace);
     staged = store.staged;
-    series = space.columnar() ? new SeriesView(store.columns, space, keyspace, false) : null;
+    borrowed = store.borrowed;
+    series =
+        space.columnar()
+            ? new SeriesView(store.columns, space, borrowed.latest(space, keyspace), false)
+            : null;
   }
 
   /// Returns whether a segment must end between two rows.
@@ -84,7 +90,7 @@ public final class SpaceState extends SharedSpace {
     synchronized (fences) {
       if (lastSegmentNumber == 0) {
         byte[] prefix = SeriesKey.prefix(space, SeriesKey.PART);
-        try (Cursor parts = keyspace.cursor(KeyRange.prefix(prefix))) {
+        try (Cursor parts = latest().cursor(KeyRange.prefix(prefix))) {
           long stored = parts.seekToLast() ? parts.borrowKey().getLong(prefix.length) : 0;
           lastSegmentNumber = Math.max(stored, System.currentTimeMillis() << 10);
         }
@@ -139,6 +145,11 @@ public final class SpaceState extends SharedSpace {
   }
 
   @Override
+  protected KeyspaceView latest() {
+    return borrowed.current.of(space.id()) == null ? keyspace : borrowed.latest(space, keyspace);
+  }
+
+  @Override
   protected void leaving(WriteSet writes) {
     claims.removeAll(writes);
     backfills.forEach(backfill -> backfill.note(writes));
@@ -186,7 +197,7 @@ public final class SpaceState extends SharedSpace {
 
   private Entries stored(KeyRange range, boolean reverse) {
     if (series == null) {
-      return new Entries.Stored(keyspace.cursor(range), reverse);
+      return new Entries.Stored(latest().cursor(range), reverse);
     }
     Snapshot snapshot = series.host.store().snapshot();
     return new SeriesEntries(series.at(snapshot), range, reverse).afterClose(snapshot::close);

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.Isolation;
 import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreFailedException;
 import dev.varve.kv.WriteBatch;
@@ -19,7 +20,6 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardRole;
-import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.Activities;
 import dev.varve.sql.txn.AdvisoryLocks;
@@ -91,6 +91,7 @@ public final class SqlStore {
   public final UpgradeGate gate;
   public final StagedCommits staged;
   public final ColumnStore columns;
+  final BorrowedSpaces borrowed = new BorrowedSpaces(this);
   private final SqlMemory memory;
 
   private final Map<EngineKind, Keyspace> keyspaces = new ConcurrentHashMap<>();
@@ -189,7 +190,9 @@ public final class SqlStore {
   }
 
   void load(CatalogRecords catalog) {
-    lastId.set(Math.max(catalog.readHeader(), columns.uploads.recover(catalog.keyspace())));
+    lastId.set(catalog.readHeader());
+    borrowed.load(catalog.keyspace());
+    var _ = reserveIds(columns.uploads.recover(catalog.keyspace()));
     schema = new Schema(catalog.readCatalog(this::nextId), SearchPath.PUBLIC);
     for (Entry entry : schema.catalog().entries()) {
       entry.definition().spaces().forEach(space -> catalog.readCounters(open(space)));
@@ -315,6 +318,7 @@ public final class SqlStore {
     features.reversed().forEach(Feature::close);
     prepared.close();
     staged.close();
+    borrowed.close();
     columns.close();
     derivedIndexes.close(true);
     settleSequences();
@@ -329,6 +333,7 @@ public final class SqlStore {
 
   /// Has the features do their upkeep, now and until [#close].
   public void maintain() {
+    borrowed.maintain();
     features.forEach(Feature::maintain);
   }
 
@@ -337,7 +342,7 @@ public final class SqlStore {
     long number = pipeline.upcoming();
     open(space).lastCommit = number;
     try {
-      lastDurable = storage.commit(batch, false);
+      lastDurable = storage.commit(borrowed.prepare(batch), false);
     } finally {
       pipeline.ended(number);
     }
@@ -348,13 +353,13 @@ public final class SqlStore {
     if (schema.findTable(table.id()) != table) {
       return false;
     }
-    lastDurable = storage.commit(batch.markFreesSpace(), false);
+    lastDurable = storage.commit(borrowed.prepare(batch.markFreesSpace()), false);
     return true;
   }
 
   /// Applies a write that belongs to no transaction and that no snapshot reads.
   public synchronized void commitAside(WriteBatch batch) {
-    lastDurable = storage.commit(batch, false);
+    lastDurable = storage.commit(borrowed.prepare(batch), false);
   }
 
   /// Returns a future that completes when all applied commits are durable.
@@ -388,6 +393,12 @@ public final class SqlStore {
     return known != null
         ? known
         : keyspaces.computeIfAbsent(engine, _ -> keyspace(engine.name().toLowerCase(Locale.ROOT)));
+  }
+
+  /// Returns the latest stored entries of a space, with those that it borrows.
+  public KeyspaceView latest(Space space) {
+    Keyspace keyspace = keyspace(space.engine());
+    return borrowed.current.of(space.id()) == null ? keyspace : borrowed.latest(space, keyspace);
   }
 
   public Keyspace keyspace(String name) {
@@ -554,7 +565,7 @@ public final class SqlStore {
       feature.committing(commit);
     }
     for (Space dropped : unused) {
-      batch.deleteRange(keyspace(dropped.engine()), Keys.all(dropped));
+      borrowed.drop(batch, dropped);
       catalog.deleteCounters(batch, dropped);
       open(dropped).lastCommit = number;
       open(dropped).lastRollUpChange = number;
@@ -573,6 +584,7 @@ public final class SqlStore {
             : !transaction.tables.hasAppended() && Removals.mayUseReserve(transaction, changes))) {
       batch.markFreesSpace();
     }
+    var _ = borrowed.prepare(batch);
     unsynced.starting(
         number,
         transaction.written(),

@@ -3,6 +3,7 @@ package dev.varve.sql.txn;
 import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceView;
 import dev.varve.sql.catalog.Space;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,12 +49,15 @@ public abstract class SharedSpace {
   /// Returns the range of the keyspace that belongs to the space.
   protected abstract KeyRange keys();
 
+  /// Returns the view through which the stored entries are read.
+  protected abstract KeyspaceView latest();
+
   /// Receives each write set when its transaction has ended, before its locks are released.
   protected abstract void leaving(WriteSet writes);
 
   /// Returns the latest committed value of a key, or null. The caller must have a write set here.
   public byte @Nullable [] committed(byte[] key) {
-    return Arrays.compareUnsigned(key, ceiling) > 0 ? null : keyspace.get(key);
+    return Arrays.compareUnsigned(key, ceiling) > 0 ? null : latest().get(key);
   }
 
   /// Notes a key that is about to be committed.
@@ -66,7 +70,7 @@ public abstract class SharedSpace {
   /// Reads the greatest committed key, unless it is known.
   public synchronized void findCeiling() {
     if (ceiling == null) {
-      try (Cursor cursor = keyspace.cursor(keys())) {
+      try (Cursor cursor = latest().cursor(keys())) {
         ceiling = cursor.seekToLast() ? cursor.key() : new byte[0];
       }
     }

@@ -2,6 +2,7 @@ package dev.varve.sql.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Values;
@@ -37,6 +38,11 @@ public final class Scripts {
     }
     assertEquals("", String.join("\n", failures));
     assertEquals(List.of(), database.verify().problems());
+  }
+
+  /// Returns the tables behind a session.
+  public static SqlStore tables(Session session) {
+    return session.store;
   }
 
   private static boolean matches(String expected, String actual) {

@@ -295,7 +295,8 @@ public final class SegmentEncoder {
       return addLarge(view.largeValue(stored));
     }
     carried.add(stored);
-    outsideBytes += view.partKey(stored.segment(), stored.part()).length + stored.length();
+    outsideBytes +=
+        view.counted(view.partKey(stored.segment(), stored.part()).length) + stored.length();
     return stored;
   }
 
@@ -318,6 +319,6 @@ public final class SegmentEncoder {
   private void add(int part, byte[] value) {
     byte[] key = view.partKey(number, part);
     outside.add(Map.entry(key, value));
-    outsideBytes += key.length + value.length;
+    outsideBytes += view.counted(key.length) + value.length;
   }
 }

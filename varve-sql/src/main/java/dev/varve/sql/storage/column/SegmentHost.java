@@ -1,6 +1,7 @@
 package dev.varve.sql.storage.column;
 
-import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceView;
+import dev.varve.kv.Snapshot;
 import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.storage.row.SeriesKey;
@@ -10,8 +11,8 @@ public interface SegmentHost {
   /// Returns the store that holds the segments.
   Store store();
 
-  /// Returns the keyspace of a table's segments.
-  Keyspace keyspace(Space space);
+  /// Returns a table's segments and loose entries at a snapshot.
+  KeyspaceView at(Space space, Snapshot snapshot);
 
   /// Returns the store's cache of chunks.
   ColumnCache cache();

@@ -31,6 +31,7 @@ public final class SeriesView implements Segment.Source {
   private final boolean isSnapshot;
   private WeakReference<@Nullable Segment> recent = new WeakReference<>(null);
   private boolean fetchesRows;
+  private int uncountedKeyBytes = -1;
 
   public SeriesView(SegmentHost host, Space space, KeyspaceView stored, boolean isSnapshot) {
     this.host = host;
@@ -58,6 +59,23 @@ public final class SeriesView implements Segment.Source {
       recent = new WeakReference<>(segment);
     }
     return segment;
+  }
+
+  /// Returns what a key of this length adds to the recorded sizes. The copy of a table has its
+  /// original's sizes, although its keys may have a longer prefix.
+  public long counted(int keyBytes) {
+    if (uncountedKeyBytes < 0) {
+      byte[] size = stored.get(sizeKey);
+      uncountedKeyBytes = size == null || size.length == Long.BYTES ? 0 : size[Long.BYTES];
+    }
+    return (long) keyBytes - uncountedKeyBytes;
+  }
+
+  /// Returns the value that records a size, here or under the [#sizeKey] of a copy.
+  public byte[] sizeValue(long size, byte[] key) {
+    long uncounted = key.length - counted(sizeKey.length);
+    ByteBuffer value = ByteBuffer.allocate(Long.BYTES + (uncounted == 0 ? 0 : 1)).putLong(size);
+    return (uncounted == 0 ? value : value.put((byte) uncounted)).array();
   }
 
   /// Returns the key of a chunk or a large value.
@@ -131,7 +149,7 @@ public final class SeriesView implements Segment.Source {
   }
 
   public SeriesView at(Snapshot snapshot) {
-    return new SeriesView(host, space, host.keyspace(space).at(snapshot), true);
+    return new SeriesView(host, space, host.at(space, snapshot), true);
   }
 
   private byte @Nullable [] find(SeriesKey key, @Nullable BitSet slots) {
@@ -182,7 +200,7 @@ public final class SeriesView implements Segment.Source {
     long bytes = 0;
     try (Cursor cursor = stored.cursor(range)) {
       for (cursor.seekToFirst(); cursor.isValid(); cursor.next()) {
-        bytes += cursor.borrowKey().length() + cursor.valueSize();
+        bytes += counted(cursor.borrowKey().length()) + cursor.valueSize();
       }
     }
     return bytes;

@@ -53,6 +53,12 @@ public final class Keys {
     return first < LONG_ID ? first : ByteBuffer.wrap(key).getInt(1) ^ Integer.MIN_VALUE;
   }
 
+  /// Returns a key with another prefix in place of its space's.
+  public static byte[] moved(byte[] key, byte[] prefix) {
+    int start = (key[0] & 0xff) < LONG_ID ? 1 : 1 + Integer.BYTES;
+    return concat(prefix, Arrays.copyOfRange(key, start, key.length));
+  }
+
   public static KeyRange all(Space space) {
     return KeyRange.prefix(start(space).toByteArray());
   }

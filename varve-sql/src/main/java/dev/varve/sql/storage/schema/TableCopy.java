@@ -2,6 +2,7 @@ package dev.varve.sql.storage.schema;
 
 import dev.varve.sql.catalog.Renumbering;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.BorrowedTables;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
@@ -14,17 +15,21 @@ import org.jspecify.annotations.Nullable;
 /// Fills a table's [copy][Renumbering] with its rows as they are stored. No default, check or
 /// trigger runs; index expressions run as the table's owner.
 public record TableCopy(StatementContext context, SchemaEditor editor, Renumbering ids) {
-  /// Copies the rows and counters of the statement's snapshot.
-  public void run(Table from, Table to) {
+  /// Copies the counters and, unless the copy borrows them, the rows of a snapshot.
+  public void run(StatementContext snapshot, Table from, Table to) {
     SqlTransaction transaction = context.transaction();
     long lastNumber = editor.lastAutoIncrement(from.space());
-    if (lastNumber != 0) {
+    boolean borrows = BorrowedTables.of(transaction).contains(to);
+    if (lastNumber != 0 || borrows) {
       editor.raiseAutoIncrement(to.space(), lastNumber);
     }
     transaction.session().zoneLags.inherit(transaction.store(), from, to);
+    if (borrows) {
+      return;
+    }
     int[] stored =
         Arrays.stream(from.allColumns()).filter(i -> !from.columns().get(i).isVirtual()).toArray();
-    try (RowCursor cursor = context.scan(from, stored)) {
+    try (RowCursor cursor = snapshot.scan(from, stored)) {
       if (cursor.next()) {
         editor.runAs(editor.schema().entry(to.id()).grants().owner(), () -> addRows(cursor, to));
       }

@@ -155,8 +155,7 @@ final class Retention {
           SeriesTimes.fromMicros(
               RollUps.of(store).coarsen(table, checkedHorizon(table)), table.timeType());
       SeriesView latest =
-          new SeriesView(
-              store.columns, table.space(), store.keyspace(table.space().engine()), false);
+          new SeriesView(store.columns, table.space(), store.latest(table.space()), false);
       for (boolean more = true; more && !closed; more = more && letCommitsPass(onTimer)) {
         try (SqlTransaction transaction =
             store.begin(Isolation.READ_COMMITTED, false, new Interrupts())) {
