@@ -36,7 +36,7 @@ import link.Linker;
 ///
 /// Usage: `java FinishJar.java JAR TIMESTAMP STEP...`, where a step is one of:
 ///
-/// - `--link`, which must come first, runs the [Linker] for a faster start.
+/// - `--link`, which must be given first, runs the [Linker] after the other steps.
 /// - `--module NAME REQUIRED,...` derives a descriptor from the jar. It exports every package,
 ///   because Varve's other modules use them, and lists the services that the jar loads and
 ///   provides.
@@ -54,9 +54,7 @@ public final class FinishJar {
   public static void main(String[] arguments) throws IOException {
     String jar = arguments[0];
     boolean links = arguments[2].equals("--link");
-    if (links) {
-      link(Path.of(jar), OffsetDateTime.parse(arguments[1]).toLocalDateTime());
-    }
+
     List<String> update =
         new ArrayList<>(List.of("--update", "--file", jar, "--date", arguments[1]));
     for (int i = links ? 3 : 2; i < arguments.length; i += 3) {
@@ -74,6 +72,9 @@ public final class FinishJar {
     }
     if (update.contains("-C")) {
       run("jar", update);
+    }
+    if (links) {
+      link(Path.of(jar), OffsetDateTime.parse(arguments[1]).toLocalDateTime());
     }
   }
 

@@ -25,20 +25,29 @@ import java.lang.constant.DirectMethodHandleDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
-/// A generated class that implements one functional interface for one or more lambdas. It is a
-/// nestmate of their class, so it can call their private bodies.
+/// A generated class that implements one or more lambdas. It is a nestmate of their class, so it
+/// can call their private bodies.
 final class LambdaClass {
-  /// The interface, its method, and the fields for captured values.
+  /// The type of the instances, and the fields for captured values.
   ///
+  /// @param face the interface, or `Object` if there may be several
   /// @param shared whether a further field holds the number of the lambda
-  record Shape(
-      ClassDesc face, String method, MethodTypeDesc type, List<ClassDesc> fields, boolean shared) {}
+  record Shape(ClassDesc face, List<ClassDesc> fields, boolean shared) {}
+
+  /// The abstract method of an interface.
+  record Method(String name, MethodTypeDesc type) {}
 
   /// One lambda or method reference.
   ///
   /// @param declared the type of the interface's method before erasure
-  record Lambda(int captures, DirectMethodHandleDesc body, MethodTypeDesc declared) {}
+  record Lambda(
+      ClassDesc face,
+      Method method,
+      int captures,
+      DirectMethodHandleDesc body,
+      MethodTypeDesc declared) {}
 
   private final ClassModel host;
   private final ClassDesc name;
@@ -60,7 +69,15 @@ final class LambdaClass {
     return name;
   }
 
-  int size() {
+  /// Returns the numbers of the lambdas that implement a method.
+  List<Integer> numbersOf(Method method) {
+    return IntStream.range(0, size())
+        .filter(i -> lambdas.get(i).method().equals(method))
+        .boxed()
+        .toList();
+  }
+
+  private int size() {
     return lambdas.size();
   }
 
@@ -87,14 +104,17 @@ final class LambdaClass {
   void write(ClassBuilder out) {
     out.withVersion(host.majorVersion(), host.minorVersion())
         .withFlags(ACC_FINAL | ACC_SUPER | ACC_SYNTHETIC)
-        .withInterfaceSymbols(shape.face())
+        .withInterfaceSymbols(lambdas.stream().map(Lambda::face).distinct().toList())
         .with(NestHostAttribute.of(host.thisClass().asSymbol()));
     for (int i = 0; i < fields.size(); i++) {
       out.withField("field" + i, fields.get(i), ACC_PRIVATE | ACC_FINAL);
     }
     out.withMethodBody(INIT_NAME, MethodTypeDesc.of(CD_void, fields), ACC_PRIVATE, this::construct)
-        .withMethodBody("of$", MethodTypeDesc.of(shape.face(), fields), ACC_STATIC, this::allocate)
-        .withMethodBody(shape.method(), shape.type(), ACC_PUBLIC, this::dispatch);
+        .withMethodBody("of$", MethodTypeDesc.of(shape.face(), fields), ACC_STATIC, this::allocate);
+    for (Method method : lambdas.stream().map(Lambda::method).distinct().toList()) {
+      out.withMethodBody(
+          method.name(), method.type(), ACC_PUBLIC, code -> dispatch(numbersOf(method), code));
+    }
     List<Integer> constants = new ArrayList<>();
     for (int i = 0; i < size(); i++) {
       if (lambdas.get(i).captures() == 0) {
@@ -134,17 +154,15 @@ final class LambdaClass {
     out.invokespecial(name, INIT_NAME, MethodTypeDesc.of(CD_void, fields)).areturn();
   }
 
-  private void dispatch(CodeBuilder out) {
-    List<SwitchCase> cases = new ArrayList<>();
-    for (int i = 1; i < size(); i++) {
-      cases.add(SwitchCase.of(i, out.newLabel()));
-    }
+  private void dispatch(List<Integer> numbers, CodeBuilder out) {
+    List<SwitchCase> cases =
+        numbers.stream().skip(1).map(number -> SwitchCase.of(number, out.newLabel())).toList();
     if (!cases.isEmpty()) {
       Label first = out.newLabel();
       out.aload(0).getfield(name, "field" + (fields.size() - 1), CD_int);
-      out.tableswitch(first, cases).labelBinding(first);
+      out.lookupswitch(first, cases).labelBinding(first);
     }
-    call(lambdas.getFirst(), out);
+    call(lambdas.get(numbers.getFirst()), out);
     for (SwitchCase each : cases) {
       call(lambdas.get(each.caseValue()), out.labelBinding(each.target()));
     }
@@ -160,8 +178,8 @@ final class LambdaClass {
       out.aload(0).getfield(name, "field" + i, fields.get(i));
       Conversions.convert(fields.get(i), fields.get(i), wanted.parameterType(i), out);
     }
-    for (int i = 0; i < shape.type().parameterCount(); i++) {
-      ClassDesc given = shape.type().parameterType(i);
+    for (int i = 0; i < lambda.method().type().parameterCount(); i++) {
+      ClassDesc given = lambda.method().type().parameterType(i);
       out.loadLocal(TypeKind.from(given), out.parameterSlot(i));
       Conversions.convert(
           given,
@@ -178,7 +196,7 @@ final class LambdaClass {
       case CONSTRUCTOR -> out.invokespecial(body.owner(), INIT_NAME, type);
       default -> throw new IllegalArgumentException("not the body of a lambda: " + body);
     }
-    ClassDesc result = shape.type().returnType();
+    ClassDesc result = lambda.method().type().returnType();
     if (!result.equals(CD_void)) {
       Conversions.convert(wanted.returnType(), wanted.returnType(), result, out);
     }

@@ -18,7 +18,7 @@ import java.util.Map;
 /// Assigns the lambdas and method references of one top-level class to [LambdaClass]es.
 final class Lambdas {
   /// Keeps a shared method small enough for the JIT compiler to inline.
-  private static final int PER_CLASS = 12;
+  private static final int PER_METHOD = 10;
 
   private final ClassModel host;
   private final Map<ClassDesc, ClassModel> jar;
@@ -50,18 +50,27 @@ final class Lambdas {
     List<ClassDesc> captured = call.typeSymbol().parameterList();
     boolean alone = mayCycle || runsPerElement(face, erased);
     LambdaClass.Shape shape =
-        new LambdaClass.Shape(
-            face, call.name().stringValue(), erased, alone ? captured : widen(captured), !alone);
+        alone
+            ? new LambdaClass.Shape(face, captured, false)
+            : new LambdaClass.Shape(isGeneral(face) ? CD_Object : face, widen(captured), true);
+    LambdaClass.Method implemented = new LambdaClass.Method(call.name().stringValue(), erased);
     LambdaClass target = shared.get(shape);
-    if (alone || target == null || target.size() == PER_CLASS) {
+    if (alone || target == null || target.numbersOf(implemented).size() == PER_METHOD) {
       target = new LambdaClass(host, added.size(), shape);
       added.add(target);
       shared.put(shape, target);
     }
     target.add(
-        new LambdaClass.Lambda(captured.size(), body, (MethodTypeDesc) call.bootstrapArgs().get(2)),
+        new LambdaClass.Lambda(
+            face, implemented, captured.size(), body, (MethodTypeDesc) call.bootstrapArgs().get(2)),
         out);
     return true;
+  }
+
+  /// One class can implement several of these, because no code tells them apart by `instanceof`.
+  private static boolean isGeneral(ClassDesc face) {
+    return face.packageName().equals("java.util.function")
+        || face.equals(ClassDesc.of("java.lang.Runnable"));
   }
 
   /// Inner loops call such functions, and the JIT compiler tells them apart only by their class.

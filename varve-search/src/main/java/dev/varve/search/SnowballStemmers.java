@@ -1,7 +1,5 @@
 package dev.varve.search;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.varve.sql.function.textsearch.Stemmers;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +15,7 @@ import java.util.regex.Pattern;
 import org.apache.lucene.analysis.WordlistLoader;
 import org.apache.lucene.analysis.ne.NepaliAnalyzer;
 import org.apache.lucene.analysis.snowball.SnowballFilter;
+import org.apache.lucene.util.ModuleResourceLoader;
 import org.tartarus.snowball.SnowballStemmer;
 
 /// The languages of `to_tsvector`, from Lucene's copy of the Snowball stemmers and stop words.
@@ -85,13 +84,22 @@ public final class SnowballStemmers implements Stemmers {
     return stopWords.computeIfAbsent(language, SnowballStemmers::load);
   }
 
+  /// On the module path, only Lucene itself may open its resources.
+  private static Set<Object> snowballList(String language) throws IOException {
+    String name = "org/apache/lucene/analysis/snowball/" + language + "_stop.txt";
+    try (InputStream list =
+        new ModuleResourceLoader(SnowballFilter.class.getModule()).openResource(name)) {
+      return WordlistLoader.getSnowballWordSet(list);
+    }
+  }
+
   private static Set<String> load(String language) {
-    try (InputStream list = SnowballFilter.class.getResourceAsStream(language + "_stop.txt")) {
+    try {
       Set<Object> words =
           switch (language) {
             case "nepali" -> NepaliAnalyzer.getDefaultStopSet();
             case "turkish" -> Set.of();
-            default -> WordlistLoader.getSnowballWordSet(requireNonNull(list));
+            default -> snowballList(language);
           };
       Set<String> all =
           new HashSet<>(List.of(ADDED_STOP_WORDS.getOrDefault(language, "").split(" ")));

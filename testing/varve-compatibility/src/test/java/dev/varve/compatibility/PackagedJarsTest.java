@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests what `build/FinishJar.java` adds to the jars. It is skipped if the build made no jars.
 final class PackagedJarsTest {
   private static final String DRIVER = "dev.varve.sql.jdbc.VarveDriver";
+  private static final String SEARCH = "dev.varve.search.SearchExtension";
   private static final String JTS = "org.locationtech.jts";
   private static final int JAVA_11 = 55;
   private static final String PROGRAM =
@@ -40,8 +41,11 @@ final class PackagedJarsTest {
       public class Main {
         public static void main(String[] arguments) throws Exception {
           try (var db = java.sql.DriverManager.getConnection("jdbc:varve:mem:")) {
+            db.createStatement().execute(
+                "CREATE TABLE t AS SELECT 'die Katzen' s; CREATE TEXT INDEX ON t (s)");
             var rows = db.createStatement().executeQuery(
-                "SELECT concat('[7]'::json ->> 0, min(typname), ST_IsValid(ST_Buffer(ST_Point(0, 0), 1))::text)"
+                "SELECT concat('[7]'::json ->> 0, min(typname), ST_IsValid(ST_Buffer(ST_Point(0, 0), 1))::text,"
+                    + " (SELECT to_tsvector('german', s) FROM t WHERE MATCH(s) AGAINST('die')))"
                     + " FROM pg_type WHERE oid = 23");
             rows.next();
             System.out.print(rows.getString(1));
@@ -75,7 +79,7 @@ final class PackagedJarsTest {
     Process process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
     try {
       assertTrue(process.waitFor(5, TimeUnit.MINUTES));
-      assertTrue(Files.readString(output).endsWith("7int4true"), Files.readString(output));
+      assertTrue(Files.readString(output).endsWith("7int4true'katz':2"), Files.readString(output));
     } finally {
       process.destroyForcibly();
     }
@@ -89,6 +93,9 @@ final class PackagedJarsTest {
             DRIVER,
             "dev.varve.Varve",
             "dev.varve.zstd.ZstdCodec",
+            SEARCH,
+            "org.apache.lucene.util.Version",
+            "org.tartarus.snowball.Among",
             "tools.jackson.core.JsonParser")) {
       Files.copy(jarOf(name), lib.resolve(jarOf(name).getFileName()));
     }
@@ -114,13 +121,19 @@ final class PackagedJarsTest {
     tool("jar", "--update", "--file", jts, "-C", descriptor, "module-info.class");
     Path image = directory.resolve("image");
     tool(
-        "jlink", "-p", lib, "--add-modules", "app,dev.varve.sql,dev.varve.zstd", "--output", image);
+        "jlink",
+        "-p",
+        lib,
+        "--add-modules",
+        "app,dev.varve.search,dev.varve.zstd",
+        "--output",
+        image);
     expectResult(image);
   }
 
   @Test
   void linked_classes_pass_the_verifier_and_may_call_their_lambdas() throws Exception {
-    for (String name : List.of(DRIVER, "dev.varve.Varve")) {
+    for (String name : List.of(DRIVER, SEARCH, "dev.varve.Varve")) {
       int lambdas = 0;
       try (ZipFile jar = new ZipFile(jarOf(name).toFile())) {
         for (ZipEntry entry : Collections.list(jar.entries())) {
