@@ -7,6 +7,7 @@ import dev.varve.kv.MutationWriter;
 import dev.varve.kv.SortedRun;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// An engine's part of a [SortedRun]. The store has checked the order and size of the entries.
@@ -41,8 +42,9 @@ public interface EngineRun extends AutoCloseable {
   /// Estimates the memory that ingesting the run holds until a flush. Called between commits.
   ///
   /// @param changed the keys between the run's first and last that the same commit changes
+  /// @param counted what the estimates for the other runs of the commit have included
   /// @param limit a size at which the estimate may stop
-  long ingestBytes(List<byte[]> changed, long limit);
+  long ingestBytes(List<byte[]> changed, Set<Object> counted, long limit);
 
   /// Encodes the run's ingest, or adds its files to those that the keyspace ingests together.
   void describe(int keyspace, MutationWriter record, List<IngestedFile> files);

@@ -123,6 +123,11 @@ public final class KeyWriter {
     return Arrays.copyOf(bytes, size);
   }
 
+  /// Returns the number of bytes written.
+  public int size() {
+    return size;
+  }
+
   /// Empties the key and resets the order to ascending.
   public KeyWriter clear() {
     size = 0;

@@ -12,9 +12,11 @@ import dev.varve.kv.SortedRun;
 import dev.varve.kv.UsageException;
 import dev.varve.store.commit.StoreCore;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
@@ -122,8 +124,9 @@ final class Adoption {
   }
 
   private long ingest(Durability durability) {
+    Set<Object> counted = new HashSet<>();
     requireMemory(
-        part -> part.run.data.ingestBytes(part.changed, memoryLimit()),
+        part -> part.run.data.ingestBytes(part.changed, counted, memoryLimit()),
         "must be merged with existing keys");
     MutationWriter record = new MutationWriter(0);
     keyspaces.forEach(

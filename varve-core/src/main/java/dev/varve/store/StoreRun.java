@@ -83,8 +83,12 @@ final class StoreRun implements SortedRun {
     } catch (IOException | RuntimeException e) {
       throw broken(e);
     }
-    first = entries++ == 0 ? key.toArray() : first;
-    last = last.length < key.length() ? new byte[2 * key.length()] : last;
+    if (entries++ == 0) {
+      first = key.toArray();
+    }
+    if (last.length < key.length()) {
+      last = new byte[2 * key.length()];
+    }
     lastLength = key.copyTo(last, 0);
     bytes += size;
   }

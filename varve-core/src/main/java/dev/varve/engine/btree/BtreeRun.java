@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A sorted run as full leaves in free slots of the heap file.
@@ -32,11 +33,21 @@ final class BtreeRun implements EngineRun {
   /// The memory that describes a leaf or a large value, besides keys.
   private static final int OBJECT_BYTES = 144;
 
+  /// Each leaf costs memory even when it is not cached. Once that is this share of the budget, new
+  /// leaves double in size, and again with each further step.
+  private static final int GROWTH_SHARE = 16;
+
+  private static final int GROWTH_STEP_SHARE = 64;
+  private static final int DOUBLINGS_MAX = 7;
+
+  /// No leaf exceeds this share of the budget.
+  private static final int LEAF_SHARE = 128;
+
   private record Buffers(PageDraft draft, PageCodec pages, LargeValueCodec values) {}
 
   private final EngineContext context;
   private final BtreeEngine.Parts engine;
-  private final int inlineBytesMax;
+  private final BtreeSettings settings;
   private final HeapLoad load;
   private final LoadedLeaves run;
   private final RunCache cache;
@@ -44,6 +55,7 @@ final class BtreeRun implements EngineRun {
   /// Null once the run is finished.
   private @Nullable Buffers buffers;
 
+  private int inlineBytesMax;
   private int largeValues;
   private long memoryBytes;
 
@@ -54,14 +66,26 @@ final class BtreeRun implements EngineRun {
     this.context = context;
     this.engine = engine;
     cache = new RunCache(context.budget());
-    inlineBytesMax = settings.inlineBytesMax();
+    this.settings = settings;
     load = engine.heap().beginLoad();
     run = new LoadedLeaves(load.generation(), new ArrayList<>());
     buffers =
         new Buffers(
-            new PageDraft(engine.tree().order(), settings.leafBytesMax()),
+            new PageDraft(),
             new PageCodec(settings.codec()),
             new LargeValueCodec(settings.codec()));
+    sizeLeaf(buffers.draft);
+  }
+
+  private void sizeLeaf(PageDraft draft) {
+    long budget = context.budget().bytesMax();
+    long excess = engine.runBytes().get() + engine.tree().memoryBytes() - budget / GROWTH_SHARE;
+    int doublings = Math.clamp(Math.ceilDiv(excess, budget / GROWTH_STEP_SHARE), 0, DOUBLINGS_MAX);
+    int usual = settings.leafBytesMax();
+    int bytes = Math.clamp(budget / LEAF_SHARE, usual, usual << doublings);
+    draft.limit(Math.min(Short.MAX_VALUE, engine.tree().order() << doublings), bytes);
+    // A value that is stored apart costs as much memory as a leaf.
+    inlineBytesMax = Math.max(settings.inlineBytesMax(), (bytes - usual) / 2);
   }
 
   @Override
@@ -84,6 +108,7 @@ final class BtreeRun implements EngineRun {
     PageCodec.Page page = open.pages.encode(open.draft);
     run.leaves()
         .add(open.draft.stored(load.store(ObjectKind.LEAF, first, page.bytes(), page.length())));
+    sizeLeaf(open.draft);
   }
 
   private LargeValue storeValue(Buffers open, byte[] value) throws IOException {
@@ -217,8 +242,8 @@ final class BtreeRun implements EngineRun {
   }
 
   @Override
-  public long ingestBytes(List<byte[]> changed, long limit) {
-    return engine.ingest().memoryBytes(run, changed, limit);
+  public long ingestBytes(List<byte[]> changed, Set<Object> counted, long limit) {
+    return engine.ingest().memoryBytes(run, changed, counted, limit);
   }
 
   @Override

@@ -216,14 +216,10 @@ final class Inner implements BranchNode {
   Inner with(int index, int removed, Object[] added, byte[]... between) {
     Object[] newChildren = new Object[children.length - removed + added.length];
     byte[][] newSeparators = new byte[newChildren.length - 1][];
-    for (int i = 0; i < index; i++) {
-      newChildren[i] = child(i);
-    }
+    System.arraycopy(children, 0, newChildren, 0, index);
     System.arraycopy(added, 0, newChildren, index, added.length);
     int behind = index + removed;
-    for (int i = behind; i < children.length; i++) {
-      newChildren[i - removed + added.length] = child(i);
-    }
+    System.arraycopy(children, behind, newChildren, index + added.length, children.length - behind);
     int separatorsBefore = Math.min(index, newSeparators.length);
     System.arraycopy(separators, 0, newSeparators, 0, separatorsBefore);
     System.arraycopy(between, 0, newSeparators, index, between.length);

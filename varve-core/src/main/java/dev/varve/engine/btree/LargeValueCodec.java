@@ -15,6 +15,11 @@ final class LargeValueCodec {
   /** A value stays uncompressed unless compression saves one byte in this many. */
   private static final int SAVING_MIN = 8;
 
+  private static final int SAMPLES = 8;
+  private static final int SAMPLE_BYTES = 2 << 10;
+  private static final int LONG_SAMPLE_BYTES = 32 << 10;
+  private static final int SAMPLED_BYTES_MIN = 256 << 10;
+
   private final BlockCodec codec;
 
   /// Writes values compressed by a codec, a number of [BlockCodecs].
@@ -24,7 +29,9 @@ final class LargeValueCodec {
 
   /// The bytes of a value.
   byte[] encode(byte[] value) {
-    if (codec.id() != BlockCodecs.NONE && value.length <= COMPRESSED_BYTES_MAX) {
+    if (codec.id() != BlockCodecs.NONE
+        && value.length <= COMPRESSED_BYTES_MAX
+        && mayShrink(value)) {
       byte[] compressed = new byte[1 + codec.compressedSizeMax(value.length)];
       int length = codec.compress(value, 0, value.length, compressed, 1);
       if (length <= value.length - value.length / SAVING_MIN) {
@@ -36,6 +43,23 @@ final class LargeValueCodec {
     plain[0] = BlockCodecs.NONE;
     System.arraycopy(value, 0, plain, 1, value.length);
     return plain;
+  }
+
+  /// Returns false if no sample of a long value saves half of the required share. The first sample
+  /// is longer, to find distant repeats. Other codecs than LZ4 look further back than a sample.
+  private boolean mayShrink(byte[] value) {
+    if (value.length < SAMPLED_BYTES_MIN || codec.id() != BlockCodecs.LZ4) {
+      return true;
+    }
+    byte[] out = new byte[codec.compressedSizeMax(LONG_SAMPLE_BYTES)];
+    for (int i = 0; i < SAMPLES; i++) {
+      int size = i == 0 ? LONG_SAMPLE_BYTES : SAMPLE_BYTES;
+      int from = (value.length - size) / (SAMPLES - 1) * i;
+      if (codec.compress(value, from, size, out, 0) <= size - size / SAVING_MIN / 2) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// The value of `length` bytes that these bytes stand for.

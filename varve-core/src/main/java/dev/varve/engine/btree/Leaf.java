@@ -27,6 +27,9 @@ final class Leaf implements ObjectOwner {
 
   static final long NO_COVER = 0;
 
+  private static final int SIZE_BITS = 24;
+  private static final long SIZE_MASK = (1L << SIZE_BITS) - 1;
+
   private final byte[] low;
 
   /** Written under the monitor; by the writer alone while dirty in the open epoch. */
@@ -63,6 +66,9 @@ final class Leaf implements ObjectOwner {
   /** What the cache has for the entries in its account; under the monitor. */
   private int chargedBytes;
 
+  /// The keys, key bytes and value bytes of an ingested page that has not changed since, or 0.
+  private volatile long totals;
+
   /// A leaf that has entries and no object.
   Leaf(byte[] low, LeafEntries entries) {
     this.low = low;
@@ -76,9 +82,26 @@ final class Leaf implements ObjectOwner {
     stored.own(this);
   }
 
+  /// Creates the leaf for a page of a sorted run.
+  Leaf(LoadedLeaf page) {
+    this(page.object());
+    storedValues = page.values();
+    if ((page.keyBytes() | page.valueBytes()) <= SIZE_MASK) {
+      totals = ((long) page.keys() << SIZE_BITS | page.keyBytes()) << SIZE_BITS | page.valueBytes();
+    }
+  }
+
+  /// Returns the totals of the entries if they are known without reading them, else null.
+  @Nullable Totals knownTotals() {
+    long all = totals;
+    return all == 0
+        ? null
+        : new Totals(all >>> (2 * SIZE_BITS), (all >>> SIZE_BITS) & SIZE_MASK, all & SIZE_MASK, 0);
+  }
+
   /// What a leaf takes, without its entries and its object.
   long memoryBytes() {
-    return HeapLayout.bytesOfObject(7, Long.BYTES + 2 * Integer.BYTES + 3)
+    return HeapLayout.bytesOfObject(7, 2 * Long.BYTES + 2 * Integer.BYTES + 3)
         + HeapLayout.bytesOf(low);
   }
 
@@ -168,6 +191,7 @@ final class Leaf implements ObjectOwner {
 
   void setDirty(@Nullable DirtyLeaf value) {
     dirty = value;
+    totals = 0;
   }
 
   /// Sets the entries: those that were loaded, or none.

@@ -41,6 +41,8 @@ final class LeafLoader {
   /// The commits that ingested sorted runs, by generation, while a snapshot may be older.
   private final Map<Long, Long> ingests = new ConcurrentHashMap<>();
 
+  private long lastIngest;
+
   LeafLoader(
       EngineContext context,
       Heap heap,
@@ -80,7 +82,7 @@ final class LeafLoader {
     return leaf.entries() == null && !isDeletedForAll(leaf);
   }
 
-  private boolean isDeletedForAll(Leaf leaf) {
+  boolean isDeletedForAll(Leaf leaf) {
     long cover = leaf.cover();
     return cover != Leaf.NO_COVER && Retention.of(visibility).needsNoneBefore(cover);
   }
@@ -181,7 +183,10 @@ final class LeafLoader {
 
   /// Hides the pages of a generation from snapshots before a commit.
   void ingested(long generation, long sequence) {
-    ingests.values().removeIf(Retention.of(visibility)::needsNoneBefore);
+    if (sequence != lastIngest) {
+      lastIngest = sequence;
+      ingests.values().removeIf(Retention.of(visibility)::needsNoneBefore);
+    }
     ingests.put(generation, sequence);
   }
 

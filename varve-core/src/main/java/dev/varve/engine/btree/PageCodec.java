@@ -43,6 +43,7 @@ final class PageCodec {
   private static final int SAVING_MIN = 8;
 
   private static final int PLAIN_BYTES_KEPT = 1 << 20;
+  private static final int UNTRIED_MAX = 32;
 
   /// What the bytes of a page are not.
   static final class MalformedPage extends Exception {
@@ -71,6 +72,12 @@ final class PageCodec {
   private byte[] plain = new byte[16 << 10];
   private byte[] out = new byte[16 << 10];
   private int end;
+
+  /// The pages of a run are alike. After each of these consecutive failures to compress one, as
+  /// many pages are stored without an attempt.
+  private int failures;
+
+  private int untried;
 
   /// Writes pages compressed by a codec, a number of [BlockCodecs].
   PageCodec(int codec) {
@@ -109,7 +116,7 @@ final class PageCodec {
         encode(revisions, prefix.length, withSequences, retention, values);
       }
     }
-    int length = compress();
+    int length = compress(true);
     return new Page(out, length, keys, values);
   }
 
@@ -123,12 +130,22 @@ final class PageCodec {
     putNumber(draft.keys);
     putNumber(prefix.length);
     putBytes(prefix, 0, prefix.length);
+    ensure(draft.starts[draft.keys] + Varints.SIZE_MAX * draft.keys);
+    int at = end;
     for (int i = 0; i < draft.keys; i++) {
       int suffix = draft.starts[i] + prefix.length;
-      putNumber(draft.keyLengths[i] - prefix.length);
-      putBytes(draft.bytes, suffix, draft.starts[i + 1] - suffix);
+      int rest = draft.starts[i + 1] - suffix;
+      at = Varints.write(plain, at, draft.keyLengths[i] - prefix.length);
+      System.arraycopy(draft.bytes, suffix, plain, at, rest);
+      at += rest;
     }
-    int length = compress();
+    end = at;
+    boolean tries = untried == 0;
+    int length = compress(tries);
+    if (tries) {
+      failures = out[0] == BlockCodecs.NONE ? Math.min(failures + 1, UNTRIED_MAX) : 0;
+    }
+    untried = tries ? failures : untried - 1;
     return new Page(out, length, draft.keys, draft.values);
   }
 
@@ -177,13 +194,13 @@ final class PageCodec {
     }
   }
 
-  private int compress() {
+  private int compress(boolean tries) {
     int room = 1 + Varints.SIZE_MAX + Math.max(end, codec.compressedSizeMax(end));
     if (out.length < room || out.length > PLAIN_BYTES_KEPT) {
       out = new byte[room];
     }
     int at = Varints.write(out, 1, end);
-    if (codec.id() != BlockCodecs.NONE) {
+    if (tries && codec.id() != BlockCodecs.NONE) {
       int compressed = codec.compress(plain, 0, end, out, at);
       if (compressed <= end - end / SAVING_MIN) {
         out[0] = (byte) codec.id();

@@ -19,19 +19,22 @@ final class PageDraft {
   byte[] bytes = new byte[1 << 10];
 
   /// Where each entry starts, and after the last where it ends.
-  final int[] starts;
+  int[] starts = {};
 
-  final int[] keyLengths;
+  int[] keyLengths = {};
   final List<LargeValue> values = new ArrayList<>();
   int keys;
-  private final int bytesMax;
+  private int bytesMax;
   private long keyBytes;
   private long valueBytes;
 
-  PageDraft(int keysMax, int bytesMax) {
-    this.bytesMax = bytesMax;
-    starts = new int[keysMax + 1];
-    keyLengths = new int[keysMax];
+  /// Sets the capacity of an empty draft.
+  void limit(int keysMax, int size) {
+    bytesMax = size;
+    if (keyLengths.length != keysMax) {
+      starts = new int[keysMax + 1];
+      keyLengths = new int[keysMax];
+    }
   }
 
   /// Returns whether the leaf can take an entry of this size.

@@ -331,6 +331,27 @@ final class Tree {
     replaceLeaves(path, 1, new Object[] {left, right}, right.low());
   }
 
+  /// Adds consecutive leaves after the one that covers their keys. Each inner node is copied once
+  /// for all the leaves that fit it.
+  void insert(TreePath path, List<Leaf> leaves) {
+    for (int next = 0; next < leaves.size(); ) {
+      byte[] low = leaves.get(next).low();
+      Leaf before = descend(low, 0, low.length, path);
+      int free = path.depth() == 0 ? 0 : order - path.node(path.depth() - 1).childCount();
+      byte[][] lows = new byte[Math.clamp(free, 1, leaves.size() - next)][];
+      Object[] added = new Object[1 + lows.length];
+      added[0] = before;
+      for (int i = 0; i < lows.length; i++) {
+        Leaf leaf = leaves.get(next++);
+        added[1 + i] = leaf;
+        lows[i] = leaf.low();
+        account(leaf.memoryBytes());
+      }
+      leafCount.setRelease(leafCount.getPlain() + lows.length);
+      replaceLeaves(path, 1, added, lows);
+    }
+  }
+
   /// Takes the leaf behind the path's leaf, under the same node, out of the tree: the path's leaf
   /// covers its keys, too.
   void removeBehind(TreePath path, Leaf leaf, Leaf removed) {

@@ -8,7 +8,6 @@ import dev.varve.kv.MutationWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -132,9 +131,9 @@ final class TreeIngest {
 
   /// See [dev.varve.engine.EngineRun#ingestBytes]. It reads the leaves that [#apply] changes, so a
   /// corrupt one rejects the commit before it is logged.
-  long memoryBytes(LoadedLeaves run, List<byte[]> changed, long limit) {
+  long memoryBytes(LoadedLeaves run, List<byte[]> changed, Set<Object> counted, long limit) {
     List<LoadedLeaf> leaves = run.leaves();
-    Set<Leaf> counted = new HashSet<>();
+
     long bytes =
         changed.stream()
             .mapToInt(run::floor)
@@ -161,7 +160,7 @@ final class TreeIngest {
     return 2 * (leaf.keyBytes() + leaf.valueBytes() + (long) ENTRY_BYTES * leaf.keys());
   }
 
-  private long memoryBytes(byte[] key, Set<Leaf> counted) {
+  private long memoryBytes(byte[] key, Set<Object> counted) {
     Leaf leaf = tree.find(key, 0, key.length);
     return counted.add(leaf) ? COPIES * loader.entries(leaf).memoryBytes() : 0;
   }

@@ -294,13 +294,11 @@ final class TreeWriter {
     prefetch.clear();
     byte[] first = loaded.getFirst().first();
     divide(tree.find(first, 0, first.length), first, loaded.getLast().last());
-    Leaf before = tree.find(first, 0, first.length);
+    List<Leaf> linked = loaded.stream().map(Leaf::new).toList();
+    linked.forEach(cache::found);
+    tree.insert(path, linked);
+    splits.add(linked.size());
     for (LoadedLeaf each : loaded) {
-      Leaf leaf = new Leaf(each.object());
-      leaf.setStoredValues(each.values());
-      cache.found(leaf);
-      split(before, leaf);
-      before = leaf;
       entries += each.keys();
       keyBytes += each.keyBytes();
       valueBytes += each.valueBytes();
@@ -309,6 +307,10 @@ final class TreeWriter {
 
   /// Moves a leaf's keys after a gap to a leaf of their own, and drops its obsolete keys.
   private void divide(Leaf leaf, byte[] first, byte[] last) {
+    LeafEntries in = loader.entries(leaf);
+    if (!leaf.isCovered() && in.live() > 0 && Bytes.compare(in.lastKey(), first) < 0) {
+      return;
+    }
     LeafRebuild all = new LeafRebuild(Retention.of(visibility)).add(writable(leaf), Leaf.NO_COVER);
     int at = all.rankOf(first);
     LeafEntries left = all.build(0, at, null, tree.order(), 0);
@@ -406,7 +408,7 @@ final class TreeWriter {
         range,
         deleted,
         (leaf, whole) -> {
-          if (!leaf.isCovered()) {
+          if (!leaf.isCovered() && !(whole && leaf.knownTotals() != null)) {
             LeafEntries in = loader.entries(leaf);
             if (!whole) {
               memory.add(leaf, rebuiltBytes(in));
@@ -425,9 +427,14 @@ final class TreeWriter {
     if (leaf.isCovered()) {
       return;
     }
+    Totals known = whole ? leaf.knownTotals() : null;
+    if (known != null) {
+      cover(sequence, leaf, known);
+      return;
+    }
     LeafEntries in = loader.entries(leaf);
     if (whole && in.count() > 0 && in.newestSequence() < sequence) {
-      cover(sequence, leaf, in);
+      cover(sequence, leaf, new Totals(in.live(), in.liveKeyBytes(), in.liveValueBytes(), 0));
       return;
     }
     for (int record : LeafOrder.newestOf(in)) {
@@ -441,10 +448,10 @@ final class TreeWriter {
   }
 
   /** Deletes all that a leaf has with one number. */
-  private void cover(long sequence, Leaf leaf, LeafEntries in) {
-    entries -= in.live();
-    keyBytes -= in.liveKeyBytes();
-    valueBytes -= in.liveValueBytes();
+  private void cover(long sequence, Leaf leaf, Totals live) {
+    entries -= live.entries();
+    keyBytes -= live.keyBytes();
+    valueBytes -= live.valueBytes();
     leaves.cover(leaf, sequence);
     emptied.add(leaf.low());
   }
@@ -493,7 +500,8 @@ final class TreeWriter {
   /** Whether nobody reads anything of a leaf any more; the writer's. */
   private boolean isEmpty(Leaf leaf, LeafEntries in) {
     return in.live() == 0
-        && new LeafRebuild(Retention.of(visibility)).add(in, leaf.cover()).keys() == 0;
+        && (loader.isDeletedForAll(leaf)
+            || new LeafRebuild(Retention.of(visibility)).add(in, leaf.cover()).keys() == 0);
   }
 
   /** The path leads to `left`; `right` is behind it, under the same node. */

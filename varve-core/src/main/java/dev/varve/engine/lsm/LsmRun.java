@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A sorted run as sstables that no version has yet.
@@ -177,7 +178,7 @@ final class LsmRun implements EngineRun {
   }
 
   @Override
-  public long ingestBytes(List<byte[]> changed, long limit) {
+  public long ingestBytes(List<byte[]> changed, Set<Object> counted, long limit) {
     return 0;
   }
 

@@ -7,7 +7,10 @@ import java.io.InputStream;
 
 /// The contents of a client's `CopyData` messages, up to `CopyDone`.
 final class CopyData extends InputStream {
+  private static final int LONG_STREAM_BYTES = 1 << 20;
+
   private final MessageReader in;
+  private long received;
   private boolean ended;
 
   CopyData(MessageReader in) {
@@ -29,6 +32,7 @@ final class CopyData extends InputStream {
       if (part > 0) {
         System.arraycopy(in.array(), in.take(part), target, offset + count, part);
         count += part;
+        received += part;
       } else if (count == 0 || in.hasBuffered()) {
         nextMessage();
       } else {
@@ -44,9 +48,15 @@ final class CopyData extends InputStream {
   }
 
   private void nextMessage() throws IOException {
+    if (received > LONG_STREAM_BYTES) {
+      in.widen();
+    }
     switch (in.next()) {
       case 'd' -> {}
-      case 'c' -> ended = true;
+      case 'c' -> {
+        ended = true;
+        in.narrow();
+      }
       case 'f' ->
           throw new SqlException(
               SqlState.QUERY_CANCELED, "the client aborted the COPY: " + in.string());

@@ -114,6 +114,22 @@ final class MessageReader {
     }
   }
 
+  /// Enlarges the buffer between two messages, so that a long stream needs fewer reads.
+  void widen() {
+    release();
+    if (buffer.capacity() < READ_BYTES_MAX / 2) {
+      move(READ_BYTES_MAX / 2);
+    }
+  }
+
+  /// Undoes [#widen] after the current message, unless much input is buffered.
+  void narrow() {
+    release();
+    if (filled - at <= BUFFER_BYTES) {
+      move(BUFFER_BYTES);
+    }
+  }
+
   /// Returns whether input follows the current message in the buffer.
   boolean hasBuffered() {
     return filled > end;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @threads the statement's
 public final class CopyReader implements CopyRows {
   /// The input, and the vectors, that a round has for each thread.
-  private static final int LANE_INPUT_BYTES = 256 << 10;
+  static final int LANE_INPUT_BYTES = 256 << 10;
 
   private static final int LANE_VECTOR_BYTES = 1 << 20;
   private static final int LANE_BATCHES_MAX = 8;

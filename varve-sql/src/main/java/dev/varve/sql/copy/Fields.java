@@ -34,16 +34,16 @@ final class Fields {
 
   /// Finds the fields of a line whose quotes are balanced. Throws if there are too many.
   void split(byte[] buffer, int from, int to) {
-    bytes = buffer;
+    if (bytes != buffer) {
+      bytes = buffer;
+    }
     count = 0;
     for (int at = from; at <= to && (starts.length > 0 || from < to); at++) {
       if (count == starts.length) {
         throw wrongCount("more");
       }
       starts[count] = at;
-      while (at < to && buffer[at] != delimiter && buffer[at] != special) {
-        at++;
-      }
+      at = nextStop(buffer, at, to);
       ends[count] = at;
       escaped[count] = at < to && buffer[at] == special;
       if (escaped[count]) {
@@ -51,6 +51,17 @@ final class Fields {
       }
       count++;
     }
+  }
+
+  private int nextStop(byte[] buffer, int from, int to) {
+    for (int at = from; at < to; at += Long.BYTES) {
+      long word = Words.at(buffer, at);
+      long found = Words.find(word, delimiter) | Words.find(word, special);
+      if (found != 0) {
+        return Math.min(to, at + Words.first(found));
+      }
+    }
+    return to;
   }
 
   SqlException wrongCount(String found) {

@@ -2,7 +2,6 @@ package dev.varve.sql.copy;
 
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.CharType;
-import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Every other form, and every error, is left to the type's own parser.
 public final class PlainText {
   private static final int DIGITS_MAX = 18;
-  private static final long NOT_A_NUMBER = Long.MIN_VALUE;
+  static final long NOT_A_NUMBER = Long.MIN_VALUE;
   private static final double[] POWERS = {
     1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16, 1e17,
     1e18
@@ -45,34 +44,6 @@ public final class PlainText {
     return type.definition() instanceof CharType padded
         ? padded.fit(text, type, false, context)
         : Casts.convert(text, SqlType.TEXT, type.base(), false, context);
-  }
-
-  /// Like [#decode], into a row of a vector.
-  static void store(
-      byte[] bytes,
-      int from,
-      int to,
-      SqlType type,
-      TypeContext context,
-      ColumnVector into,
-      int row) {
-    long number =
-        into.layout == SqlType.Layout.LONG && isSigned(type)
-            ? digits(bytes, from, to, -1)
-            : NOT_A_NUMBER;
-    if (number == NOT_A_NUMBER) {
-      into.set(row, decode(bytes, from, to - from, type, context));
-    } else {
-      into.longs[row] = Casts.checkRange(number, type);
-      into.nulls[row] = false;
-    }
-  }
-
-  private static boolean isSigned(SqlType type) {
-    DataType kind = type.definition();
-    return kind == SqlType.INTEGER.definition()
-        || kind == SqlType.BIGINT.definition()
-        || kind == SqlType.SMALLINT.definition();
   }
 
   /// Returns the value of the bytes from `from` to `to`, before any modifiers, or null.
@@ -100,7 +71,7 @@ public final class PlainText {
   }
 
   /// Reads an optional minus sign and 1 to 18 digits, leaving out the byte at `point`.
-  private static long digits(byte[] bytes, int from, int to, int point) {
+  static long digits(byte[] bytes, int from, int to, int point) {
     boolean negative = from < to && bytes[from] == '-';
     int first = negative ? from + 1 : from;
     int count = to - first - (point < 0 ? 0 : 1);
@@ -119,23 +90,45 @@ public final class PlainText {
     return negative ? -value : value;
   }
 
-  private static @Nullable Object fraction(byte[] bytes, int from, int to, boolean isFloat) {
+  private static int point(byte[] bytes, int from, int to) {
     int point = to - 1;
     while (point >= from && bytes[point] != '.') {
       point--;
     }
-    long digits = digits(bytes, from, to, point < from ? -1 : point);
-    int scale = point < from ? 0 : to - point - 1;
-    if (digits == NOT_A_NUMBER) {
-      return null;
+    return point < from ? -1 : point;
+  }
+
+  private static @Nullable Object fraction(byte[] bytes, int from, int to, boolean isFloat) {
+    if (isFloat) {
+      double value = real(bytes, from, to);
+      return Double.isNaN(value) ? null : value;
     }
-    if (!isFloat) {
-      return BigDecimal.valueOf(digits, scale);
-    }
-    // Both operands are exact, so the quotient is correctly rounded.
-    return Math.abs(digits) > 1L << 53
+    int point = point(bytes, from, to);
+    long digits = digits(bytes, from, to, point);
+    return digits == NOT_A_NUMBER
         ? null
-        : Math.copySign(digits / POWERS[scale], bytes[from] == '-' ? -1.0 : 1.0);
+        : BigDecimal.valueOf(digits, point < 0 ? 0 : to - point - 1);
+  }
+
+  /// Returns a `double precision`, or NaN for another form.
+  static double real(byte[] bytes, int from, int to) {
+    int point = point(bytes, from, to);
+    long digits = digits(bytes, from, to, point);
+    // Both operands are exact, so the quotient is correctly rounded.
+    return digits == NOT_A_NUMBER || Math.abs(digits) > 1L << 53
+        ? Double.NaN
+        : Math.copySign(
+            digits / POWERS[point < 0 ? 0 : to - point - 1], bytes[from] == '-' ? -1.0 : 1.0);
+  }
+
+  /// Returns the digits of a `numeric` that has exactly its type's scale and fits its precision.
+  static long scaled(byte[] bytes, int from, int to, SqlType type) {
+    int point = to - 1 - type.scale();
+    long digits =
+        type.scale() > 0 && point >= from && bytes[point] == '.'
+            ? digits(bytes, from, to, point)
+            : NOT_A_NUMBER;
+    return Math.abs(digits) < (long) POWERS[type.precision()] ? digits : NOT_A_NUMBER;
   }
 
   /// Returns the value of some digits, or -1.

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.PgType;
-import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -45,6 +44,7 @@ final class RowParser {
   private final CopyOptions options;
   private final RowSplitter rows;
   private final Fields fields;
+  private final ColumnParser[] columns;
   private final SqlType[] types;
   private final PgType[] binaryTypes;
   private int from;
@@ -61,6 +61,7 @@ final class RowParser {
             ? declared.stream().map(PgType::of).toArray(PgType[]::new)
             : new PgType[0];
     vectors = new ColumnVector[types.length];
+    columns = new ColumnParser[types.length];
     fields = new Fields(options, types.length);
   }
 
@@ -72,6 +73,7 @@ final class RowParser {
       lines = new long[end - first];
       List<SqlType> held = source.types();
       Arrays.setAll(vectors, i -> new ColumnVector(held.get(i), lines.length));
+      Arrays.setAll(columns, i -> new ColumnParser(types[i], vectors[i]));
     }
   }
 
@@ -79,15 +81,18 @@ final class RowParser {
   void parse(TypeContext context) {
     size = 0;
     skipped.clear();
-    for (ColumnVector vector : vectors) {
-      vector.clear();
+    // A huge row should not be copied once more, and a domain's check needs an object.
+    boolean small = rows.ends[to - 1] - rows.starts[from] <= 2 * CopyReader.LANE_INPUT_BYTES;
+    for (int i = 0; i < columns.length; i++) {
+      columns[i].start(small && source.columns.get(i).type().domain() == null);
     }
+    ByteBuffer buffer = ByteBuffer.wrap(rows.bytes);
     try {
       for (int row = from; row < to; row++) {
         line = lines[size] = rows.lines[row];
         column = -1;
         if (options.format() == CopyOptions.Format.BINARY) {
-          binaryRow(row, context);
+          binaryRow(buffer, row, context);
         } else if (row == 0 && line == 1 && options.header()) {
           checkHeader();
         } else {
@@ -96,6 +101,9 @@ final class RowParser {
       }
     } catch (RuntimeException | Error e) {
       failure = e;
+    }
+    for (ColumnParser each : columns) {
+      each.finish(size);
     }
   }
 
@@ -132,7 +140,7 @@ final class RowParser {
 
   /// Returns false if the row is skipped.
   private boolean textValue(int field, TypeContext context) {
-    ColumnVector vector = vectors[field];
+    ColumnParser vector = columns[field];
     byte[] text = null;
     try {
       if (fields.isNull(field)) {
@@ -142,8 +150,7 @@ final class RowParser {
         return true;
       } else {
         text = fields.resolve(field);
-        PlainText.store(
-            text, fields.starts[field], fields.ends[field], types[field], context, vector, size);
+        vector.text(size, text, fields.starts[field], fields.ends[field], context);
       }
       if (options.skipsErrors()) {
         checkDomain(field, context);
@@ -184,17 +191,16 @@ final class RowParser {
     return new String(text, start, end - start, UTF_8) + (end < fields.ends[field] ? "..." : "");
   }
 
-  private void binaryRow(int row, TypeContext context) {
-    ByteBuffer buffer = ByteBuffer.wrap(rows.bytes);
+  private void binaryRow(ByteBuffer buffer, int row, TypeContext context) {
     int at = rows.starts[row] + Short.BYTES;
     for (column = 0; column < types.length; column++) {
       int length = buffer.getInt(at);
       at += Integer.BYTES;
-      Object value =
-          length < 0
-              ? null
-              : BinaryFormat.decode(rows.bytes, at, length, binaryTypes[column], context);
-      vectors[column].set(size, Casts.assign(value, types[column], context));
+      if (length < 0) {
+        columns[column].set(size, null);
+      } else {
+        columns[column].binary(size, rows.bytes, at, length, binaryTypes[column], context);
+      }
       at += Math.max(0, length);
     }
     size++;

@@ -32,8 +32,10 @@ final class RowSplitter {
   private final int columns;
   private final boolean csv;
 
-  /// The bytes that need a decision.
-  private final boolean[] stops = new boolean[256];
+  /// The bytes besides line breaks that need a decision.
+  private final int quote;
+
+  private final int escape;
 
   /// The offsets of the incomplete row, of the next byte to look at and of the input's end.
   private int rowStart;
@@ -56,8 +58,8 @@ final class RowSplitter {
     this.options = options;
     this.columns = columns;
     csv = options.format() == CopyOptions.Format.CSV;
-    stops['\n'] = stops['\r'] = true;
-    stops[csv ? options.quote() : '\\'] = stops[csv ? options.escape() : '\\'] = true;
+    quote = csv ? options.quote() : '\\';
+    escape = csv ? options.escape() : '\\';
   }
 
   /// Replaces the rows by those that have arrived, and waits only if there are none. Returns false
@@ -156,13 +158,18 @@ final class RowSplitter {
   }
 
   private int nextStop(int from) {
-    byte[] buffer = bytes;
-    int end = limit;
-    int next = from;
-    while (next < end && !stops[buffer[next] & 0xff]) {
-      next++;
+    for (int next = from; next < limit; next += Long.BYTES) {
+      long word = Words.at(bytes, next);
+      long found =
+          Words.find(word, '\n')
+              | Words.find(word, '\r')
+              | Words.find(word, quote)
+              | Words.find(word, escape);
+      if (found != 0) {
+        return Math.min(limit, next + Words.first(found));
+      }
     }
-    return next;
+    return limit;
   }
 
   private void endLine(int end, boolean loneReturn) {

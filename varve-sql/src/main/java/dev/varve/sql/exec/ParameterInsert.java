@@ -7,9 +7,9 @@ import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.storage.TableRows;
 import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.storage.write.VectorInsert;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.DateTimes;
@@ -89,8 +89,18 @@ final class ParameterInsert implements Prepared.RowInserter {
 
   @Override
   public boolean prefersColumns(int rows) {
-    if (writer.table.space().columnar() && TableRows.isBulk(context.tuning(), rows)) {
+    if (insert.ordinals().stream()
+            .allMatch(i -> sources[i] >= 0 || template[i] != TableWriter.DEFAULT)
+        && !insert.ordinals().isEmpty()
+        && context
+            .tuning()
+            .reaches(
+                writer.table.space().columnar() ? Threshold.APPENDED_ROWS : Threshold.BULK_WRITES,
+                rows)) {
       target = VectorInsert.of(context, insert.target().table(), insert.ordinals());
+    }
+    if (target != null) {
+      target.trustTypes();
     }
     return target != null;
   }

@@ -2,6 +2,7 @@ package dev.varve.sql.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.MemoryReservation;
 import dev.varve.sql.catalog.Index;
@@ -130,11 +131,15 @@ public final class IndexBackfill implements AutoCloseable {
   }
 
   private void sort(byte[] key, byte[] rowKey) {
-    var _ = sorter.add(index.unique() ? Keys.concat(key, rowKey) : key, rowKey, 0);
+    var _ =
+        sorter.add(
+            new ByteSlice().wrap(index.unique() ? Keys.concat(key, rowKey) : key),
+            new ByteSlice().wrap(rowKey),
+            0);
     long bytes = sorter.memoryBytes();
     if (bytes > Math.min(SORT_BYTES_MAX, budget / 4)
         || store.tuning.reaches(Threshold.INDEX_SORT_BYTES, bytes)) {
-      sorter.flush(store.staged.keyspace(), false);
+      sorter.flush(store.staged.keyspace());
     } else if (bytes > memory.bytes()) {
       memory.reserve(64 << 10);
     }

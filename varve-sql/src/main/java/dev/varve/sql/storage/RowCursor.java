@@ -8,6 +8,7 @@ import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.ZoneBound;
 import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.type.ByteStrings;
 import dev.varve.sql.type.ColumnVector;
 import java.util.List;
 import java.util.function.Predicate;
@@ -133,6 +134,16 @@ public final class RowCursor implements AutoCloseable {
       batches = new BatchDecoder(table, columns, context.tuning());
     }
     return batches.read(rows, into, max);
+  }
+
+  /// Like [#nextBatch] for at most [RowCodec#BATCH_ROWS], and returns the rows as they are stored.
+  /// They are valid until the next call.
+  ByteStrings nextStored(ColumnVector[] into) {
+    context.checkCancelled();
+    if (batches == null) {
+      batches = new BatchDecoder(table, columns, context.tuning());
+    }
+    return batches.readStored(rows, into);
   }
 
   @Override

@@ -150,6 +150,11 @@ public final class SpaceState extends SharedSpace {
   }
 
   @Override
+  protected boolean hasStagedCommit() {
+    return staged.of(space) != null;
+  }
+
+  @Override
   protected void leaving(WriteSet writes) {
     claims.removeAll(writes);
     backfills.forEach(backfill -> backfill.note(writes));

@@ -16,6 +16,7 @@ import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.ModeLock;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.txn.WriteSet.Node;
+import dev.varve.sql.type.ByteStrings;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SeriesTimes;
 import dev.varve.sql.type.SqlException;
@@ -100,7 +101,9 @@ public final class TableRows {
       newKey = oldKey == null ? key : null;
       return key;
     }
-    return oldKey != null ? oldKey : Keys.start(table.space()).writeLong(nextRowId()).toByteArray();
+    return oldKey != null
+        ? oldKey
+        : Keys.start(table.space()).writeLong(nextRowIds(1)).toByteArray();
   }
 
   private long newRowId() {
@@ -109,17 +112,18 @@ public final class TableRows {
   }
 
   /// A load draws ids in blocks, so that the rows of concurrent loads fill separate leaves.
-  private long nextRowId() {
-    if (nextId > lastId) {
+  long nextRowIds(int count) {
+    if (nextId + count - 1 > lastId) {
       long block =
           watcher != null || drawnIds < ID_BLOCK_MIN || transaction.store.writers.get() == 1
-              ? 1
-              : Math.min(drawnIds, ID_BLOCK_MAX);
+              ? count
+              : Math.clamp(drawnIds, count, ID_BLOCK_MAX);
       lastId = writes.space.lastRowId.addAndGet(block);
       nextId = lastId - block + 1;
       drawnIds += block;
     }
-    return nextId++;
+    nextId += count;
+    return nextId - count;
   }
 
   /// A synced table numbers its rows without gaps, unless it is a time series.
@@ -275,6 +279,21 @@ public final class TableRows {
   boolean pack(StatementContext context, WriteSet set, byte[] key, byte[] value, boolean unique) {
     long lastSeen = transaction.hasFixedSnapshot() ? context.view.commit : Long.MAX_VALUE;
     boolean packed = transaction.insert(set, key, value, unique, set == writes ? 1 : 0, lastSeen);
+    if (packed && unique) {
+      transaction.interrupts.observe(set.space.lastCommit);
+    }
+    return packed;
+  }
+
+  /// Likewise hands over all of a batch, or none.
+  boolean pack(
+      StatementContext context,
+      WriteSet set,
+      ByteStrings keys,
+      ByteStrings values,
+      boolean unique) {
+    long lastSeen = transaction.hasFixedSnapshot() ? context.view.commit : Long.MAX_VALUE;
+    boolean packed = transaction.insert(set, keys, values, unique, set == writes ? 1 : 0, lastSeen);
     if (packed && unique) {
       transaction.interrupts.observe(set.space.lastCommit);
     }

@@ -48,6 +48,8 @@ public enum Shortcut {
   PARTITION_PRUNING,
   /// An online index build locks a table without writers, instead of each row.
   LOCKED_BACKFILL,
+  /// New rows and their index entries go to the transaction's sink in batches.
+  BATCHED_ROWS,
   /// A lookup by key, or an insert of one row, runs without operators.
   DIRECT_EXECUTION,
   /// An expression of a routine runs without a query.

@@ -63,6 +63,8 @@ public enum Threshold {
   BULK_WRITES(256, 0),
   /// The size of a space's new keys and values that are written as a sorted run, outside the log.
   RUN_BYTES(2 << 20, 1),
+  /// The size of a sorted run that another thread writes while the next one fills.
+  CONCURRENT_RUN_BYTES(1 << 20, 1),
   /// The size of a transaction's writes and locks at which they are staged, whatever the budget.
   STAGED_BYTES(768 << 20, 1),
   /// The size of the writes and locks in memory that are staged as a sorted file, outside the log.

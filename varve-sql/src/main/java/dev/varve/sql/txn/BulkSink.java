@@ -8,10 +8,12 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
+import dev.varve.sql.type.ByteStrings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// Takes the new rows and index entries of a transaction that inserts many. They collect in memory,
@@ -62,36 +64,52 @@ public final class BulkSink {
   }
 
   /// See [Transaction#insert].
-  boolean add(WriteSet set, byte[] key, byte[] value, boolean unique, int rowDelta, long lastSeen) {
+  boolean add(
+      WriteSet set,
+      ByteStrings keys,
+      ByteStrings values,
+      boolean unique,
+      int rowDelta,
+      long lastSeen) {
     BulkWrites bulk = set.bulk != null ? set.bulk : start(set, unique, rowDelta);
-    int size = key.length + value.length;
     if (stopped
         || bulk.stopped
-        || bulk.entries.packed.isFull()
-        || size
-            > (set.space.space.engine() == EngineKind.LSM
-                ? LSM_ENTRY_BYTES_MAX
-                : PackedWrites.ENTRY_BYTES_MAX)
+        || bulk.entries.packed.isFull(keys.count())
+        || !areSmall(set.space.space, keys, values)
         || (unique && set.space.lastCommit > lastSeen)) {
       return false;
     }
     if (bulk.entries.packed.bytes() >= bulk.nextRunBytes) {
       flushIfFinal(bulk);
     }
-    long cost = PackedWrites.cost(size);
+    int size = keys.size() + values.size();
+    long cost = PackedWrites.cost(keys.count(), size);
     owner.makeSpace(cost);
     owner.charge(cost);
-    if (!set.space.insert(bulk, key, value, unique)) {
+    if (!set.space.insert(bulk, keys, values, unique)) {
       owner.charge(-cost);
       return false;
     }
     memoryBytes += cost;
     bulk.bytes += size;
-    set.rowDelta += rowDelta;
-    // Now that the key is locked, no other commit can add it.
-    if (unique && (set.space.lastCommit > lastSeen || set.space.committed(key) != null)) {
-      truncate(bulk, bulk.entries.count() - 1);
+    set.rowDelta += (long) rowDelta * keys.count();
+    // Now that the keys are locked, no other commit can add them.
+    if (unique
+        && (set.space.lastCommit > lastSeen
+            || set.space.hasAny(keys, bulk.entries.packed.isAscending()))) {
+      truncate(bulk, bulk.entries.count() - keys.count());
       return false;
+    }
+    return true;
+  }
+
+  private static boolean areSmall(Space space, ByteStrings keys, ByteStrings values) {
+    int limit =
+        space.engine() == EngineKind.LSM ? LSM_ENTRY_BYTES_MAX : PackedWrites.ENTRY_BYTES_MAX;
+    for (int i = keys.size() + values.size() > limit ? 0 : keys.count(); i < keys.count(); i++) {
+      if (keys.length(i) + values.length(i) > limit) {
+        return false;
+      }
     }
     return true;
   }
@@ -113,7 +131,12 @@ public final class BulkSink {
   /// Entries that arrive in order gain nothing from waiting in memory.
   private void flushIfFinal(BulkWrites bulk) {
     if (mayBeFinal(bulk)) {
-      flush(bulk, true);
+      boolean concurrently =
+          tuning.reaches(Threshold.CONCURRENT_RUN_BYTES, bulk.entries.packed.bytes());
+      freeing(bulk, entries -> entries.startFinal(bulk.set.space.keyspace, concurrently));
+      if (!concurrently) {
+        freeing(bulk, SortedInserts::settle);
+      }
     }
     long step = Math.max(tuning.get(Threshold.RUN_BYTES), Math.min(RUN_BYTES_MAX, bulk.bytes / 16));
     bulk.nextRunBytes = 2 * bulk.entries.packed.bytes() + step;
@@ -140,11 +163,16 @@ public final class BulkSink {
     return allowed < 0;
   }
 
-  private void flush(BulkWrites bulk, boolean isFinal) {
-    long bytes = bulk.entries.memoryBytes();
-    bulk.entries.flush(isFinal ? bulk.set.space.keyspace : host.scratch(), isFinal);
-    flushedBytes += bytes;
-    release(bytes);
+  /// Runs a step that moves entries out of memory.
+  private void freeing(BulkWrites bulk, Consumer<SortedInserts> step) {
+    long before = bulk.entries.memoryBytes();
+    try {
+      step.accept(bulk.entries);
+    } finally {
+      long freed = before - bulk.entries.memoryBytes();
+      flushedBytes += freed;
+      release(freed);
+    }
   }
 
   private void release(long bytes) {
@@ -163,10 +191,17 @@ public final class BulkSink {
 
   /// Frees at least half of the memory, largest spaces first.
   void relieve() {
-    for (long goal = memoryBytes / 2; memoryBytes > goal; ) {
+    long goal = memoryBytes / 2;
+    spaces.forEach(each -> freeing(each, SortedInserts::settle));
+    while (memoryBytes > goal) {
       BulkWrites largest =
           Collections.max(spaces, Comparator.comparingLong(each -> each.entries.memoryBytes()));
-      flush(largest, mayBeFinal(largest));
+      if (mayBeFinal(largest)) {
+        largest.entries.startFinal(largest.set.space.keyspace, false);
+        freeing(largest, SortedInserts::settle);
+      } else {
+        freeing(largest, entries -> entries.flush(host.scratch()));
+      }
     }
     // Nodes are staged as they come, and runs only by the commit.
     stopped = host.keepsOthersWaiting();
@@ -231,6 +266,7 @@ public final class BulkSink {
         bulk.adopted = List.of();
       } else if (host.mayAdopt(space.space)
           && (bulk.entries.isOrdered() || !isCrowded(space, bulk.edge(false), bulk.edge(true)))) {
+        freeing(bulk, SortedInserts::settle);
         bulk.adopted = FinalRuns.of(bulk);
       } else {
         stages |= bulk.entries.hasRuns();

@@ -48,7 +48,7 @@ final class FinalRuns {
       rest.add(run.scan(KeyRange.all(), false));
     } else {
       finishOpen();
-      all.add(run.stored);
+      all.add(run.stored());
     }
   }
 

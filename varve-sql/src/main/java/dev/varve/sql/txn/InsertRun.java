@@ -12,6 +12,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /// Consecutive inserts that have left memory.
@@ -28,7 +30,7 @@ final class InsertRun implements AutoCloseable {
   /// A statement, and a number relative to the first.
   private static final int TAG_BYTES = 2 * Integer.BYTES;
 
-  final SortedRun stored;
+  private final Keyspace keyspace;
   final long firstNumber;
 
   /// The number of merges that the entries have been through.
@@ -46,24 +48,27 @@ final class InsertRun implements AutoCloseable {
   /// The first undone key of a final run, once it is known.
   private volatile byte @Nullable [] end;
 
+  private @Nullable SortedRun stored;
+
+  /// The entries of a final run until it is stored, and the work of the thread that writes them.
+  private @Nullable PackedWrites source;
+
+  private @Nullable CompletableFuture<SortedRun> flight;
+
   private InsertRun(Keyspace keyspace, boolean isFinal, long firstNumber, int tier) {
-    stored = keyspace.newRun();
+    this.keyspace = keyspace;
     statements = isFinal ? new TreeMap<>(Arrays::compareUnsigned) : null;
     this.firstNumber = firstNumber;
     this.tier = tier;
   }
 
-  /// Writes a scan that is not empty.
-  static InsertRun write(
-      Keyspace keyspace,
-      boolean isFinal,
-      InsertScan entries,
-      long firstNumber,
-      int tier,
-      LockOwner session) {
-    InsertRun run = new InsertRun(keyspace, isFinal, firstNumber, tier);
+  /// Writes a scan that is not empty as a scratch run.
+  static InsertRun scratch(
+      Keyspace keyspace, InsertScan entries, long firstNumber, int tier, LockOwner session) {
+    InsertRun run = new InsertRun(keyspace, false, firstNumber, tier);
+    run.stored = run.write(entries, session::check);
     try {
-      run.fill(entries, session);
+      run.count = (int) run.stored().entries();
       run.least = run.edge(false);
       run.greatest = run.edge(true);
       return run;
@@ -73,15 +78,77 @@ final class InsertRun implements AutoCloseable {
     }
   }
 
-  private void fill(InsertScan entries, LockOwner session) {
+  /// Creates a final run of entries that no longer change.
+  static InsertRun ofAscending(
+      Keyspace keyspace, PackedWrites entries, long firstNumber, boolean concurrently) {
+    InsertRun run = new InsertRun(keyspace, true, firstNumber, 0);
+    run.source = entries;
+    run.count = entries.count();
+    run.least = entries.key(0);
+    run.greatest = entries.key(run.count - 1);
+    if (concurrently) {
+      run.flight =
+          CompletableFuture.supplyAsync(
+              run::writeSource,
+              task -> Thread.ofPlatform().name("varve-sql-runs").daemon().start(task));
+    }
+    return run;
+  }
+
+  /// Stores a final run, or waits for the thread that does.
+  void complete() {
+    CompletableFuture<SortedRun> running = flight;
+    flight = null;
+    try {
+      stored = running == null ? writeSource() : running.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  /// Turns readers to the completed run, and returns the entries that they read until now.
+  @Nullable PackedWrites leaveMemory() {
+    PackedWrites entries = source;
+    source = null;
+    return entries;
+  }
+
+  long memoryBytes() {
+    return source == null ? 0 : source.memoryBytes();
+  }
+
+  SortedRun stored() {
+    return requireNonNull(stored);
+  }
+
+  private SortedRun writeSource() {
+    return write(requireNonNull(source).scan(KeyRange.all(), false, firstNumber), () -> {});
+  }
+
+  private SortedRun write(InsertScan entries, Runnable check) {
+    SortedRun run = keyspace.newRun();
+    try {
+      fill(run, entries, check);
+      run.finish();
+      return run;
+    } catch (RuntimeException | Error e) {
+      run.close();
+      throw e;
+    }
+  }
+
+  private void fill(SortedRun run, InsertScan entries, Runnable check) {
     ByteSlice tagged = new ByteSlice();
     for (int statement = -1; entries.next(); statement = entries.statement) {
       if (statements != null && entries.statement != statement) {
         statements.put(entries.key.toArray(), entries.statement);
       }
-      stored.appendSlices(entries.key, statements != null ? entries.value : tag(entries, tagged));
-      if (++count % SortedInserts.CHECK_ENTRIES == 0) {
-        session.check();
+      run.appendSlices(entries.key, statements != null ? entries.value : tag(entries, tagged));
+      if (run.entries() % SortedInserts.CHECK_ENTRIES == 0) {
+        check.run();
       }
     }
   }
@@ -96,14 +163,14 @@ final class InsertRun implements AutoCloseable {
   }
 
   private byte[] edge(boolean last) {
-    try (SortedRun.Scan scan = stored.scan(KeyRange.all(), last)) {
+    try (SortedRun.Scan scan = stored().scan(KeyRange.all(), last)) {
       var _ = scan.next();
       return scan.key().toArray();
     }
   }
 
   boolean isCut() {
-    return count < stored.entries();
+    return count < stored().entries();
   }
 
   /// Undoes the entries after the first `kept`. It reads nothing, so that a rollback cannot fail.
@@ -119,8 +186,8 @@ final class InsertRun implements AutoCloseable {
     }
     byte[] first = end;
     if (first == null) {
-      try (SortedRun.Scan scan = stored.scan(KeyRange.all(), true)) {
-        for (long undone = stored.entries() - count; undone > 0; undone--) {
+      try (SortedRun.Scan scan = stored().scan(KeyRange.all(), true)) {
+        for (long undone = stored().entries() - count; undone > 0; undone--) {
           var _ = scan.next();
         }
         end = first = scan.key().toArray();
@@ -134,7 +201,13 @@ final class InsertRun implements AutoCloseable {
   }
 
   WriteSet.@Nullable Version find(byte[] key) {
-    byte[] value = stored.get(key);
+    if (source != null) {
+      int entry = source.find(key);
+      return entry < 0 || entry >= count
+          ? null
+          : new WriteSet.Version(source.value(entry), source.statement(entry), 0, -1, null);
+    }
+    byte[] value = stored().get(key);
     if (value == null || !remaining(KeyRange.all()).contains(key)) {
       return null;
     }
@@ -143,7 +216,11 @@ final class InsertRun implements AutoCloseable {
   }
 
   InsertScan scan(KeyRange range, boolean reverse) {
-    return new Reader(stored.scan(remaining(range), reverse));
+    if (source != null) {
+      return source.scan(
+          range.intersect(KeyRange.atMost(source.key(count - 1))), reverse, firstNumber);
+    }
+    return new Reader(stored().scan(remaining(range), reverse));
   }
 
   private final class Reader extends InsertScan {
@@ -194,6 +271,12 @@ final class InsertRun implements AutoCloseable {
 
   @Override
   public void close() {
-    stored.close();
+    if (flight != null) {
+      stored = flight.exceptionally(_ -> null).join();
+      flight = null;
+    }
+    if (stored != null) {
+      stored.close();
+    }
   }
 }

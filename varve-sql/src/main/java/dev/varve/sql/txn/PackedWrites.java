@@ -1,5 +1,6 @@
 package dev.varve.sql.txn;
 
+import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -29,6 +30,7 @@ final class PackedWrites {
 
   private static final int CHUNK_BYTES_MAX = (1 << CHUNK_BITS) - 64;
   private static final int CHUNKS_MAX = 1 << (31 - CHUNK_BITS);
+  private static final int BATCH_CHUNKS_MAX = 4;
 
   /// Sorting packs an entry's number and some bytes of its key into one `long`.
   private static final int NUMBER_BITS = 24;
@@ -61,9 +63,9 @@ final class PackedWrites {
     this.unique = unique;
   }
 
-  /// Returns the memory of an entry, including its copy in the batch of the commit.
-  static long cost(int keyAndValueBytes) {
-    return 56 + 2L * keyAndValueBytes;
+  /// Returns the memory of entries, including their copies in the batch of the commit.
+  static long cost(int entries, long keyAndValueBytes) {
+    return 56L * entries + 2L * keyAndValueBytes;
   }
 
   int count() {
@@ -77,7 +79,7 @@ final class PackedWrites {
 
   /// Returns the sum of the entries' costs.
   long memoryBytes() {
-    return cost(0) * count + 2 * bytes;
+    return cost(count, bytes);
   }
 
   boolean isAscending() {
@@ -88,31 +90,41 @@ final class PackedWrites {
     return statements;
   }
 
-  /// Returns whether there is no address left.
-  boolean isFull() {
-    return count == NUMBER_MASK || chunk == CHUNKS_MAX - 1;
+  /// Returns whether a batch of entries may find no addresses.
+  boolean isFull(int entries) {
+    return count + entries > NUMBER_MASK || chunk >= CHUNKS_MAX - BATCH_CHUNKS_MAX;
   }
 
   /// Adds an entry, unless its key is a duplicate.
-  boolean add(byte[] key, byte[] value, int statement) {
+  boolean add(ByteSlice key, ByteSlice value, int statement) {
     boolean rises = ascending && (count == 0 || compare(count - 1, key) < 0);
-    int size = HEADER_BYTES + key.length + value.length;
-    makeSpace(size);
-    if (unique && !rises && ((ascending && find(key) >= 0) || !enter(key))) {
+    int size = HEADER_BYTES + key.length() + value.length();
+    if (count == addresses.length || end + size > chunks[chunk].length) {
+      makeSpace(size);
+    }
+    if (unique && !rises && ((ascending && find(key.toArray()) >= 0) || !enter(key))) {
       return false;
     }
     ascending = rises;
     statements += count > 0 && statement(count - 1) == statement ? 0 : 1;
     byte[] target = chunks[chunk];
-    INT.set(target, end, key.length);
+    INT.set(target, end, key.length());
     INT.set(target, end + 4, statement);
-    INT.set(target, end + 8, value.length);
-    System.arraycopy(key, 0, target, end + HEADER_BYTES, key.length);
-    System.arraycopy(value, 0, target, end + HEADER_BYTES + key.length, value.length);
+    INT.set(target, end + 8, value.length());
+    key.copyTo(target, end + HEADER_BYTES);
+    value.copyTo(target, end + HEADER_BYTES + key.length());
     addresses[count++] = chunk << CHUNK_BITS | end;
     end += size;
-    bytes += key.length + value.length;
+    bytes += size - HEADER_BYTES;
     return true;
+  }
+
+  /// Returns an empty instance that takes over the arrays of this one.
+  PackedWrites recycled() {
+    PackedWrites next = new PackedWrites(unique);
+    next.chunks = Arrays.copyOf(chunks, chunk + 1);
+    next.addresses = addresses;
+    return next;
   }
 
   private void makeSpace(int size) {
@@ -123,16 +135,18 @@ final class PackedWrites {
       if (chunk + 1 == chunks.length) {
         chunks = Arrays.copyOf(chunks, 2 * chunks.length);
       }
-      chunks[chunk + 1] = new byte[Math.clamp(2L * chunks[chunk].length, size, CHUNK_BYTES_MAX)];
+      if (chunks[chunk + 1] == null || chunks[chunk + 1].length < size) {
+        chunks[chunk + 1] = new byte[Math.clamp(2L * chunks[chunk].length, size, CHUNK_BYTES_MAX)];
+      }
       chunk++;
       end = 0;
     }
   }
 
   /// Puts the key of the next entry in the table, unless it is there.
-  private boolean enter(byte[] key) {
+  private boolean enter(ByteSlice key) {
     long[] slots = table == null || 2 * count >= table.length ? rebuildTable() : table;
-    int hash = hash(key, 0, key.length);
+    int hash = hash(key.array(), key.offset(), key.length());
     int slot = slot(slots, hash, key);
     if (slots[slot] != 0) {
       return false;
@@ -157,7 +171,7 @@ final class PackedWrites {
   }
 
   /// Returns the slot of a key, or the free one where it belongs.
-  private int slot(long[] slots, int hash, byte[] key) {
+  private int slot(long[] slots, int hash, ByteSlice key) {
     int slot = hash & (slots.length - 1);
     while (slots[slot] != 0
         && ((int) (slots[slot] >> 32) != hash || compare((int) slots[slot] - 1, key) != 0)) {
@@ -190,11 +204,13 @@ final class PackedWrites {
   /// Returns the entry with a key, or -1. For unique keys it changes nothing.
   int find(byte[] key) {
     if (table != null) {
-      return (int) table[slot(table, hash(key, 0, key.length), key)] - 1;
+      return (int) table[slot(table, hash(key, 0, key.length), new ByteSlice().wrap(key))] - 1;
     }
     int[] sorted = sorted();
     int rank = rankOf(sorted, key);
-    return rank < count && compare(at(sorted, rank), key) == 0 ? at(sorted, rank) : -1;
+    return rank < count && compare(at(sorted, rank), new ByteSlice().wrap(key)) == 0
+        ? at(sorted, rank)
+        : -1;
   }
 
   private static int at(int @Nullable [] sorted, int rank) {
@@ -202,10 +218,11 @@ final class PackedWrites {
   }
 
   private int rankOf(int @Nullable [] sorted, byte[] key) {
+    ByteSlice wanted = new ByteSlice().wrap(key);
     int low = 0;
     for (int high = count; low < high; ) {
       int middle = (low + high) >>> 1;
-      if (compare(at(sorted, middle), key) < 0) {
+      if (compare(at(sorted, middle), wanted) < 0) {
         low = middle + 1;
       } else {
         high = middle;
@@ -219,7 +236,7 @@ final class PackedWrites {
     int last = count - 1;
     if (table != null) {
       byte[] key = key(last);
-      table[slot(table, hash(key, 0, key.length), key)] = 0;
+      table[slot(table, hash(key, 0, key.length), new ByteSlice().wrap(key))] = 0;
     }
     int size = keyLength(last) + valueLength(last);
     int holder = addresses[last] >>> CHUNK_BITS;
@@ -246,9 +263,17 @@ final class PackedWrites {
     return (int) INT.get(chunk(entry), offset(entry) + 8);
   }
 
-  private int compare(int entry, byte[] key) {
+  private int compare(int entry, ByteSlice key) {
+    byte[] own = chunk(entry);
     int from = offset(entry) + HEADER_BYTES;
-    return Arrays.compareUnsigned(chunk(entry), from, from + keyLength(entry), key, 0, key.length);
+    int length = (int) INT.get(own, from - HEADER_BYTES);
+    if (length != key.length() || length < Long.BYTES || length > 2 * Long.BYTES) {
+      return Arrays.compareUnsigned(
+          own, from, from + length, key.array(), key.offset(), key.offset() + key.length());
+    }
+    // Two words cover a row id or an integer key.
+    int at = (long) LONG.get(own, from) == key.getLong(0) ? length - Long.BYTES : 0;
+    return Long.compareUnsigned((long) LONG.get(own, from + at), key.getLong(at));
   }
 
   byte[] key(int entry) {

@@ -1,10 +1,12 @@
 package dev.varve.sql.txn;
 
+import dev.varve.kv.ByteSlice;
 import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceView;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.type.ByteStrings;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -167,16 +169,57 @@ public abstract class SharedSpace {
     }
   }
 
-  /// Adds a bulk insert, and with it the lock of a unique key. Returns false if this or another
-  /// transaction has anything to do with the key.
-  synchronized boolean insert(BulkWrites bulk, byte[] key, byte[] value, boolean unique) {
+  /// Adds bulk inserts, and with them the locks of unique keys. Returns false, with none added, if
+  /// this or another transaction has anything to do with one of the keys.
+  synchronized boolean insert(
+      BulkWrites bulk, ByteStrings keys, ByteStrings values, boolean unique) {
     WriteSet own = bulk.set;
+    boolean shared = unique && writers.size() > 1;
+    boolean alone = !shared && own.first() == null && own.staged == null;
+    ByteSlice key = new ByteSlice();
+    ByteSlice value = new ByteSlice();
+    int added = 0;
+    try {
+      while (added < keys.count()
+          && (alone || isUntouched(own, keys.get(added), shared))
+          && bulk.entries.add(
+              keys.view(added, key), values.view(added, value), own.owner.statement)) {
+        added++;
+      }
+      return added == keys.count();
+    } finally {
+      if (added > 0 && added < keys.count()) {
+        bulk.entries.truncate(bulk.entries.count() - added);
+      }
+    }
+  }
+
+  private boolean isUntouched(WriteSet own, byte[] key, boolean shared) {
     return (own.first() == null || own.find(key) == null)
         && (own.staged == null || own.staged.entry(key) == null)
-        && !(unique
-            && writers.size() > 1
-            && (queues.has(key) || !holders(own, key, WriteSet.WRITE).isEmpty()))
-        && bulk.entries.add(key, value, own.owner.statement);
+        && !(shared && (queues.has(key) || !holders(own, key, WriteSet.WRITE).isEmpty()));
+  }
+
+  /// Returns whether one of the keys has a [#committed] value.
+  final boolean hasAny(ByteStrings keys, boolean ascending) {
+    // A staged write raises the ceiling when it is applied, so it must be ruled out first.
+    byte[] greatest = hasStagedCommit() ? null : ceiling;
+    ByteSlice key = new ByteSlice();
+    for (int i = 0; i < keys.count(); i++) {
+      if (greatest != null && keys.view(i, key).compareTo(greatest) > 0) {
+        if (ascending) {
+          return false;
+        }
+      } else if (committed(keys.get(i)) != null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Returns whether committed writes may still be in the staging keyspace.
+  protected boolean hasStagedCommit() {
+    return false;
   }
 
   /// Returns whether another transaction may be about to commit the deletion of a key.

@@ -1,5 +1,6 @@
 package dev.varve.sql.txn;
 
+import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import java.util.ArrayList;
@@ -50,6 +51,9 @@ public final class SortedInserts implements AutoCloseable {
 
   private byte[] ceiling = {};
 
+  /// The last final run, while its entries are still in memory.
+  private @Nullable InsertRun writing;
+
   /// Creates a sorter whose caller ensures distinct keys.
   public SortedInserts(LockOwner session, long budget) {
     this(false, new Object(), session, budget);
@@ -85,12 +89,16 @@ public final class SortedInserts implements AutoCloseable {
 
   /// Returns the memory that a flush frees. The caller flushes before it reaches 768 MiB.
   public long memoryBytes() {
-    return packed.memoryBytes();
+    return packed.memoryBytes() + (writing == null ? 0 : writing.memoryBytes());
   }
 
   /// Adds an entry, unless the keys are unique and it is a duplicate.
-  public boolean add(byte[] key, byte[] value, int statement) {
-    return !(unique && findStored(key) != null) && packed.add(key, value, statement);
+  public boolean add(ByteSlice key, ByteSlice value, int statement) {
+    return !(unique
+            && stored > 0
+            && key.compareTo(ceiling) <= 0
+            && findStored(key.toArray()) != null)
+        && packed.add(key, value, statement);
   }
 
   WriteSet.@Nullable Version find(byte[] key) {
@@ -112,26 +120,50 @@ public final class SortedInserts implements AutoCloseable {
     return found;
   }
 
-  /// Moves the entries in memory to a run. If this fails, they stay.
-  ///
-  /// @param isFinal whether the keyspace is the one that will adopt the run; see [#mayBeFinal]
-  public void flush(Keyspace keyspace, boolean isFinal) {
-    if (!isFinal) {
-      mergeTiers(keyspace);
-    }
+  /// Moves the entries in memory to a scratch run. If this fails, they stay.
+  public void flush(Keyspace keyspace) {
+    mergeTiers(keyspace);
     InsertRun run =
-        InsertRun.write(
-            keyspace, isFinal, packed.scan(KeyRange.all(), false, stored), stored, 0, session);
+        InsertRun.scratch(keyspace, packed.scan(KeyRange.all(), false, stored), stored, 0, session);
     synchronized (monitor) {
-      if (isFinal) {
-        finals.put(run.least, run);
-      } else {
-        scratch.add(run);
-      }
-      stored += run.count;
-      ceiling = Arrays.compareUnsigned(run.greatest, ceiling) > 0 ? run.greatest : ceiling;
-      packed = new PackedWrites(unique);
+      scratch.add(run);
+      added(run, null);
+    }
+  }
+
+  /// Makes the entries in memory a final run; see [#mayBeFinal]. They stay there until [#settle].
+  ///
+  /// @param keyspace the one that will adopt the run
+  /// @param concurrently whether another thread starts to write it
+  void startFinal(Keyspace keyspace, boolean concurrently) {
+    PackedWrites spare = settle();
+    InsertRun run = InsertRun.ofAscending(keyspace, packed, stored, concurrently);
+    synchronized (monitor) {
+      finals.put(run.least, run);
+      added(run, concurrently ? spare : null);
+    }
+    writing = run;
+  }
+
+  private void added(InsertRun run, @Nullable PackedWrites spare) {
+    stored += run.count;
+    ceiling = Arrays.compareUnsigned(run.greatest, ceiling) > 0 ? run.greatest : ceiling;
+    packed = spare != null ? spare.recycled() : new PackedWrites(unique);
+    changes++;
+  }
+
+  /// Completes the last final run, and returns the memory that it no longer needs, if any. After a
+  /// failure its entries stay readable, and the next call writes them again.
+  @Nullable PackedWrites settle() {
+    InsertRun run = writing;
+    if (run == null) {
+      return null;
+    }
+    run.complete();
+    synchronized (monitor) {
+      writing = null;
       changes++;
+      return run.leaveMemory();
     }
   }
 
@@ -147,8 +179,7 @@ public final class SortedInserts implements AutoCloseable {
       InsertRun merged;
       try (InsertMerge entries = new InsertMerge(false)) {
         last.forEach(run -> entries.add(run.scan(KeyRange.all(), false)));
-        merged =
-            InsertRun.write(keyspace, false, entries, first.firstNumber, first.tier + 1, session);
+        merged = InsertRun.scratch(keyspace, entries, first.firstNumber, first.tier + 1, session);
       }
       List<InsertRun> replaced = List.copyOf(last);
       synchronized (monitor) {
@@ -176,6 +207,7 @@ public final class SortedInserts implements AutoCloseable {
         run.cut((int) (kept - run.firstNumber));
       } else {
         (scratch.isEmpty() ? finals.pollLastEntry().getValue() : scratch.removeLast()).close();
+        writing = run == writing ? null : writing;
       }
     }
     ceiling = stored == 0 ? new byte[0] : ceiling;

@@ -6,6 +6,7 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
+import dev.varve.sql.type.ByteStrings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -164,7 +165,20 @@ public abstract class Transaction {
   public final boolean insert(
       WriteSet set, byte[] key, byte[] value, boolean unique, int rowDelta, long lastSeen) {
     expectWrites(0);
-    return sink != null && sink.add(set, key, value, unique, rowDelta, lastSeen);
+    return sink != null
+        && insert(set, ByteStrings.of(key), ByteStrings.of(value), unique, rowDelta, lastSeen);
+  }
+
+  /// Likewise inserts all of a batch of at most a few megabytes, or none.
+  public final boolean insert(
+      WriteSet set,
+      ByteStrings keys,
+      ByteStrings values,
+      boolean unique,
+      int rowDelta,
+      long lastSeen) {
+    expectWrites(keys.count());
+    return sink != null && sink.add(set, keys, values, unique, rowDelta, lastSeen);
   }
 
   /// Announces writes, so that even the first of many goes to the sink.

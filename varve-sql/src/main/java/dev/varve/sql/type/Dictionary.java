@@ -1,6 +1,5 @@
 package dev.varve.sql.type;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import java.lang.invoke.MethodHandles;
@@ -25,6 +24,10 @@ public final class Dictionary {
   private static final int POWER_8 = (int) ((long) POWER_4 * POWER_4);
 
   private final int size;
+
+  /// The type of the entries that are kept as bytes.
+  private final SqlType type;
+
   private final byte @Nullable [] utf8;
   private final int[] offsets;
 
@@ -32,7 +35,12 @@ public final class Dictionary {
   private @Nullable Object @Nullable [] values;
 
   private Dictionary(
-      int size, byte @Nullable [] utf8, int[] offsets, @Nullable Object @Nullable [] values) {
+      SqlType type,
+      int size,
+      byte @Nullable [] utf8,
+      int[] offsets,
+      @Nullable Object @Nullable [] values) {
+    this.type = type;
     this.size = size;
     this.utf8 = utf8;
     this.offsets = offsets;
@@ -41,13 +49,18 @@ public final class Dictionary {
 
   /// Wraps values of any type with the layout `OBJECT`.
   public static Dictionary of(Object[] values) {
-    return new Dictionary(values.length, null, NO_OFFSETS, values);
+    return new Dictionary(SqlType.NULL, values.length, null, NO_OFFSETS, values);
   }
 
   /// Wraps `size` texts, of which number `i` lies from `offsets[i]` to `offsets[i + 1]`. A string
   /// is created only for an entry that is read.
   public static Dictionary ofUtf8(byte[] utf8, int[] offsets, int size) {
-    return new Dictionary(size, utf8, offsets, null);
+    return ofStored(SqlType.TEXT, utf8, offsets, size);
+  }
+
+  /// Like [#ofUtf8], for values of any type in the form of [ValueCodec#toBytes].
+  public static Dictionary ofStored(SqlType type, byte[] bytes, int[] offsets, int size) {
+    return new Dictionary(type, size, bytes, offsets, null);
   }
 
   /// Returns the number of entries.
@@ -64,7 +77,9 @@ public final class Dictionary {
     }
     Object value = known[code];
     if (value == null) {
-      value = new String(utf8, offsets[code], offsets[code + 1] - offsets[code], UTF_8);
+      value =
+          ValueCodec.fromBytes(
+              type, requireNonNull(utf8), offsets[code], offsets[code + 1] - offsets[code]);
       known[code] = value;
     }
     return value;
@@ -95,6 +110,11 @@ public final class Dictionary {
 
   /// Returns the bytes of all entries, or null if they are not kept as UTF-8.
   public byte @Nullable [] utf8() {
+    return type.definition() == SqlType.TEXT.definition() ? utf8 : null;
+  }
+
+  /// Returns the stored form of all entries, or null if they are objects.
+  public byte @Nullable [] stored() {
     return utf8;
   }
 
@@ -106,7 +126,7 @@ public final class Dictionary {
   /// Returns whether an entry equals a text. ASCII text needs no string for that.
   public boolean isText(int code, String text) {
     @Nullable Object[] known = values;
-    byte[] bytes = utf8;
+    byte[] bytes = utf8();
     if (bytes == null
         || (known != null && known[code] != null)
         || offsets[code + 1] - offsets[code] != text.length()) {

@@ -33,6 +33,8 @@ class PlainTextTest {
   private static final List<String> SEEDS =
       List.of(
           "t",
+          "aé",
+          "12345678",
           "f",
           "-0",
           "32767",
@@ -57,7 +59,10 @@ class PlainTextTest {
   private static Object stored(byte[] bytes, SqlType type) {
     ColumnVector vector = new ColumnVector(type, 1);
     vector.set(0, null);
-    PlainText.store(bytes, 1, bytes.length, type, TypeContext.DEFAULT, vector, 0);
+    ColumnParser parser = new ColumnParser(type, vector);
+    parser.start(true);
+    parser.text(0, bytes, 1, bytes.length, TypeContext.DEFAULT);
+    parser.finish(1);
     return vector.get(0);
   }
 
@@ -77,14 +82,16 @@ class PlainTextTest {
       String text = mutated.toString();
       byte[] bytes = ("7" + text).getBytes(UTF_8);
       for (SqlType type : TYPES) {
-        if (outcome(() -> PlainText.read(bytes, 1, bytes.length, type)) != null || i % 10 == 0) {
+        if (outcome(() -> PlainText.read(bytes, 1, bytes.length, type)) != null || i % 7 == 0) {
           plain++;
           assertEquals(
               outcome(() -> Casts.convert(text, SqlType.TEXT, type, false, TypeContext.DEFAULT)),
-              outcome(() -> PlainText.decode(bytes, 1, text.length(), type, TypeContext.DEFAULT)),
+              outcome(
+                  () -> PlainText.decode(bytes, 1, bytes.length - 1, type, TypeContext.DEFAULT)),
               text + " as " + type);
           assertEquals(
-              outcome(() -> PlainText.decode(bytes, 1, text.length(), type, TypeContext.DEFAULT)),
+              outcome(
+                  () -> PlainText.decode(bytes, 1, bytes.length - 1, type, TypeContext.DEFAULT)),
               outcome(() -> stored(bytes, type)),
               text + " as " + type);
         }

@@ -105,6 +105,8 @@ class BulkSinkTest {
               60_000,
               Threshold.RUN_BYTES,
               5000,
+              Threshold.CONCURRENT_RUN_BYTES,
+              1,
               Threshold.BULK_WRITES,
               1,
               Threshold.INDEX_SORT_BYTES,

@@ -3,6 +3,7 @@ package dev.varve.sql.txn;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,7 +27,8 @@ class PackedWritesTest {
         random.nextBytes(value);
         assertEquals(model.containsKey(key), packed.find(key) >= 0);
         boolean isNew = model.putIfAbsent(key, value) == null;
-        assertEquals(isNew, packed.add(key, value, step));
+        assertEquals(
+            isNew, packed.add(new ByteSlice().wrap(key), new ByteSlice().wrap(value), step));
         if (isNew) {
           added.add(key);
         }

@@ -318,6 +318,8 @@ final class SlotWriter implements AutoCloseable {
     gathered = new byte[0];
     run = gathered;
     borrowed = gathered;
+    places = new long[0];
+    begins = new int[1];
     count = 0;
   }
 }

@@ -176,7 +176,7 @@ final class ColumnBuffer {
   }
 
   private int word(Dictionary entries, int code) {
-    byte[] utf8 = entries.utf8();
+    byte[] utf8 = entries.stored();
     int length = utf8 == null ? 0 : entries.offset(code + 1) - entries.offset(code);
     return utf8 == null || length >= WordBuffer.LARGE_BYTES
         ? word(entries.get(code))

@@ -3,6 +3,7 @@ package dev.varve.sql.storage.row;
 import dev.varve.kv.ByteSlice;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.tuning.Tuning;
+import dev.varve.sql.type.ByteStrings;
 import dev.varve.sql.type.ColumnVector;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,22 @@ public final class BatchDecoder {
       }
     }
     return total;
+  }
+
+  /// Decodes one chunk, and returns its rows. At least one column must be read.
+  public ByteStrings readStored(Entries rows, ColumnVector[] into) {
+    for (ColumnVector vector : into) {
+      vector.clearNulls();
+    }
+    if (firsts.length <= CHUNK_ROWS) {
+      firsts = new int[CHUNK_ROWS + 1];
+      starts = new int[CHUNK_ROWS];
+      ends = new int[CHUNK_ROWS];
+    }
+    int count = gather(rows, CHUNK_ROWS, into, 0);
+    decode(count, into, 0);
+    firsts[count] = count == 0 ? 0 : ends[count - 1];
+    return new ByteStrings(bytes, firsts, count);
   }
 
   private int gather(Entries rows, int max, ColumnVector[] into, int first) {

@@ -7,7 +7,9 @@ import dev.varve.kv.KeyWriter;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.type.ByteStrings;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -41,7 +43,10 @@ public final class Keys {
   private Keys() {}
 
   public static KeyWriter start(Space space) {
-    KeyWriter key = new KeyWriter();
+    return start(new KeyWriter(), space);
+  }
+
+  private static KeyWriter start(KeyWriter key, Space space) {
     return space.id() < LONG_ID
         ? key.writeByte(space.id())
         : key.writeByte(LONG_ID).writeInt(space.id());
@@ -71,6 +76,64 @@ public final class Keys {
       field(key, table, index, i, row[positions.get(i)]);
     }
     return checked(key.toByteArray(), index);
+  }
+
+  /// Encodes the keys that some rows of vectors have in an ordered index of plain columns. Returns
+  /// null if one is too long, or if they take more than a megabyte.
+  ///
+  /// @param rowKeys null for the primary key
+  public static @Nullable ByteStrings of(
+      Table table,
+      Index index,
+      ColumnVector[] columns,
+      int from,
+      int count,
+      @Nullable ByteStrings rowKeys,
+      KeyWriter out) {
+    ColumnVector[] parts = new ColumnVector[index.columns().size()];
+    boolean[] descending = new boolean[parts.length];
+    boolean[] unboxed = new boolean[parts.length];
+    for (int i = 0; i < parts.length; i++) {
+      parts[i] = columns[index.columns().get(i)];
+      descending[i] = index.descending().get(i);
+      unboxed[i] =
+          parts[i].layout == SqlType.Layout.LONG
+              && parts[i].get(from) instanceof Long
+              && parts[i].type.isInteger();
+    }
+    int[] offsets = new int[count + 1];
+    out.clear();
+    for (int done = 0, row = from; done < count; row++) {
+      boolean distinct = index.unique();
+      start(out, index.space());
+      for (int i = 0; i < parts.length; i++) {
+        if (unboxed[i] && !parts[i].nulls[row]) {
+          out.descending(descending[i]);
+          (rowKeys == null ? out : out.writeByte(PRESENT)).writeLong(parts[i].longs[row]);
+        } else {
+          field(out, table, index, i, parts[i].get(row));
+          distinct &= !parts[i].nulls[row] || index.shape().nullsNotDistinct();
+        }
+      }
+      if (out.descending(false).size() - offsets[done] > BYTES_MAX || out.size() > 1 << 20) {
+        return null;
+      }
+      for (int i = 0; rowKeys != null && !distinct && i < rowKeys.length(done); i++) {
+        out.writeByte(rowKeys.bytes()[rowKeys.offsets()[done] + i]);
+      }
+      offsets[++done] = out.size();
+    }
+    return new ByteStrings(out.toByteArray(), offsets, count);
+  }
+
+  /// Encodes the keys of consecutive row ids.
+  public static ByteStrings ofIds(Space space, long first, int count, KeyWriter out) {
+    int[] offsets = new int[count + 1];
+    out.clear();
+    for (int i = 0; i < count; i++) {
+      offsets[i + 1] = start(out, space).writeLong(first + i).size();
+    }
+    return new ByteStrings(out.toByteArray(), offsets, count);
   }
 
   public static byte[] term(Index index, byte[] term) {

@@ -3,6 +3,7 @@ package dev.varve.sql.storage.row;
 import dev.varve.kv.ByteSlice;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.type.ByteStrings;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Dictionary;
@@ -25,6 +26,11 @@ import org.jspecify.annotations.Nullable;
 /// A header is 0 for null, the payload's length plus one, or 255 followed by a four-byte length. An
 /// instance holds the buffer for encoding.
 public final class RowCodec {
+  /// The size at which a batch of encoded rows ends, so that it stays in the processor's cache.
+  public static final int BATCH_BYTES = 32 << 10;
+
+  public static final int BATCH_ROWS = 512;
+
   static final int LONG_FIELD = 255;
   private static final byte VERSION = 1;
   private static final int ROW_BYTES_MAX = 256 << 20;
@@ -72,10 +78,34 @@ public final class RowCodec {
     return finish();
   }
 
-  /// Encodes one row of vectors that have the stored forms of the columns, none of which is
-  /// virtual.
-  public byte[] encode(Column[] columns, ColumnVector[] vectors, int row) {
-    start();
+  /// Encodes some rows from `from` on, and at least one. The vectors have the stored forms of the
+  /// columns, none of which is virtual. The result is valid until the next call.
+  public ByteStrings encode(Column[] columns, ColumnVector[] vectors, int from, int to) {
+    int[] offsets = new int[Math.min(to - from, BATCH_ROWS) + 1];
+    forgetLarge();
+    size = 0;
+    int count = 0;
+    while (count + 1 < offsets.length && size < BATCH_BYTES && largeBytes == 0) {
+      try {
+        append(columns, vectors, from + count);
+      } catch (SqlException e) {
+        if (count == 0) {
+          throw e;
+        }
+        return new ByteStrings(buffer, offsets, count); // The next call fails at its first row.
+      }
+      offsets[++count] = size;
+    }
+    if (largeBytes > 0 && count == 1) {
+      return ByteStrings.of(finish());
+    }
+    // A large row is left to the next call, which gives it an array of its own.
+    return new ByteStrings(buffer, offsets, largeBytes > 0 ? count - 1 : count);
+  }
+
+  private void append(Column[] columns, ColumnVector[] vectors, int row) {
+    reserve(1);
+    buffer[size++] = VERSION;
     int slot = 0;
     for (int i = 0; i < columns.length; i++) {
       while (slot++ < columns[i].slot()) {
@@ -92,12 +122,11 @@ public final class RowCodec {
         appendObject(vector, row, columns[i]);
       }
     }
-    return finish();
   }
 
   private void appendObject(ColumnVector vector, int row, Column column) {
     Dictionary texts = vector.dictionary;
-    byte[] utf8 = texts == null ? null : texts.utf8();
+    byte[] utf8 = texts == null ? null : texts.stored();
     if (texts != null && utf8 != null) {
       putBytes(utf8, texts.offset(vector.codes[row]), texts.offset(vector.codes[row] + 1), column);
     } else {

@@ -23,6 +23,7 @@ import dev.varve.sql.storage.IndexKeys;
 import dev.varve.sql.storage.OpenTables;
 import dev.varve.sql.storage.ParentKeys;
 import dev.varve.sql.storage.PartitionKeys;
+import dev.varve.sql.storage.RowBatches;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.RowRules;
 import dev.varve.sql.storage.Sequences;
@@ -288,6 +289,7 @@ public final class SchemaEditor {
     TableRows rows = transaction.rows(to, schema());
     transaction.expectWrites(context.rowCount(from));
     if (rows.watcher != null
+        || to.indexes().isEmpty()
         || to.space().columnar()
         || to.indexes().stream().anyMatch(index -> index.isComputed() || !index.isOrdered())
         || to.columns().stream().anyMatch(Column::isVirtual)) {
@@ -295,27 +297,10 @@ public final class SchemaEditor {
       return;
     }
     repeat(RowOperation.REKEY, to, out -> out.number(from.space().id()));
-    int[] indexed =
-        to.indexes().stream()
-            .flatMap(index -> index.columns().stream())
-            .mapToInt(i -> i)
-            .distinct()
-            .sorted()
-            .toArray();
-    @Nullable Object[] values = new Object[indexed.length];
-    @Nullable Object[] row = new Object[to.columns().size()];
+    RowBatches batches = new RowBatches(context, rows, true);
     context.advance();
-    try (RowCursor cursor = context.scan(from, indexed)) {
-      while (cursor.next()) {
-        cursor.read(values, 0);
-        for (int i = 0; i < indexed.length; i++) {
-          row[indexed[i]] = values[i];
-          if (values[i] == null && to.columns().get(indexed[i]).notNull()) {
-            throw new Violations(context, to).existingNull(to.columns().get(indexed[i]));
-          }
-        }
-        rows.add(context, rows.key(row, null), cursor.stored(), row, true);
-      }
+    try (RowCursor cursor = context.scan(from, batches.indexed)) {
+      batches.copy(cursor);
     }
   }
 

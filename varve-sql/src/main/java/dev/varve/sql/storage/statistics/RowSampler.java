@@ -11,6 +11,7 @@ import dev.varve.sql.storage.column.Segment;
 import dev.varve.sql.storage.column.SeriesView;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,9 @@ final class RowSampler {
   private static final int SCANNED_SHARE = 8;
 
   private static final int DEPTH_MAX = 64;
+
+  /// So few runs are spread evenly over dense keys, because each estimate reads several leaves.
+  private static final int SPREAD_RUNS = 64;
 
   /// Receives the sampled rows.
   interface Visitor {
@@ -86,6 +90,9 @@ final class RowSampler {
       first = cursor.key();
       last = cursor.seekToLast() ? cursor.key() : first;
     }
+    if (runs > 1 && runs <= SPREAD_RUNS && spread(first, last, runs)) {
+      return;
+    }
     if (runs <= 1 || depth == DEPTH_MAX || Arrays.equals(first, last)) {
       if (random.nextDouble() < runs) {
         readRun(first);
@@ -99,6 +106,27 @@ final class RowSampler {
     double share = lowSize / (lowSize + (double) Math.max(1, stored.estimate(high).count()));
     split(low, runs * share, depth + 1);
     split(high, runs * (1 - share), depth + 1);
+  }
+
+  /// Samples keys that end in nearly consecutive integers, such as row ids. Returns false for
+  /// others.
+  private boolean spread(byte[] first, byte[] last, double runs) {
+    int at = first.length - Long.BYTES;
+    if (at < 0 || last.length != first.length || Arrays.mismatch(first, last) <= at) {
+      return false;
+    }
+    long least = ByteBuffer.wrap(first).getLong(at);
+    double span = (double) (ByteBuffer.wrap(last).getLong(at) - least);
+    double rows =
+        (double) context.view().of(table.space()).estimate(KeyRange.closed(first, last)).count();
+    if (Math.abs(span - rows) > span / 4) {
+      return false;
+    }
+    for (double next = random.nextDouble(); next < runs; next++) {
+      readRun(
+          ByteBuffer.wrap(first.clone()).putLong(at, least + (long) (span * next / runs)).array());
+    }
+    return true;
   }
 
   /// Returns a key that is greater than `first` and at most `last`.

@@ -3,11 +3,13 @@ package dev.varve.sql.storage.write;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.LiveState;
+import dev.varve.sql.storage.RowBatches;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableRows;
 import dev.varve.sql.storage.ZoneLags;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.txn.RowCounts;
+import dev.varve.sql.type.ByteStrings;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Decimals;
@@ -19,8 +21,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Inserts whole vectors, and checks types and `NOT NULL` by column. The column store appends them
-/// as they are, and other tables box only the columns of their indexes. Tables with other rules
-/// than these and unique keys need a [TableWriter].
+/// as they are, and other tables take them as [RowBatches]. Tables with other rules than these and
+/// unique keys need a [TableWriter].
 ///
 /// @threads one at a time
 public final class VectorInsert {
@@ -33,7 +35,7 @@ public final class VectorInsert {
 
   private final @Nullable ColumnVector[] converted;
   private final Column[] definitions;
-  private final int[] indexed;
+  private final RowBatches batches;
   private final RowCodec codec = new RowCodec();
 
   /// Whether a vector of its column's type is known to obey that type's modifiers.
@@ -48,12 +50,7 @@ public final class VectorInsert {
     table = rows.table;
     converted = new ColumnVector[sources.length];
     definitions = table.columns().toArray(Column[]::new);
-    indexed =
-        table.indexes().stream()
-            .flatMap(index -> index.columns().stream())
-            .mapToInt(i -> i)
-            .distinct()
-            .toArray();
+    batches = new RowBatches(context, rows, false);
   }
 
   /// Returns null if the table needs its rows one by one.
@@ -126,13 +123,15 @@ public final class VectorInsert {
   }
 
   private void addRows(ColumnVector[] columns, int count) {
-    @Nullable Object[] row = new Object[columns.length];
-    for (position = 0; position < count; position++) {
-      for (int column : indexed) {
-        row[column] = columns[column].get(position);
+    for (position = 0; position < count; ) {
+      ByteStrings stored = codec.encode(definitions, columns, position, count);
+      try {
+        batches.add(stored, columns, position);
+      } catch (SqlException e) {
+        position = batches.failedRow();
+        throw e;
       }
-      rows.add(
-          context, rows.key(row, null), codec.encode(definitions, columns, position), row, false);
+      position += stored.count();
     }
   }
 
