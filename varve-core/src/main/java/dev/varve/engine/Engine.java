@@ -161,6 +161,9 @@ public interface Engine extends AutoCloseable {
   default void awaitRoom(long bytes, boolean mayRefuse) {}
 
   /// Starts writing files for an ingest. Returns null if the engine does not support ingestion.
+  ///
+  /// @deprecated the store no longer calls it; bulk loads use [#newRun]
+  @Deprecated
   default @Nullable BulkWriter bulkWriter() {
     return null;
   }

@@ -7,7 +7,8 @@ package dev.varve.kv;
 /// because each entry is written once. Other keys of the keyspace are unaffected.
 ///
 /// [EngineKind#LSM] writes the entries to sorted files within one memtable of memory and logs only
-/// the file names, so a load may exceed memory. In-memory engines apply a load as one [WriteBatch],
+/// the file names, so a load may exceed memory. So does [EngineKind#BTREE] with a large load, under
+/// the conditions of [WriteBatch#adopt]. In-memory engines apply a load as one [WriteBatch],
 /// subject to the batch limit and the memory budget.
 ///
 /// @threads one at a time; others may read and write the keyspace concurrently

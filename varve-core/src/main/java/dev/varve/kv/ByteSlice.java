@@ -73,7 +73,21 @@ public final class ByteSlice {
 
   /// Compares the bytes with `other` in key order: unsigned and lexicographic.
   public int compareTo(byte[] other) {
-    return Bytes.compare(array, offset, length, other, 0, other.length);
+    return compareTo(other, 0, other.length);
+  }
+
+  /// Like [#compareTo(byte[])], for `count` bytes of `other` starting at `from`.
+  public int compareTo(byte[] other, int from, int count) {
+    if (count != length || count < Long.BYTES || count > 2 * Long.BYTES) {
+      return Bytes.compare(array, offset, length, other, from, count);
+    }
+    // Two words cover a short key, such as a number after a prefix.
+    int at =
+        Bytes.getLongBigEndian(array, offset) == Bytes.getLongBigEndian(other, from)
+            ? count - Long.BYTES
+            : 0;
+    return Long.compareUnsigned(
+        Bytes.getLongBigEndian(array, offset + at), Bytes.getLongBigEndian(other, from + at));
   }
 
   /// Returns whether the bytes start with `prefix`.

@@ -302,6 +302,12 @@ public interface Store extends AutoCloseable {
     return true;
   }
 
+  /// Like [#retainsHistory], for the keyspaces of layers. Of the feeds, only an open one that names
+  /// such a keyspace counts.
+  default boolean retainsLayerHistory() {
+    return retainsHistory();
+  }
+
   /// Unregisters a consumer and releases the log retained for it.
   ///
   /// @throws UsageException if it does not exist or has an open feed

@@ -19,6 +19,7 @@ public final class LogHistory {
   /// @threads safe
   public final class Hold implements AutoCloseable {
     private volatile long position;
+    private volatile boolean readsLayers = true;
 
     private Hold(long position) {
       this.position = position;
@@ -32,6 +33,12 @@ public final class LogHistory {
     /// Gives up the records up to this number.
     public void moveTo(long sequence) {
       position = sequence;
+    }
+
+    /// Declares that the reader skips the keyspaces of layers.
+    public Hold withoutLayers() {
+      readsLayers = false;
+      return this;
     }
 
     /// Has commits get timestamps from the next one on, until this hold is closed.
@@ -93,8 +100,12 @@ public final class LogHistory {
   }
 
   /// Returns whether flushed records are kept for a present or a future reader.
-  public synchronized boolean isRetained() {
-    return !holds.isEmpty() || options.bytes().bytes() > 0 || !options.age().isZero();
+  ///
+  /// @param ofLayers whether only the readers of the keyspaces of layers count
+  public synchronized boolean isRetained(boolean ofLayers) {
+    return holds.stream().anyMatch(hold -> !ofLayers || hold.readsLayers)
+        || options.bytes().bytes() > 0
+        || !options.age().isZero();
   }
 
   /// Returns 0 while commits get no timestamps, else a number that changes with each request for

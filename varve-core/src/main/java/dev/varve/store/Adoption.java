@@ -11,6 +11,7 @@ import dev.varve.kv.MutationWriter;
 import dev.varve.kv.SortedRun;
 import dev.varve.kv.UsageException;
 import dev.varve.store.commit.StoreCore;
+import dev.varve.store.state.OwnKeyspaces;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -99,7 +100,11 @@ final class Adoption {
   long commit(Durability durability) {
     parts.forEach(part -> part.run.requireAdoptable());
     boolean logged =
-        store.log().history().isRetained()
+        store
+                .log()
+                .history()
+                .isRetained(
+                    parts.stream().allMatch(part -> OwnKeyspaces.isOwn(part.run.keyspace().name())))
             || parts.stream().anyMatch(part -> part.run.isSwitching());
     long sequence =
         logged ? store.pipeline().commit(0, asPuts(), durability, false) : ingest(durability);
@@ -123,7 +128,8 @@ final class Adoption {
     return record;
   }
 
-  private long ingest(Durability durability) {
+  /// Commits without logging the entries.
+  long ingest(Durability durability) {
     Set<Object> counted = new HashSet<>();
     requireMemory(
         part -> part.run.data.ingestBytes(part.changed, counted, memoryLimit()),

@@ -485,7 +485,13 @@ public final class OpenStore implements ImportJournal.Host {
   @Override
   public boolean retainsHistory() {
     core.pipeline().requireOpen();
-    return core.log().history().isRetained();
+    return core.log().history().isRetained(false);
+  }
+
+  @Override
+  public boolean retainsLayerHistory() {
+    core.pipeline().requireOpen();
+    return core.log().history().isRetained(true);
   }
 
   @Override

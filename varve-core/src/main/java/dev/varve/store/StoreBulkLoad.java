@@ -1,67 +1,53 @@
 package dev.varve.store;
 
-import dev.varve.engine.BulkWriter;
-import dev.varve.fs.NoSpaceException;
 import dev.varve.kv.BulkLoad;
-import dev.varve.kv.DiskFullException;
 import dev.varve.kv.Durability;
-import dev.varve.kv.IngestedFile;
+import dev.varve.kv.EngineKind;
+import dev.varve.kv.KeyRange;
 import dev.varve.kv.LimitException;
 import dev.varve.kv.Limits;
 import dev.varve.kv.MutationWriter;
+import dev.varve.kv.Progress;
 import dev.varve.kv.ProgressListener;
+import dev.varve.kv.SortedRun;
 import dev.varve.kv.StoreClosedException;
-import dev.varve.kv.StoreIoException;
 import dev.varve.kv.UsageException;
 import dev.varve.kv.WriteBatch;
-import dev.varve.store.commit.CommitPipeline;
 import dev.varve.store.commit.KeysHeld;
+import dev.varve.store.commit.StoreCore;
 import dev.varve.store.state.KeyspaceState;
 import dev.varve.store.state.LeakDetector;
 import dev.varve.store.state.NextEngine;
 import dev.varve.store.state.ThrottledListener;
-import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
-/// A bulk load into a keyspace of an open store.
+/// A bulk load into a keyspace of an open store: a sorted run, or else a batch.
 ///
 /// @threads one at a time
 final class StoreBulkLoad implements BulkLoad {
   private final StoreKeyspace keyspace;
-
-  /** Whose engine it writes for. */
+  private final StoreCore store;
   private final KeyspaceState state;
-
   private final LeakDetector.Handle handle;
+  private final long begun;
 
-  /** Where the engine takes files. */
-  private final @Nullable BulkWriter writer;
+  /// Null for an engine in memory.
+  private final @Nullable LoadSorter sorter;
 
-  /** Where it does not. */
   private final WriteBatch batch = new WriteBatch();
-
   private long entries;
   private boolean ended;
 
   StoreBulkLoad(StoreKeyspace keyspace) {
     this.keyspace = keyspace;
-    this.state = keyspace.keyspace();
-    BulkWriter made = state.engine().bulkWriter();
-    this.writer = made;
-    this.handle =
-        keyspace
-            .store()
-            .leaks()
-            .track(
-                this,
-                "a bulk load",
-                () -> {
-                  if (made != null) {
-                    made.close();
-                  }
-                });
+    store = keyspace.store();
+    state = keyspace.keyspace();
+    begun = store.clock().nanos();
+    sorter = state.engine().kind().isResident() ? null : new LoadSorter(keyspace);
+    handle = store.leaks().track(this, "a bulk load", sorter == null ? () -> {} : sorter::close);
   }
 
   private void requireOpen() {
@@ -76,54 +62,32 @@ final class StoreBulkLoad implements BulkLoad {
     Limits.checkKey(key);
     Limits.checkValue(value);
     requireOpen();
-    BulkWriter own = writer;
-    if (own == null) {
+    if (sorter == null) {
       batch.put(keyspace, key, value);
     } else {
       try {
-        own.put(key, value);
-      } catch (IOException e) {
-        throw broken(e);
-      } catch (CancellationException e) {
-        throw cancelled(e);
+        if (needsFiles(sorter) && state.isSucceeded()) {
+          throw switched();
+        }
+        sorter.put(key, value);
+      } catch (RuntimeException e) {
+        close();
+        throw e;
       }
     }
     entries++;
   }
 
-  /** What was written aside is of no use any more. */
-  private RuntimeException broken(IOException e) {
-    close();
-    keyspace.requireReadable();
-    if (keyspace.store().failure().isFailed()) {
-      return keyspace.store().pipeline().failed();
-    }
-    return e instanceof NoSpaceException
-        ? new DiskFullException(
-            "the disk of "
-                + keyspace.store().directory()
-                + " is full: the bulk load was discarded. Free disk space and load again",
-            e)
-        : new StoreIoException(
-            "the files of a bulk load into '" + keyspace.name() + "' cannot be written", e);
+  /// A B+Tree takes a small load as a batch, which needs no extra sync.
+  private boolean needsFiles(LoadSorter sorted) {
+    return sorted.hasRuns() || state.engine().kind() == EngineKind.LSM;
   }
 
-  private RuntimeException cancelled(CancellationException e) {
-    close();
-    keyspace.requireReadable();
-    requireSameEngine();
-    return e;
-  }
-
-  /** What was written aside is of use to one engine only. */
-  private void requireSameEngine() {
-    NextEngine next = state.next();
-    if (state.isSucceeded() || (next != null && next.isBound())) {
-      throw new UsageException(
-          "the engine of keyspace '"
-              + keyspace.name()
-              + "' was switched during the bulk load, and nothing was loaded: begin it again");
-    }
+  private UsageException switched() {
+    return new UsageException(
+        "the engine of keyspace '"
+            + keyspace.name()
+            + "' was switched during the bulk load, and nothing was loaded: begin it again");
   }
 
   @Override
@@ -139,59 +103,84 @@ final class StoreBulkLoad implements BulkLoad {
   @Override
   public void commit(ProgressListener listener) {
     requireOpen();
-    BulkWriter own = writer;
     try {
-      if (own == null) {
+      if (sorter == null) {
         keyspace.owner().write(batch);
-      } else {
-        commit(own, new ThrottledListener(listener, keyspace.store().clock()));
+      } else if (!needsFiles(sorter)) {
+        writeAsBatch(sorter.buffered());
+      } else if (entries > 0) {
+        adopt(finish(sorter, new ThrottledListener(listener, store.clock())));
       }
     } finally {
       close();
     }
   }
 
-  private void commit(BulkWriter own, ProgressListener listener) {
-    List<IngestedFile> files;
-    try {
-      files = own.finish(listener);
-    } catch (IOException e) {
-      throw broken(e);
-    } catch (CancellationException e) {
-      throw cancelled(e);
+  private StoreRun finish(LoadSorter sorted, ProgressListener listener) {
+    if (state.isSucceeded()) {
+      throw switched();
     }
-    if (files.isEmpty()) {
-      return;
-    }
-    try {
-      enter(own, files);
-    } catch (KeysHeld held) {
-      keyspace.store().pipeline().again(held, () -> enter(own, files));
+    report(listener, 0);
+    StoreRun run = sorted.finish(done -> report(listener, done));
+    run.sync();
+    report(listener, entries);
+    return run;
+  }
+
+  private void report(ProgressListener listener, long done) {
+    String task = "bulk load " + keyspace.name();
+    Duration elapsed = Duration.ofNanos(store.clock().nanos() - begun);
+    if (!listener.onProgress(new Progress(task, "entries", done, entries, elapsed))) {
+      throw new CancellationException("stopped: " + task);
     }
   }
 
-  private void enter(BulkWriter own, List<IngestedFile> files) {
-    CommitPipeline pipeline = keyspace.store().pipeline();
-    Durability durability = keyspace.store().options().durability();
+  private void adopt(StoreRun run) {
+    if (state.engine().kind() == EngineKind.LSM) {
+      try {
+        ingest(run);
+      } catch (KeysHeld held) {
+        store.pipeline().again(held, () -> ingest(run));
+      }
+      return;
+    }
+    try {
+      keyspace.owner().write(new WriteBatch().adopt(run));
+    } catch (LimitException e) {
+      // A batch may use more of the budget than an adoption that has to merge or log its entries.
+      if (run.bytes() > store.budget().bytesMax()) {
+        throw e;
+      }
+      writeAsBatch(run.scan(KeyRange.all(), false));
+    }
+  }
+
+  private void writeAsBatch(SortedRun.Scan scan) {
+    try (scan) {
+      while (scan.next()) {
+        batch.putSlices(keyspace, scan.key(), scan.value());
+      }
+    }
+    keyspace.owner().write(batch);
+  }
+
+  /// Unlike a batch, a load into an LSM tree logs only its files even if the log is retained.
+  private void ingest(StoreRun run) {
+    Adoption adoption = new Adoption(store, List.of(run), new MutationWriter(0));
+    Durability durability = store.options().durability();
     long sequence;
-    int lane = pipeline.lock();
+    store.pipeline().lockAll();
     try {
       keyspace.requireReadable();
-      requireSameEngine();
-      MutationWriter mutations = pipeline.scratch(lane);
-      mutations.ingest(keyspace.id(), files);
-      own.handOver();
-      try {
-        sequence = pipeline.commit(lane, mutations, durability, false);
-      } catch (DiskFullException | LimitException | StoreClosedException | KeysHeld refused) {
-        // Before the log had it. After any other failure the log may name the files.
-        own.takeBack();
-        throw refused;
+      NextEngine next = state.next();
+      if (state.isSucceeded() || (next != null && next.isBound())) {
+        throw switched();
       }
+      sequence = adoption.ingest(durability);
     } finally {
-      pipeline.unlock(lane);
+      store.pipeline().unlockAll();
     }
-    pipeline.awaitDurable(sequence, durability);
+    store.pipeline().awaitDurable(sequence, durability);
   }
 
   @Override

@@ -61,7 +61,8 @@ final class StoreFeed implements ChangeFeed {
     this.store = owner.core();
     this.filter = filter;
     this.consumer = consumer;
-    this.hold = hold;
+    this.hold =
+        filter.keyspaces.stream().anyMatch(OwnKeyspaces::isOwn) ? hold : hold.withoutLayers();
     this.cursor = store.log().read(hold);
     this.handle =
         store.leaks().track(this, "a change feed", new Release(store, consumer, hold, cursor));

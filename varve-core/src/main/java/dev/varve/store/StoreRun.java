@@ -1,6 +1,5 @@
 package dev.varve.store;
 
-import dev.varve.base.Bytes;
 import dev.varve.engine.EngineRun;
 import dev.varve.fs.NoSpaceException;
 import dev.varve.kv.ByteSlice;
@@ -67,8 +66,7 @@ final class StoreRun implements SortedRun {
     Limits.checkKeyLength(key.length());
     Limits.checkValueLength(value.length());
     requireOpen();
-    if (finished
-        || Bytes.compare(key.array(), key.offset(), key.length(), last, 0, lastLength) <= 0) {
+    if (finished || !endsBefore(key)) {
       throw new UsageException(
           finished
               ? "the sorted run is finished; start another one"
@@ -91,6 +89,10 @@ final class StoreRun implements SortedRun {
     }
     lastLength = key.copyTo(last, 0);
     bytes += size;
+  }
+
+  boolean endsBefore(ByteSlice key) {
+    return key.compareTo(last, 0, lastLength) > 0;
   }
 
   private void admit(long more) {

@@ -39,6 +39,7 @@ import dev.varve.testing.Samples;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -170,6 +171,29 @@ final class BulkLoadTest {
       }
       try (Store store = open(where)) {
         requireSame(model, store.keyspace("k"));
+      }
+    }
+  }
+
+  @Test
+  void a_btree_takes_a_load_that_exceeds_memory_and_then_one_among_its_keys() {
+    try (Store store = open(fs)) {
+      Keyspace keyspace = store.keyspace("k", KeyspaceOptions.of(EngineKind.BTREE));
+      for (int count : new int[] {12_000, 1200}) {
+        try (BulkLoad load = keyspace.bulkLoad()) {
+          for (int i = 0; i < count; i++) {
+            byte[] key = key(random.nextInt(count));
+            byte[] value = Arrays.copyOf(value(), 1000);
+            load.put(key, value);
+            model.put(key, value);
+          }
+          load.commit();
+        }
+      }
+      store.sync();
+      try (Store again = open(fs.kill())) {
+        requireSame(model, again.keyspace("k"));
+        requireSound(again);
       }
     }
   }
@@ -451,6 +475,8 @@ final class BulkLoadTest {
       try (Store store = open(where)) {
         Keyspace keyspace = store.keyspace("k", SMALL);
         keyspace.put(b("a"), b("b"));
+        // A full disk starts a flush, whose file must not count as one of the load.
+        store.flush();
         where.limit(used(where) + 4000L * at * at);
         boolean committed = false;
         try (BulkLoad load = keyspace.bulkLoad()) {
@@ -462,7 +488,7 @@ final class BulkLoadTest {
         } catch (DiskFullException full) {
           assertNull(keyspace.get(key(3)));
           assertEquals(1, keyspace.count());
-          assertEquals(List.of(), sstables(where), "at " + at);
+          assertEquals(1, sstables(where).size(), "at " + at);
         }
         where.limit(Long.MAX_VALUE);
         keyspace.put(b("c"), b("d"));

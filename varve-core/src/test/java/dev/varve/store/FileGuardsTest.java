@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.Varve;
 import dev.varve.base.Bytes;
 import dev.varve.base.Checksum;
-import dev.varve.engine.BulkWriter;
 import dev.varve.engine.Engine;
+import dev.varve.engine.EngineRun;
 import dev.varve.export.ExportWriter;
 import dev.varve.export.ExportedKeyspace;
 import dev.varve.format.EditFile;
@@ -16,6 +16,7 @@ import dev.varve.format.Envelope;
 import dev.varve.format.FileKind;
 import dev.varve.format.StoreId;
 import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.ByteSlice;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.FormatException;
@@ -201,12 +202,13 @@ final class FileGuardsTest {
       int id = store.keyspace("k").id();
       StoreCore core = ((OpenStore) store).core();
       Engine engine = Objects.requireNonNull(core.keyspaceTable().find(id)).engine();
-      try (BulkWriter a = engine.bulkWriter();
-          BulkWriter b = engine.bulkWriter()) {
+      try (EngineRun a = engine.newRun();
+          EngineRun b = engine.newRun()) {
         List<IngestedFile> files = new ArrayList<>();
-        for (BulkWriter load : Arrays.asList(a, b)) {
-          load.put(new byte[1], new byte[1]);
-          files.addAll(load.finish(ProgressListener.NONE));
+        for (EngineRun load : Arrays.asList(a, b)) {
+          load.append(new ByteSlice().wrap(new byte[1]), new ByteSlice().wrap(new byte[1]));
+          load.finish();
+          load.describe(id, new MutationWriter(0), files);
         }
         IngestedFile other = files.get(second);
         files.set(

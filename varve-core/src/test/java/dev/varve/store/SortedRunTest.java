@@ -449,6 +449,33 @@ final class SortedRunTest {
     }
   }
 
+  @Test
+  void leaves_grow_when_they_would_fill_memory_and_split_when_they_change() {
+    StoreOptions small = OPTIONS.withMemory(ByteSize.ofMebibytes(4));
+    try (Store store = StoreFixture.openInline(disk, small, new InlineBackground())) {
+      Keyspace keyspace = create(store, EngineKind.BTREE);
+      try (SortedRun run = keyspace.newRun()) {
+        for (int i = 0; i < 130_000; i++) {
+          model.put(2 * i, i % 5000 == 0 ? "v".repeat(6000) : "");
+          run.append(key(2 * i), bytes(model.get(2 * i)));
+        }
+        store.write(new WriteBatch().adopt(run));
+      }
+      for (int i = 0; i < 200; i++) {
+        int number = random.nextInt(260_000);
+        model.put(number, value());
+        keyspace.put(key(number), bytes(model.get(number)));
+      }
+      keyspace.deleteRange(KeyRange.of(key(100), key(200_000)));
+      model.subMap(100, 200_000).clear();
+      assertEquals(model.size(), keyspace.count());
+      store.sync();
+      try (Store recovered = open(disk.kill())) {
+        assertStore(recovered);
+      }
+    }
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"BTREE", "LSM"})
   void misuse_is_rejected_and_changes_nothing(EngineKind engine) {

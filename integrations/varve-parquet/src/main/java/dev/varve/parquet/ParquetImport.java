@@ -235,9 +235,9 @@ public final class ParquetImport {
     }
 
     @Override
-    public boolean skip(SqlException cause) {
+    public boolean skip(long line, SqlException cause) {
       rejected++;
-      complete = listener.rejected(done, cause);
+      complete = listener.rejected(line, cause);
       return complete;
     }
   }

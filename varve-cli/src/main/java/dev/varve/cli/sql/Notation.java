@@ -85,6 +85,9 @@ public enum Notation {
     if (typed.length() > LENGTH_MAX) {
       return null;
     }
+    if (isNumber() && isPlainInteger(typed)) {
+      return Long.valueOf(typed);
+    }
     String text = this == YMD ? numberMonth(typed) : isNumber() ? toAscii(typed) : typed;
     Matcher match = pattern.matcher(text);
     if (!match.matches()) {
@@ -101,6 +104,14 @@ public enum Notation {
     } catch (SqlException _) {
       return null;
     }
+  }
+
+  private static boolean isPlainInteger(String text) {
+    int digits = 0;
+    while (digits < text.length() && text.charAt(digits) >= '0' && text.charAt(digits) <= '9') {
+      digits++;
+    }
+    return digits == text.length() && digits > 0 && digits <= 18 && text.charAt(0) != '0';
   }
 
   /// Replaces the Unicode minus sign, and full-width digits and separators.

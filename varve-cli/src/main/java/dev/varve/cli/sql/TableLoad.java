@@ -204,8 +204,13 @@ public final class TableLoad {
     }
 
     @Override
-    public boolean skip(SqlException cause) {
-      reject(new InputRecord.Malformed(row.line(), cause.reasonAndDetail(), false));
+    public long line() {
+      return row.line();
+    }
+
+    @Override
+    public boolean skip(long line, SqlException cause) {
+      reject(new InputRecord.Malformed(line, cause.reasonAndDetail(), false));
       return !settings.strict();
     }
 

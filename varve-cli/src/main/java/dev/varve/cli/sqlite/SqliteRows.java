@@ -130,9 +130,9 @@ final class SqliteRows implements ResumableRows.Source, AutoCloseable {
   }
 
   @Override
-  public boolean skip(SqlException cause) {
+  public boolean skip(long line, SqlException cause) {
     rejected++;
-    complete = rejections.add("row", done, table + ": " + cause.reasonAndDetail(), false);
+    complete = rejections.add("row", line, table + ": " + cause.reasonAndDetail(), false);
     return complete;
   }
 

@@ -89,7 +89,8 @@ final class LeafStream implements AutoCloseable {
 
   private boolean admit(Leaf leaf, StoredObject object) {
     if (loader.hasSpareMemory()) {
-      return true;
+      // Freshly loaded rows are often read just once, to be indexed or copied.
+      return leaf.wasStreamed() || leaf.knownTotals() == null;
     }
     int bytes = object.payloadBytes();
     if (!leaf.wasStreamed() || admittedBytes >= ScanShare.bytes(tree.leafCount() * bytes)) {

@@ -2,7 +2,6 @@ package dev.varve.engine.lsm;
 
 import dev.varve.base.ReaderEpochs;
 import dev.varve.codec.BlockCodecs;
-import dev.varve.engine.BulkWriter;
 import dev.varve.engine.EmptyRanges;
 import dev.varve.engine.Engine;
 import dev.varve.engine.EngineContext;
@@ -95,7 +94,7 @@ public final class LsmEngine implements Engine {
             context, settings, state, emptyRanges::skippedEntries, this::startBackgroundWork);
     this.compaction = new LsmCompaction(context, settings, state, files, reclaimer);
     this.flush = new LsmFlush(context, settings, state, files, compaction);
-    this.ingest = new LsmIngest(context, settings, state, files, compaction);
+    this.ingest = new LsmIngest(context, state, files, compaction);
   }
 
   /// Makes the engine.
@@ -162,11 +161,6 @@ public final class LsmEngine implements Engine {
   @Override
   public boolean prefetch(KeyBatch keys) {
     return state.now().active().prefetch(keys);
-  }
-
-  @Override
-  public BulkWriter bulkWriter() {
-    return ingest.begin();
   }
 
   @Override

@@ -27,7 +27,7 @@ final class LsmIngest {
    * in again; files that neither names are orphans. */
 
   private final EngineContext context;
-  private final LsmSettings settings;
+
   private final LsmState state;
   private final LsmFiles files;
   private final LsmCompaction compaction;
@@ -35,33 +35,15 @@ final class LsmIngest {
   /** Files that are about to be named in the log, open. */
   private final Map<Long, SstableReader> prepared = new ConcurrentHashMap<>();
 
-  private final Set<LsmBulkWriter> writers = ConcurrentHashMap.newKeySet();
   private final Set<LsmRun> runs = ConcurrentHashMap.newKeySet();
 
-  LsmIngest(
-      EngineContext context,
-      LsmSettings settings,
-      LsmState state,
-      LsmFiles files,
-      LsmCompaction compaction) {
+  LsmIngest(EngineContext context, LsmState state, LsmFiles files, LsmCompaction compaction) {
+
     this.context = context;
-    this.settings = settings;
+
     this.state = state;
     this.files = files;
     this.compaction = compaction;
-  }
-
-  /// As [dev.varve.engine.Engine#bulkWriter].
-  LsmBulkWriter begin() {
-    LsmBulkWriter writer =
-        new LsmBulkWriter(
-            context, this, files, compaction.targetFileBytes(), settings.memtableBytes());
-    writers.add(writer);
-    return writer;
-  }
-
-  void ended(LsmBulkWriter writer) {
-    writers.remove(writer);
   }
 
   void ended(LsmRun run) {
@@ -150,7 +132,7 @@ final class LsmIngest {
 
   /// Ends what writes aside, and waits for it.
   void stop() {
-    writers.forEach(LsmBulkWriter::stop);
+
     runs.forEach(LsmRun::close);
   }
 

@@ -34,21 +34,6 @@ final class RunWriter implements AutoCloseable {
     this.fileBytes = fileBytes;
   }
 
-  /// Adds the entry on which `entries` stands.
-  ///
-  /// @throws IOException when the device refuses
-  void add(SortedEntries entries) throws IOException {
-    current()
-        .add(
-            entries.keyArray(),
-            entries.keyOffset(),
-            entries.keyLength(),
-            STAMP,
-            entries.valueArray(),
-            entries.valueOffset(),
-            entries.valueLength());
-  }
-
   void add(ByteSlice key, ByteSlice value) throws IOException {
     current()
         .add(

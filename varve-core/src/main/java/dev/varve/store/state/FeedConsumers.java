@@ -24,7 +24,7 @@ public final class FeedConsumers {
     boolean taken;
 
     Place(String name, LogHistory.Hold hold) {
-      this.hold = name.startsWith(BACKUP_PREFIX) ? hold.withTimestamps() : hold;
+      this.hold = name.startsWith(BACKUP_PREFIX) ? hold.withTimestamps() : hold.withoutLayers();
     }
   }
 

@@ -10,9 +10,12 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.load.UnfinishedLoad.Run;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.Values;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -51,8 +54,13 @@ public final class ResumableRows implements TableLoader.Rows {
     /// @throws SqlException with a data error if only this row is invalid
     @Nullable Object[] values();
 
-    /// Reports that the row was rejected. Returns whether to continue.
-    boolean skip(SqlException cause);
+    /// Returns the number by which the user finds the row.
+    default long line() {
+      return position();
+    }
+
+    /// Reports that the row of a [#line] was rejected. Returns whether to continue.
+    boolean skip(long line, SqlException cause);
 
     /// Returns whether any row was rejected or unreadable.
     boolean hasRejected();
@@ -65,6 +73,20 @@ public final class ResumableRows implements TableLoader.Rows {
     default void reconsiderTypes() throws IOException {}
   }
 
+  /// The values that are read ahead take about this much.
+  private static final long AHEAD_BYTES = 128 << 10;
+
+  /// A row of the source, with its values or the reason why it has none.
+  private record Row(
+      long position,
+      long line,
+      long fingerprint,
+      @Nullable Object[] values,
+      @Nullable SqlException error) {}
+
+  private final Deque<Row> ahead = new ArrayDeque<>();
+  private Row latest = new Row(0, 0, 0, new Object[0], null);
+  private boolean exhausted;
   private final Source source;
   private final @Nullable Boolean resume;
   private final Consumer<String> notes;
@@ -234,14 +256,55 @@ public final class ResumableRows implements TableLoader.Rows {
   @Override
   public @Nullable Object @Nullable [] next() throws IOException {
     confirm();
-    while (source.advance()) {
-      if (!wasAddedEarlier(index++)) {
-        inserting = true;
-        return source.values();
+    while (ahead.isEmpty() && advance()) {
+      if (wasAddedEarlier(index++)) {
+        remember(source.position(), source.fingerprint());
+      } else {
+        ahead.add(read());
       }
-      remember();
     }
-    return null;
+    if (ahead.isEmpty()) {
+      return null;
+    }
+    latest = ahead.remove();
+    inserting = true;
+    if (latest.error != null) {
+      throw latest.error;
+    }
+    return latest.values;
+  }
+
+  /// Nothing is read ahead while rows of an earlier load may follow.
+  @Override
+  public List<Object[]> peek(int count) throws IOException {
+    if (ahead.isEmpty() && (earlier == null || earlierRunsPassed == earlier.starts.size())) {
+      for (long bytes = 0; bytes < AHEAD_BYTES && ahead.size() < count && advance(); ) {
+        Row row = read();
+        ahead.add(row);
+        bytes += row.error != null ? AHEAD_BYTES : Values.sizeOfAll(row.values);
+      }
+    }
+    List<Object[]> valid = new ArrayList<>();
+    for (Row row : ahead) {
+      if (row.error != null || valid.size() == count) {
+        break;
+      }
+      valid.add(row.values);
+    }
+    return valid;
+  }
+
+  private boolean advance() throws IOException {
+    exhausted = exhausted || !source.advance();
+    return !exhausted;
+  }
+
+  private Row read() {
+    try {
+      return new Row(source.position(), source.line(), source.fingerprint(), source.values(), null);
+    } catch (SqlException e) {
+      return new Row(source.position(), source.line(), source.fingerprint(), new Object[0], e);
+    }
   }
 
   private boolean wasAddedEarlier(long row) {
@@ -259,9 +322,9 @@ public final class ResumableRows implements TableLoader.Rows {
   public boolean skip(SqlException cause) {
     inserting = false;
     if (runs.size() >= RUNS_MAX) {
-      remember();
+      remember(latest.position, latest.fingerprint);
     }
-    return source.skip(cause);
+    return source.skip(latest.line, cause);
   }
 
   /// Counts the latest row as added, unless it was rejected.
@@ -270,23 +333,22 @@ public final class ResumableRows implements TableLoader.Rows {
       inserting = false;
       added++;
       tableRows++;
-      remember();
+      remember(latest.position, latest.fingerprint);
     }
   }
 
-  private void remember() {
-    long fingerprint = source.fingerprint();
+  private void remember(long position, long fingerprint) {
     if (runs.isEmpty()) {
-      firstPosition = source.position();
+      firstPosition = position;
     }
     if (runs.isEmpty()
-        || (source.position() != lastPosition + 1 && runs.size() < RUNS_MAX)
+        || (position != lastPosition + 1 && runs.size() < RUNS_MAX)
         || (runs.size() == 1 && runs.getFirst().length() == CONVINCING_ROWS)) {
       runs.add(new Run(fingerprint, 1, fingerprint));
     } else {
       runs.add(runs.removeLast().plus(fingerprint));
     }
-    lastPosition = source.position();
+    lastPosition = position;
   }
 
   /// Adds the record to the batch that commits the latest rows. A second call changes nothing.

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// [ResumableRows] make that true for an existing table too.
 public final class TableLoader {
   private static final int CHUNK_ROWS = 20_000;
+  private static final int BATCH_ROWS = 1024;
 
   /// The input of a load.
   public interface Rows {
@@ -42,6 +43,11 @@ public final class TableLoader {
 
     /// Reports that the latest row was rejected. Returns whether to continue.
     boolean skip(SqlException cause);
+
+    /// Returns up to `count` of the valid rows that [#next] is about to return.
+    default List<Object[]> peek(int count) throws IOException {
+      return List.of();
+    }
   }
 
   private final Session session;
@@ -51,6 +57,10 @@ public final class TableLoader {
   private final Set<String> used = new HashSet<>();
   private long loaded;
   private long committed;
+
+  /// Starts again at 1 after a rejected row, which costs the work on the rest of its batch.
+  private int batchRows = BATCH_ROWS;
+
   private long limit = Long.MAX_VALUE;
 
   /// Prepares one load. The name is folded to lower case unless a table has exactly this name, and
@@ -280,8 +290,35 @@ public final class TableLoader {
     }
   }
 
-  private boolean insertNext(Command insert, Rows rows) throws IOException {
+  private void insertBatch(Command insert, List<Object[]> batch, Rows rows) throws IOException {
+    int[] done = {0};
     try {
+      session.executeBatch(
+          insert,
+          batch,
+          new Cancellation(0),
+          null,
+          count -> {
+            loaded += count;
+            done[0]++;
+          });
+    } finally {
+      // The row that has failed becomes the latest.
+      for (int i = 0; i < Math.min(batch.size(), done[0] + 1); i++) {
+        var _ = rows.next();
+      }
+    }
+  }
+
+  private boolean insertNext(Command insert, Rows rows) throws IOException {
+    List<Object[]> batch =
+        rows.peek((int) Math.min(batchRows, Math.min(limit, committed + chunkRows()) - loaded));
+    batchRows = Math.min(BATCH_ROWS, 2 * batchRows);
+    try {
+      if (batch.size() > 1) {
+        insertBatch(insert, batch, rows);
+        return true;
+      }
       @Nullable Object[] row = rows.next();
       if (row == null) {
         return false;
@@ -297,6 +334,7 @@ public final class TableLoader {
           && e.state() != SqlState.PROGRAM_LIMIT_EXCEEDED) {
         throw e;
       }
+      batchRows = 1;
       return rows.skip(e);
     }
   }

@@ -182,6 +182,10 @@ record CatalogRecords(Keyspace keyspace) {
     } else {
       changes.forEach(change -> put(batch, change.id(), change.after()));
     }
+    putHeader(batch, lastId);
+  }
+
+  void putHeader(WriteBatch batch, int lastId) {
     batch.put(keyspace, HEADER, ByteBuffer.allocate(8).putInt(FORMAT).putInt(lastId).array());
   }
 

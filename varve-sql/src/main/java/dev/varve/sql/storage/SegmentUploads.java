@@ -13,6 +13,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.column.SegmentEncoder.Encoded;
 import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -29,6 +30,9 @@ import java.util.Map;
 final class SegmentUploads {
   private static final byte KIND = 'u';
   private static final byte FORMAT = 1;
+
+  /// Stands for all entries of a new space. No segment has this number.
+  static final long WHOLE_SPACE = 0;
 
   /// An upload syncs in the background, so a run pays at a fraction of the usual size.
   private static final int RUN_WEIGHT = 4;
@@ -73,6 +77,22 @@ final class SegmentUploads {
     return segment.asUploaded();
   }
 
+  /// Marks a new space, so that it can be filled ahead of the commit that creates it.
+  void mark(Space space) {
+    Keyspace catalog = store.catalog().keyspace;
+    WriteBatch batch =
+        new WriteBatch()
+            .put(
+                catalog,
+                key(space, WHOLE_SPACE),
+                new byte[] {FORMAT, (byte) space.engine().code()});
+    synchronized (store) {
+      // A leader of an earlier release would not delete the entries, so it must not reuse their id.
+      new CatalogRecords(catalog).putHeader(batch, store.reserveIds(0));
+      commit(batch);
+    }
+  }
+
   private void commit(WriteBatch batch) {
     CommitAdditions.without(() -> store.commitAside(batch));
   }
@@ -107,7 +127,10 @@ final class SegmentUploads {
         Keyspace keyspace = store.keyspace(space.engine());
         WriteBatch batch = new WriteBatch().markFreesSpace();
         batch.deleteRange(
-            keyspace, new SeriesView(store.columns, space, keyspace, false).partKeys(number));
+            keyspace,
+            number == WHOLE_SPACE
+                ? Keys.all(space)
+                : new SeriesView(store.columns, space, keyspace, false).partKeys(number));
         commit(batch.delete(store.catalog().keyspace, key(space, number)));
       }
     } catch (VarveException | SqlException e) {

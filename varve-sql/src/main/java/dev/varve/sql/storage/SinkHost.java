@@ -1,6 +1,7 @@
 package dev.varve.sql.storage;
 
 import dev.varve.kv.Keyspace;
+import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.txn.BulkSink;
@@ -28,6 +29,25 @@ record SinkHost(SqlTransaction transaction, SqlStore store) implements BulkSink.
         && store.borrowed.current.from(space.id()).isEmpty()
         && !transaction.onlyRemoves()
         && !transaction.usesReserve;
+  }
+
+  @Override
+  public boolean mayFill(Space space) {
+    return transaction.created(space)
+        && !space.engine().isResident()
+        && transaction.vote == null
+        && !keepsOthersWaiting()
+        && !new CatalogRecords(store.catalog().keyspace).isReleased();
+  }
+
+  @Override
+  public void markFilled(Space space) {
+    store.columns.uploads.mark(space);
+  }
+
+  @Override
+  public void keepFilled(WriteBatch batch, Space space) {
+    store.columns.uploads.adopt(batch, space, SegmentUploads.WHOLE_SPACE);
   }
 
   @Override

@@ -132,7 +132,7 @@ public final class StagedCommits {
   /// Replicas and feeds get only batches, and a backup of every commit cannot restore a bulk load
   /// whose files are gone.
   boolean mayBypassLog() {
-    return store.storage.isLocal() && !store.storage.store().retainsHistory();
+    return store.storage.isLocal() && !store.storage.store().retainsLayerHistory();
   }
 
   private void commitAside(WriteBatch batch) {
@@ -148,6 +148,9 @@ public final class StagedCommits {
             .filter(WriteSet::hasStagedWrites)
             .sorted(Comparator.comparingInt(set -> set.space.space.id()))
             .toList();
+    if (sets.isEmpty()) {
+      return store.commit(transaction, batch, lastWrites, transaction.changedSchema, null);
+    }
     if (!transaction.onlyRemoves()) {
       requireCapacity(sets);
     }
@@ -229,6 +232,7 @@ public final class StagedCommits {
   /// Ends the spill of a transaction that has released its locks. If it has committed, its writes
   /// are applied on the session's thread, or in the background once that is cancelled or fails.
   void finish(Spill spill, Interrupts session) {
+    spill.filled.forEach(space -> store.columns.uploads.abandon(space, SegmentUploads.WHOLE_SPACE));
     Optional<StagedCommit> commit =
         pending.values().stream().filter(each -> each.writes == spill.writes).findAny();
     try {

@@ -35,6 +35,16 @@ public final class BulkSink {
 
     /// Returns whether other shards hold their commit locks while this transaction commits.
     boolean keepsOthersWaiting();
+
+    /// Returns whether nobody can read a space before the commit, so that it needs no staging.
+    boolean mayFill(Space space);
+
+    /// Ensures that the entries of such a space are deleted unless a batch [keeps][#keepFilled]
+    /// them.
+    void markFilled(Space space);
+
+    /// Adds the removal of that mark to the batch of the commit.
+    void keepFilled(WriteBatch batch, Space space);
   }
 
   /// Final runs grow with a load up to this size.
@@ -281,18 +291,27 @@ public final class BulkSink {
         .anyMatch(each -> !each.staged && each.adopted != null && !each.adopted.isEmpty());
   }
 
-  /// Copies entries to the staging keyspace, after the transaction's last spill.
+  /// Copies entries to the staging keyspace or to their new space, after the transaction's last
+  /// spill.
   ///
   /// @param all whether to include those whose runs the store has refused to adopt
   /// @param keep whether an open result may still read the runs
   public void stage(Spill spill, boolean all, boolean keep) {
     for (BulkWrites bulk : uncommitted()) {
       if (bulk.adopted == null || (all && !bulk.adopted.isEmpty())) {
-        spill.stage(
-            bulk,
-            owner.takePosition(),
-            owner.onlyRemoves(),
-            tuning.reaches(Threshold.STAGED_FILE_BYTES, bulk.bytes));
+        Space space = bulk.set.space.space;
+        if (host.mayFill(space)) {
+          spill.filled.add(space);
+          host.markFilled(space);
+          spill.fill(bulk);
+          bulk.lastFilled = bulk.edge(true);
+        } else {
+          spill.stage(
+              bulk,
+              owner.takePosition(),
+              owner.onlyRemoves(),
+              tuning.reaches(Threshold.STAGED_FILE_BYTES, bulk.bytes));
+        }
         bulk.staged = true;
         if (!keep) {
           release(bulk.entries.memoryBytes());
@@ -312,6 +331,12 @@ public final class BulkSink {
                 .filter(each -> each.adopted == null)
                 .mapToLong(each -> each.entries.packed.bytes() + 6 * each.entries.count())
                 .sum());
+    for (BulkWrites bulk : spaces) {
+      if (bulk.lastFilled != null) {
+        host.keepFilled(batch, bulk.set.space.space);
+        lastWrites.add(new WriteSet.Node(bulk.set, bulk.lastFilled, 0));
+      }
+    }
     for (BulkWrites bulk : rest) {
       if (bulk.adopted != null) {
         bulk.adopted.forEach(batch::adopt);

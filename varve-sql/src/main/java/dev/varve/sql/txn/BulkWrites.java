@@ -34,6 +34,9 @@ final class BulkWrites implements Appended {
   /// Whether the commit has copied the entries to the staging keyspace.
   boolean staged;
 
+  /// The greatest key, if it has copied them to their space instead.
+  byte @Nullable [] lastFilled;
+
   private final boolean unique;
   private final int firstStatement;
 

@@ -56,17 +56,8 @@ final class InsertMerge extends InsertScan {
   }
 
   private boolean isBefore(InsertScan one, InsertScan other) {
-    ByteSlice a = one.key;
-    ByteSlice b = other.key;
-    return direction
-            * Arrays.compareUnsigned(
-                a.array(),
-                a.offset(),
-                a.offset() + a.length(),
-                b.array(),
-                b.offset(),
-                b.offset() + b.length())
-        < 0;
+    ByteSlice key = other.key;
+    return direction * one.key.compareTo(key.array(), key.offset(), key.length()) < 0;
   }
 
   @Override

@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /// Consecutive inserts that have left memory.
@@ -95,17 +94,19 @@ final class InsertRun implements AutoCloseable {
     return run;
   }
 
-  /// Stores a final run, or waits for the thread that does.
+  /// Stores a final run, or waits for the thread that does. If that has failed, the caller's thread
+  /// tries again.
   void complete() {
-    CompletableFuture<SortedRun> running = flight;
-    flight = null;
-    try {
-      stored = running == null ? writeSource() : running.join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof Error error) {
-        throw error;
-      }
-      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    land();
+    if (stored == null) {
+      stored = writeSource();
+    }
+  }
+
+  private void land() {
+    if (flight != null) {
+      stored = flight.handle((run, _) -> run).join();
+      flight = null;
     }
   }
 
@@ -271,10 +272,7 @@ final class InsertRun implements AutoCloseable {
 
   @Override
   public void close() {
-    if (flight != null) {
-      stored = flight.exceptionally(_ -> null).join();
-      flight = null;
-    }
+    land();
     if (stored != null) {
       stored.close();
     }

@@ -264,16 +264,7 @@ final class PackedWrites {
   }
 
   private int compare(int entry, ByteSlice key) {
-    byte[] own = chunk(entry);
-    int from = offset(entry) + HEADER_BYTES;
-    int length = (int) INT.get(own, from - HEADER_BYTES);
-    if (length != key.length() || length < Long.BYTES || length > 2 * Long.BYTES) {
-      return Arrays.compareUnsigned(
-          own, from, from + length, key.array(), key.offset(), key.offset() + key.length());
-    }
-    // Two words cover a row id or an integer key.
-    int at = (long) LONG.get(own, from) == key.getLong(0) ? length - Long.BYTES : 0;
-    return Long.compareUnsigned((long) LONG.get(own, from + at), key.getLong(at));
+    return -key.compareTo(chunk(entry), offset(entry) + HEADER_BYTES, keyLength(entry));
   }
 
   byte[] key(int entry) {

@@ -9,7 +9,9 @@ import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.Space;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -27,6 +29,9 @@ public final class Spill {
 
   /// The transaction's entries.
   public final StagedWrites writes;
+
+  /// The new spaces that may have entries ahead of the commit.
+  public final List<Space> filled = new ArrayList<>();
 
   /// The latest state of the keyspace, or a snapshot once the transaction has ended.
   KeyspaceView view;
@@ -157,6 +162,21 @@ public final class Spill {
       part.lockedAfter(0);
       set.staged = part;
     }
+  }
+
+  /// Writes the bulk inserts of a committing transaction to a space that it has created.
+  void fill(BulkWrites bulk) {
+    removes = false;
+    bulk.forEachCurrent(
+        entry -> {
+          if (batch.byteSize() + entry.value.length() > batchBytes) {
+            flush();
+            batch.reserve(batchBytes + 1024L);
+          }
+          batch.putSlices(bulk.set.space.keyspace, entry.key, entry.value);
+        });
+    flush();
+    live++;
   }
 
   private void stageEntries(boolean large, Runnable entries) {

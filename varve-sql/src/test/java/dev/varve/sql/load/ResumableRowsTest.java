@@ -66,7 +66,7 @@ final class ResumableRowsTest {
     }
 
     @Override
-    public boolean skip(SqlException cause) {
+    public boolean skip(long line, SqlException cause) {
       rejected = true;
       return !strict;
     }

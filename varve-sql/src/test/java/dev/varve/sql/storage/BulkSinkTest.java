@@ -12,10 +12,12 @@ import dev.varve.fs.FaultFileSystem;
 import dev.varve.fs.FileOperation;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.BackupOptions;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.Change;
 import dev.varve.kv.ChangeFeed;
 import dev.varve.kv.Commit;
+import dev.varve.kv.FeedOptions;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
@@ -27,6 +29,7 @@ import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import dev.varve.testing.Samples;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -322,6 +325,76 @@ class BulkSinkTest {
       }
     }
     assertEquals(3 * 1000, puts);
+  }
+
+  @Test
+  void a_feed_of_other_keyspaces_leaves_loads_outside_the_log() {
+    create(session, "btree");
+    try (ChangeFeed _ = store.changes(FeedOptions.fromNow().withConsumer("audit"))) {
+      logged.set(0);
+      run(session, rows(1, 1000, 1));
+    }
+    assertTrue(logged.get() < 5000, logged::toString);
+  }
+
+  @Test
+  void a_retained_log_gets_a_new_table_once_and_a_power_cut_leaves_all_of_it_or_no_key() {
+    create(session, "btree");
+    store.backup(
+        Path.of("backups"), BackupOptions.defaults().withEveryCommit(true), ProgressListener.NONE);
+    run(session, "INSERT INTO h VALUES (1)");
+    run(session, "BEGIN");
+    run(session, "CREATE TABLE w AS SELECT g, repeat('x', 1000) s FROM generate_series(1, 501) g");
+    run(session, "DELETE FROM w WHERE g = 7");
+    CrashImage.Mode[] modes = CrashImage.Mode.values();
+    List<MemoryFileSystem> cuts = new CopyOnWriteArrayList<>();
+    observer =
+        operation -> {
+          if (operation.kind().changes()) {
+            cuts.add(disk.crash(new CrashImage(cuts.size(), modes[cuts.size() % modes.length])));
+          }
+        };
+    run(session, "COMMIT");
+    store.flush();
+    observer = _ -> {};
+    assertTrue(logged.get() > 500_000 && logged.get() < 600_000, logged::toString);
+    Set<String> states = new HashSet<>();
+    for (MemoryFileSystem image : cuts) {
+      try (Database recovered = Database.owning(open(image))) {
+        states.add(
+            outcome(recovered.session(), "SELECT count(s) FROM w").substring(0, 3)
+                + " "
+                + recovered
+                    .store()
+                    .findLayerKeyspace(Storage.LAYER, "btree")
+                    .orElseThrow()
+                    .count());
+      }
+    }
+    assertEquals(Set.of("!42 1", "500 501"), states);
+  }
+
+  @Test
+  void a_run_that_another_thread_fails_to_write_is_written_again() {
+    create(session, "btree");
+    run(session, rows(1, 500, 1));
+    AtomicLong failures = new AtomicLong();
+    observer =
+        operation -> {
+          if (Thread.currentThread().getName().equals("varve-sql-runs")
+              && operation.kind() == FileOperation.Kind.WRITE
+              && failures.incrementAndGet() > 0) {
+            throw new SqlException(SqlState.DISK_FULL, "injected");
+          }
+        };
+    run(session, "BEGIN");
+    for (int i = 1; i <= 8; i++) {
+      run(session, "INSERT INTO h SELECT g, repeat('x', 60) FROM generate_series(1, 100) g");
+      assertEquals("" + 100 * i, run(session, "SELECT count(s) FROM h"));
+    }
+    run(session, "COMMIT");
+    assertTrue(failures.get() > 0);
+    assertEquals("800", run(session, "SELECT count(s) FROM h"));
   }
 
   @Test

@@ -1,8 +1,10 @@
-package dev.varve.engine.lsm;
+package dev.varve.store;
 
 import dev.varve.base.Bytes;
 import dev.varve.base.Varints;
 import dev.varve.cache.MemoryBudget;
+import dev.varve.kv.ByteSlice;
+import dev.varve.kv.SortedRun;
 import java.util.Arrays;
 
 /// Gathers entries of a bulk load in memory and sorts them; of several with one key the last
@@ -46,10 +48,6 @@ final class SortBuffer implements AutoCloseable {
 
   boolean isEmpty() {
     return count == 0;
-  }
-
-  int count() {
-    return count;
   }
 
   /// Adds an entry; false, without doing so, when the buffer is full. An empty one takes any entry.
@@ -178,7 +176,7 @@ final class SortBuffer implements AutoCloseable {
   }
 
   /// The entries. Sorted; nothing is added meanwhile.
-  SortedEntries entries() {
+  SortedRun.Scan entries() {
     return new Walk();
   }
 
@@ -205,7 +203,9 @@ final class SortBuffer implements AutoCloseable {
   }
 
   /** Walks over the last entry of each key. */
-  private final class Walk implements SortedEntries {
+  private final class Walk implements SortedRun.Scan {
+    private final ByteSlice key = new ByteSlice();
+    private final ByteSlice value = new ByteSlice();
     private int at = -1;
     private int keyLength;
     private int keyOffset;
@@ -229,33 +229,13 @@ final class SortBuffer implements AutoCloseable {
     }
 
     @Override
-    public byte[] keyArray() {
-      return arena;
+    public ByteSlice key() {
+      return key.wrap(arena, keyOffset, keyLength);
     }
 
     @Override
-    public int keyOffset() {
-      return keyOffset;
-    }
-
-    @Override
-    public int keyLength() {
-      return keyLength;
-    }
-
-    @Override
-    public byte[] valueArray() {
-      return arena;
-    }
-
-    @Override
-    public int valueOffset() {
-      return keyOffset + keyLength;
-    }
-
-    @Override
-    public int valueLength() {
-      return valueLength;
+    public ByteSlice value() {
+      return value.wrap(arena, keyOffset + keyLength, valueLength);
     }
 
     @Override
