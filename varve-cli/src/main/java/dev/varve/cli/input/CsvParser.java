@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Parses rows with FastCSV. Each row is parsed separately because FastCSV cannot continue after a
-/// syntax error.
+/// Splits rows into fields. A row with quotes goes to FastCSV, and is parsed separately because
+/// FastCSV cannot continue after a syntax error.
 final class CsvParser {
   private static final int COLUMNS_MAX = 16_384;
   private static final String BAD_QUOTES =
@@ -75,12 +75,11 @@ final class CsvParser {
     this.delimiter = delimiter;
     this.quotes = quotes;
     this.trim = trim;
-    // FastCSV always needs a quote character. No valid field starts with INVALID.
+
     builder =
         CsvReader.builder()
             .fieldSeparator(delimiter)
-            .quoteCharacter(quotes ? '"' : TextLines.INVALID)
-            .trimWhitespacesAroundQuotes(quotes)
+            .trimWhitespacesAroundQuotes(true)
             .allowUnclosedQuote(true)
             .skipEmptyLines(false)
             .maxBufferSize(lines.limit());
@@ -168,15 +167,16 @@ final class CsvParser {
     if (text.isEmpty()) {
       return new Cells(source, List.of(), new BitSet(), false, null);
     }
+    if (!quotes || text.indexOf('"') < 0) {
+      return new Handler(source).split(text);
+    }
     try {
       return builder.build(new Handler(source), text).iterator().next();
     } catch (CsvParseException e) {
       if (e.getCause() instanceof Error error) {
         throw error;
       }
-      return quotes
-          ? rejected(source, BAD_QUOTES, false)
-          : rejected(source, lines.invalidText(source.getFirst().number()));
+      return rejected(source, BAD_QUOTES, false);
     }
   }
 
@@ -202,13 +202,26 @@ final class CsvParser {
 
     @Override
     protected void handleField(int index, char[] buffer, int offset, int length, boolean quoted) {
+      add(index, new String(buffer, offset, length), quoted);
+    }
+
+    Cells split(String unquoted) {
+      for (int from = 0, to; from <= unquoted.length() && problem == null; from = to + 1) {
+        to = unquoted.indexOf(delimiter, from);
+        to = to < 0 ? unquoted.length() : to;
+        add(values.size(), unquoted.substring(from, to), false);
+      }
+      return buildRecord();
+    }
+
+    private void add(int index, String value, boolean quoted) {
       if (index >= COLUMNS_MAX) {
         problem = "the row has more than " + COLUMNS_MAX + " columns";
         return;
       }
-      String value = new String(buffer, offset, length);
+
       String stripped = quoted ? value : value.strip();
-      padded |= stripped.length() < length;
+      padded |= stripped.length() < value.length();
       quotedValues.set(index, quoted);
       values.add(trim ? stripped : value);
     }

@@ -129,7 +129,10 @@ final class ColumnProfile {
 
   /// JSON has a null of its own.
   private boolean isMissingNumber(String text) {
-    return csv != null && MISSING_NUMBERS.contains(text.strip());
+    return csv != null
+        && !text.isEmpty()
+        && !Character.isDigit(text.charAt(0))
+        && MISSING_NUMBERS.contains(text.strip());
   }
 
   /// Checks whether a first value that is text is typical of its column.

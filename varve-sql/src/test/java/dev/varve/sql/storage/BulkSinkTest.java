@@ -26,6 +26,7 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.SqlException;
@@ -325,6 +326,24 @@ class BulkSinkTest {
       }
     }
     assertEquals(3 * 1000, puts);
+  }
+
+  @Test
+  void batches_raise_a_serial_and_encode_every_kind_of_key_as_single_rows_do() {
+    run(
+        session,
+        "CREATE TABLE k (id serial PRIMARY KEY, a bigint, c char(4), d date, UNIQUE (a, c))");
+    run(session, "CREATE INDEX ON k (d, a DESC NULLS LAST)");
+    run(session, "CREATE UNIQUE INDEX ON k (id DESC, a) NULLS NOT DISTINCT");
+    run(
+        session,
+        "INSERT INTO k SELECT g * 7 % 1009, nullif(g % 3, 0) * -g, g % 9, DATE '2020-01-01' +"
+            + " nullif(g % 5, 0) FROM generate_series(1, 1008) g");
+    assertTrue(tuning.marks.wasHit(Shortcut.BATCHED_ROWS));
+    assertEquals(List.of(), database.verify().problems());
+    assertEquals("1009", run(session, "INSERT INTO k DEFAULT VALUES RETURNING id"));
+    run(session, "INSERT INTO k SELECT nullif(g, 2002) FROM generate_series(2001, 2002) g");
+    assertEquals("2002", run(session, "SELECT max(id) FROM k"));
   }
 
   @Test

@@ -74,8 +74,9 @@ public final class VectorInsert {
       Column column = table.columns().get(i);
       sources[i] = ordinals.indexOf(i);
       if (column.generatedSql() != null
-          || column.autoIncrement()
-          || column.sequenceId() != 0
+          || (column.sequenceId() == 0
+              ? column.autoIncrement()
+              : sources[i] < 0 || !isSigned(column.type(), column.type()))
           || column.type().domain() != null
           || (sources[i] < 0 && (column.defaultSql() != null || column.rejectsNull()))) {
         return null;
@@ -102,7 +103,8 @@ public final class VectorInsert {
           return false;
         }
         columns[i] = sources[i] < 0 ? nulls(i, count) : conform(i, given[sources[i]], count);
-        if (table.columns().get(i).rejectsNull() && hasNull(columns[i], count)) {
+        if ((definitions[i].rejectsNull() || definitions[i].sequenceId() != 0)
+            && hasNull(columns[i], count)) {
           return false;
         }
       }
@@ -118,8 +120,21 @@ public final class VectorInsert {
     } else {
       addRows(columns, count);
     }
+    if (appended && count > 0) {
+      raiseSequences(columns, count);
+    }
     new LiveState(context).count(rows, RowCounts.Kind.INSERTED, appended ? count : 0);
     return appended;
+  }
+
+  private void raiseSequences(ColumnVector[] columns, int count) {
+    @Nullable Object[] greatest = new Object[columns.length];
+    for (int i = 0; i < columns.length; i++) {
+      if (definitions[i].sequenceId() != 0) {
+        greatest[i] = Arrays.stream(columns[i].longs, 0, count).max().orElseThrow();
+      }
+    }
+    rows.rules.follow(context, null, greatest);
   }
 
   private void addRows(ColumnVector[] columns, int count) {
