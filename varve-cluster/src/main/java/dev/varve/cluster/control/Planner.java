@@ -58,8 +58,11 @@ final class Planner {
 
   private dev.varve.cluster.balance.Layout model(List<Shard> shards, List<Slot> slots) {
     long staying = nodes.stream().filter(node -> !draft.leaving.contains(node.id())).count();
+    // Replicas are placed before the slots leave shard 0, which frees space on every node.
+    long freed =
+        slots.isEmpty() && draft.migrations.isEmpty() && base.slotsOf(0) > 0 ? load(0).bytes() : 0;
     return new dev.varve.cluster.balance.Layout(
-        nodes.stream().map(this::withSpace).toList(),
+        nodes.stream().map(node -> withSpace(node, freed)).toList(),
         shards,
         slots,
         Math.clamp(staying, 1, draft.replicas));
@@ -73,11 +76,14 @@ final class Planner {
     return requireNonNull(quotas.get(node.id()));
   }
 
-  private Node withSpace(Node node) {
+  private Node withSpace(Node node, long freed) {
     return quota(node).boundBytes() == 0
         ? node
         : new Node(
-            node.id(), node.zone(), node.state(), quota(node).plannableBytes() - growth(node.id()));
+            node.id(),
+            node.zone(),
+            node.state(),
+            quota(node).plannableBytes() - growth(node.id()) + freed);
   }
 
   /// Returns the bytes that a node gains until the draft is carried out.
@@ -106,20 +112,20 @@ final class Planner {
     return load(shard).bytes() * (last - first + 1) / Math.max(1, load(shard).slots());
   }
 
-  /// Rejects a draft that would take a node to its bound, and warns of a node that stays there.
+  /// Rejects a draft that would take a node to its bound, and warns of one that it cannot relieve.
   void checkSpace() {
     for (Node node : nodes) {
       long growth = growth(node.id());
       Quota after = new Quota(quota(node).boundBytes(), quota(node).usedBytes() + growth);
       String usage =
-          "%s would use about %s, and its store.disk is %s; add nodes, delete data or raise store.disk"
+          "%s would use about %s, and its store.disk is %s; add nodes and shards, delete data or raise store.disk"
               .formatted(
                   name(node.id()),
                   ByteSize.ofBytes(Math.max(0, after.usedBytes())).rounded(),
                   ByteSize.ofBytes(after.boundBytes()));
       if (after.isReached() && growth > 0) {
         throw new UsageException("the data does not fit: " + usage);
-      } else if (after.isTight()) {
+      } else if (after.boundBytes() > 0 && -after.plannableBytes() > after.boundBytes() / 100) {
         lines.add("warning: " + usage);
       }
     }
