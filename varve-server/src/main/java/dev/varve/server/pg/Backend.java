@@ -327,7 +327,7 @@ final class Backend {
             statement instanceof Statement.Fetch fetch
                 && names.isBinaryCursor(fetch.cursor().text());
         RowFormat format = RowFormat.of(result.columns(), binary);
-        format.describe(out, true);
+        format.describe(out, true, client.settings());
         tag = Tags.counting(statement).apply(format.send(out, result, 0, client.settings()));
       }
     } else {
@@ -477,7 +477,7 @@ final class Backend {
       if (rows) {
         requireNotFailed();
       }
-      (cursor != null ? cursor : names.portal(name).format).describe(out, rows);
+      (cursor != null ? cursor : names.portal(name).format).describe(out, rows, client.settings());
       return;
     }
     PreparedQuery query = names.statement(in.string());
@@ -485,9 +485,12 @@ final class Backend {
       requireNotFailed();
     }
     out.begin('t').int16(query.parameters().size());
-    query.parameters().forEach(type -> out.int32(type.oid()));
+    query
+        .parameters()
+        .forEach(type -> out.int32(PlanarPoints.described(type, client.settings()).oid()));
     out.end();
-    RowFormat.of(query.description().columns(), false).describe(out, query.isQuery());
+    RowFormat.of(query.description().columns(), false)
+        .describe(out, query.isQuery(), client.settings());
   }
 
   private boolean namesPortal() {

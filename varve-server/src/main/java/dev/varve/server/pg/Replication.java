@@ -106,7 +106,7 @@ final class Replication {
               true));
     }
     RowFormat format = RowFormat.of(columns, false);
-    format.describe(out, true);
+    format.describe(out, true, client.settings());
     format.write(out.begin('D'), columns, values, client.settings());
     out.end();
   }

@@ -5,6 +5,7 @@ import dev.varve.sql.copy.BinaryFormat;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Point;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -24,7 +25,7 @@ record RowFormat(List<ResultColumn> columns, boolean[] binary) {
 
   /// Adds a RowDescription, or NoData for a statement without a result set. A query may have no
   /// columns.
-  void describe(MessageWriter out, boolean returnsRows) {
+  void describe(MessageWriter out, boolean returnsRows, TypeContext context) {
     if (columns.isEmpty() && !returnsRows) {
       out.begin('n').end();
       return;
@@ -32,7 +33,7 @@ record RowFormat(List<ResultColumn> columns, boolean[] binary) {
     out.begin('T').int16(columns.size());
     for (int i = 0; i < binary.length; i++) {
       ResultColumn column = columns.get(i);
-      PgType type = PgType.of(column.type().base());
+      PgType type = PlanarPoints.described(PgType.of(column.type().base()), context);
       out.string(column.name())
           .int32((int) column.tableOid())
           .int16(column.columnNumber())
@@ -73,6 +74,10 @@ record RowFormat(List<ResultColumn> columns, boolean[] binary) {
           actual.get(i).type().isSame(type)
               ? row[i]
               : Casts.assign(row[i], type.unconstrained(), context);
+      if (value instanceof Point point && PlanarPoints.applyTo(type, context)) {
+        out.field(PlanarPoints.encode(point, binary[i]));
+        continue;
+      }
       if (value instanceof byte[] bytes
           && (binary[i] || !context.escapesBytes())
           && out.attach(bytes, !binary[i])) {

@@ -458,6 +458,23 @@ final class PgJdbcTest {
     }
   }
 
+  @Test
+  void planar_points_arrive_as_postgresql_points() throws SQLException {
+    for (String mode : List.of("preferQueryMode=simple", "prepareThreshold=-1")) {
+      try (Connection connection = connect(server, mode);
+          PreparedStatement query = connection.prepareStatement("SELECT point(1.5, 2, ?)")) {
+        run(connection, "SET planar_points = on");
+        query.setInt(1, 3);
+        assertEquals("22000", assertThrows(SQLException.class, query::executeQuery).getSQLState());
+        query.setInt(1, 0);
+        try (ResultSet row = query.executeQuery()) {
+          assertTrue(row.next());
+          assertEquals(new org.postgresql.geometric.PGpoint(1.5, 2), row.getObject(1));
+        }
+      }
+    }
+  }
+
   /// Only the simple protocol replaces literals with parameters.
   @Test
   void a_shared_plan_gives_the_same_rows_types_and_errors() throws SQLException {

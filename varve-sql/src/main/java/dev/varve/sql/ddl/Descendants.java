@@ -145,7 +145,19 @@ record Descendants(DdlContext ddl, Schema before, Ddl.Alter alter) {
       case Ddl.DropColumn drop -> comesOnlyFrom(table, child, drop.column().text());
       case Ddl.DropConstraint drop ->
           comesOnlyFrom(table, child, each -> passedCheck(each, drop.name()), new HashSet<>());
-      case Ddl.RenameConstraint rename -> passedCheck(table, rename.name()) != null;
+      case Ddl.RenameConstraint rename ->
+          passedCheck(table, rename.name()) != null
+              || table.columns().stream()
+                  .filter(table.ancestry()::passesNotNull)
+                  .anyMatch(
+                      c ->
+                          rename.name().text().equals(table.notNullName(c))
+                              && rename
+                                  .name()
+                                  .text()
+                                  .equals(
+                                      child.notNullName(
+                                          child.columns().get(child.columnIndex(c.name())))));
       default -> false;
     };
   }

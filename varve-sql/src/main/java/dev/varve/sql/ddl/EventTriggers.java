@@ -46,7 +46,7 @@ record EventTriggers(DdlContext ddl) {
           ddl.put(objects.owned(name).withComment(Entry.SELF, comment.text()));
       case EventTriggerCommand.Drop drop ->
           new Drops(ddl, false)
-              .drop(objects.targets(new ReplicationCommand.Drop(List.of(name), drop.ifExists())));
+              .drop(objects.targets(new ReplicationCommand.Drop(drop.names(), drop.ifExists())));
     }
   }
 

@@ -147,6 +147,11 @@ public interface FunctionContext extends TypeContext {
   }
 
   @Override
+  default boolean requiresXmlDocuments() {
+    return settings().requiresXmlDocuments();
+  }
+
+  @Override
   default Charset encoding() {
     return settings().encoding();
   }

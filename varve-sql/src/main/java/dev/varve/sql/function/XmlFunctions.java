@@ -1,6 +1,5 @@
 package dev.varve.sql.function;
 
-import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.XmlType;
@@ -12,23 +11,26 @@ final class XmlFunctions {
 
   static void addTo(Builtins f) {
     f.add(
-        "xml_is_well_formed xml_is_well_formed_content(text) bool",
+        "xml_is_well_formed(text) bool",
+        a -> XmlType.isWellFormed(a.text(0), a.context().requiresXmlDocuments(), a.context()),
+        ScalarFunction.Trait.STABLE);
+    f.add(
+        "xml_is_well_formed_content(text) bool",
         a -> XmlType.isWellFormed(a.text(0), false, a.context()));
     f.add("xml_is_well_formed_document(text) bool", XmlFunctions::isDocument);
     f.add("XML_IS_DOCUMENT(xml) bool", XmlFunctions::isDocument);
     f.add(
-        "XMLPARSE(text, bool) xml",
-        a -> Casts.parse(text(a, SqlState.INVALID_XML_DOCUMENT), XmlType.XML, a.context()));
-    f.add("XMLSERIALIZE(xml, bool) text", a -> text(a, SqlState.NOT_AN_XML_DOCUMENT));
+        "XMLPARSE(text, bool) xml", a -> XmlType.parse(a.text(0), (Boolean) a.get(1), a.context()));
+    f.add("XMLSERIALIZE(xml, bool) text", XmlFunctions::text);
   }
 
   private static boolean isDocument(Arguments a) {
     return XmlType.isWellFormed(a.get(0).toString(), true, a.context());
   }
 
-  private static String text(Arguments a, SqlState otherwise) {
+  private static String text(Arguments a) {
     if ((Boolean) a.get(1) && !isDocument(a)) {
-      throw new SqlException(otherwise, "not a well-formed XML document");
+      throw new SqlException(SqlState.NOT_AN_XML_DOCUMENT, "not an XML document");
     }
     return a.get(0).toString();
   }

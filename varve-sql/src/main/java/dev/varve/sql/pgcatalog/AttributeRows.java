@@ -72,6 +72,8 @@ final class AttributeRows {
           !index && definition instanceof Table table
               ? collation(rows, table, columns.get(i))
               : null;
+      declared =
+          declared != null ? declared : TypeRows.domainCollation(rows, columns.get(i).type());
       if (declared != null) {
         rows.added.getLast().set("attcollation", UserCollation.oid(declared));
       }

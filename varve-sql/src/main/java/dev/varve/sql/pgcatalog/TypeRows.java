@@ -22,6 +22,7 @@ import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.syntax.TypeName;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Collation;
+import dev.varve.sql.type.DomainType;
 import dev.varve.sql.type.EnumType;
 import dev.varve.sql.type.EnumValue;
 import dev.varve.sql.type.RangeType;
@@ -31,6 +32,7 @@ import dev.varve.sql.type.Types;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The rows of `pg_type`, `pg_enum` and `pg_cast`.
 final class TypeRows {
@@ -175,8 +177,7 @@ final class TypeRows {
           .set("typoutput", TypeRoutines.oid(prefix(domain.base()) + "out"))
           .set("typsend", TypeRoutines.oid(prefix(domain.base()) + "send"))
           .set("typnotnull", domain.notNull() != null);
-      Optional.ofNullable(entry.hints().of(Entry.SELF).get(Hints.COLLATION))
-          .map(Collation::named)
+      Optional.ofNullable(domainCollation(rows, type))
           .ifPresent(declared -> row.set("typcollation", UserCollation.oid(declared)));
       String sql = domain.defaultSql();
       if (sql != null) {
@@ -261,5 +262,16 @@ final class TypeRows {
         }
       }
     }
+  }
+
+  /// Returns the declared collation that a domain's type does not hold, or null.
+  static @Nullable Collation domainCollation(Rows rows, SqlType type) {
+    DomainType domain = type.domain();
+    Entry entry = domain == null ? null : rows.schema().catalog().find(UserTypes.id(type));
+    if (domain == null || entry == null) {
+      return null;
+    }
+    String name = entry.hints().of(Entry.SELF).get(Hints.COLLATION);
+    return name == null ? domainCollation(rows, domain.base()) : Collation.named(name);
   }
 }

@@ -121,6 +121,13 @@ public final class SettingTable {
     ESCAPE
   }
 
+  /// Whether text that is read as `xml` may be a fragment.
+  public static final Setting<String> XML_OPTION =
+      add("xmloption", "content", oneOf("content", "document"));
+
+  /// Whether the server's clients receive points as PostgreSQL's `point`, and not as `point3d`.
+  public static final Setting<Boolean> PLANAR_POINTS = add("planar_points", false, FLAG);
+
   /// The form in which `bytea` is written.
   public static final Setting<ByteaOutput> BYTEA_OUTPUT =
       add("bytea_output", ByteaOutput.HEX, oneOf(ByteaOutput.class));
@@ -366,7 +373,6 @@ public final class SettingTable {
     hints(12, integer(2, Integer.MAX_VALUE), "geqo_threshold");
     hints(100, integer(1, 10_000), "default_statistics_target");
     hints("auto", oneOf("auto", "force_generic_plan", "force_custom_plan"), "plan_cache_mode");
-    hints("content", oneOf("content", "document"), "xmloption");
   }
 
   private SettingTable() {}

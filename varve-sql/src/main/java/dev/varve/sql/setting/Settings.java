@@ -576,4 +576,9 @@ public final class Settings implements TypeContext {
   public @Nullable ObjectNames objectNames() {
     return objectNames.get();
   }
+
+  @Override
+  public boolean requiresXmlDocuments() {
+    return get(SettingTable.XML_OPTION).equals("document");
+  }
 }

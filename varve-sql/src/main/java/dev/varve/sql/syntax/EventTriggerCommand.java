@@ -21,5 +21,5 @@ public sealed interface EventTriggerCommand {
   record Comment(@Nullable String text) implements EventTriggerCommand {}
 
   /// `DROP`.
-  record Drop(boolean ifExists) implements EventTriggerCommand {}
+  record Drop(List<Name> names, boolean ifExists) implements EventTriggerCommand {}
 }

@@ -1,6 +1,7 @@
 package dev.varve.sql.syntax;
 
 import dev.varve.sql.type.TextCase;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +22,12 @@ record EventTriggerParser(Tokens in) {
           case "create" -> create();
           case "alter" -> alter();
           case "drop" -> {
+            List<Name> names = new ArrayList<>(List.of(name));
+            while (in.accept(",")) {
+              names.add(in.name());
+            }
             in.acceptAny("restrict", "cascade");
-            yield new EventTriggerCommand.Drop(ifExists);
+            yield new EventTriggerCommand.Drop(names, ifExists);
           }
           default -> new EventTriggerCommand.Comment(RoutineParser.comment(in));
         };

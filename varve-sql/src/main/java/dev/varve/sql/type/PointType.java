@@ -26,6 +26,9 @@ final class PointType extends DataType {
 
   @Override
   public Object parse(String text, TypeContext context) {
+    if (text.matches("[-+.\\deE\\s]+,[^(]+")) {
+      return parse("(" + text + ")", context);
+    }
     if (!text.strip().startsWith("(")) {
       expect(text.strip().matches("(?is)(SRID|POINT|0[01]|\\{).*"));
       return ((Geometry) GeometryType.GEOMETRY.definition().parse(text, context)).toPoint();

@@ -55,4 +55,9 @@ public interface TypeContext {
 
   /// Throws unless a value of the domain's base type satisfies the domain's constraints.
   default void checkDomain(DomainType domain, @Nullable Object value) {}
+
+  /// Returns whether `xmloption` rules out fragments.
+  default boolean requiresXmlDocuments() {
+    return false;
+  }
 }

@@ -89,8 +89,15 @@ public final class XmlType extends DataType {
 
   @Override
   public Object parse(String text, TypeContext context) {
-    if (!isWellFormed(text, false, context)) {
-      throw new SqlException(SqlState.INVALID_XML_CONTENT, "invalid XML content");
+    return parse(text, context.requiresXmlDocuments(), context);
+  }
+
+  /// Reads a document, or without `document` also a fragment.
+  public static Xml parse(String text, boolean document, TypeContext context) {
+    if (!isWellFormed(text, document, context)) {
+      throw document
+          ? new SqlException(SqlState.INVALID_XML_DOCUMENT, "invalid XML document")
+          : new SqlException(SqlState.INVALID_XML_CONTENT, "invalid XML content");
     }
     return new Xml(text);
   }

@@ -29,6 +29,7 @@ final class SessionTraitTest {
           "extraFloatDigits",
           "intervalStyle",
           "notice",
+          "requiresXmlDocuments",
           "statementStart",
           "zone");
   private static final List<String> TEXTS =

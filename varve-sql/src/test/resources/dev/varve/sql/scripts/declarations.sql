@@ -64,6 +64,9 @@ CREATE INDEX b ON t (c cidr_ops, c) => ok
 SELECT opcname, opcdefault FROM pg_index, unnest(indclass) WITH ORDINALITY u (class, n), pg_opclass o WHERE indexrelid IN ('a'::regclass, 'b'::regclass) AND o.oid = class ORDER BY indexrelid, n => range_ops|t; range_ops|t; multirange_ops|t; cidr_ops|f; inet_ops|t
 CREATE DOMAIN code AS text COLLATE "C" NOT NULL => ok
 SELECT typcollation::regcollation FROM pg_type WHERE typname = 'code' => "C"
+CREATE DOMAIN subcode AS code => ok
+CREATE TABLE coded (id int, a code, b subcode) => ok
+SELECT attcollation, typcollation FROM pg_attribute JOIN pg_type t ON t.oid = atttypid WHERE attrelid = 'coded'::regclass AND attnum > 1 => 950|950; 950|950
 CREATE COLLATION names (provider = icu, locale = 'de-u-co-phonebk') => ok
 SELECT array_agg(n ORDER BY n COLLATE names) FROM unnest('{Muff,Müller,Mueller,Mud,Muster,Öl,Od,Of,öl}'::text[]) n => {Mud,Mueller,Müller,Muff,Muster,Od,öl,Öl,Of}
 CREATE ROLE next_owner => ok

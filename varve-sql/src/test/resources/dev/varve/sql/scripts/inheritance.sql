@@ -11,6 +11,7 @@ INSERT INTO rover (id, watts, speed) VALUES (3, 20, 7) RETURNING * => 7|3|rov|20
 INSERT INTO rover (id, watts) VALUES (4, 0) => error 23514
 INSERT INTO rover (watts) VALUES (1) => error 23502
 SELECT tableoid::regclass, * FROM device ORDER BY watts => device|1|lamp|5; robot|1|bot|10; rover|3|rov|20
+SELECT r::device, r::mobile, NULL::rover::device FROM rover r => (3,rov,20)|(7,3)|NULL
 SELECT * FROM ONLY device => 1|lamp|5
 SELECT name FROM device WHERE id = 1 ORDER BY 1 => bot; lamp
 SELECT count(*), count(DISTINCT id), max(id), min(watts) FROM device* => 3|2|3|5
@@ -77,6 +78,8 @@ SELECT * FROM top => 1|NULL|x|1
 ALTER TABLE top ALTER b SET NOT NULL => error 23502
 ALTER TABLE top ALTER a SET NOT NULL, ALTER a TYPE bigint USING a + 1 => ok
 ALTER TABLE r ALTER a DROP NOT NULL => error 42P16
+ALTER TABLE top RENAME CONSTRAINT top_a_not_null TO given => ok
+SELECT count(*) FROM pg_constraint WHERE conname = 'given' => 4
 ALTER TABLE r DROP b => error 42P16
 ALTER TABLE r RENAME b TO z => error 42P16
 ALTER TABLE r ALTER b TYPE text => error 42P16

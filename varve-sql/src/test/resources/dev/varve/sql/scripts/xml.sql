@@ -11,3 +11,8 @@ SELECT xmlparse(document 'x') => error 2200M
 SELECT xmlserialize(document x AS text) FROM t => error 2200L
 CREATE VIEW v AS SELECT xmlparse(content 'a' || id), xmlserialize(content x AS text) FROM t WHERE id = 1 => ok
 TABLE v => a1|<a b="1"> x &amp; y </a>
+CREATE TABLE d (id int, x xml DEFAULT '<a/>'::xml) => ok
+SET xmloption = document => ok
+SELECT xml 'a' => error 2200M
+INSERT INTO d VALUES (1, 'a') => error 2200M
+INSERT INTO d VALUES (1) RETURNING x, xmlparse(content 'a'), xml_is_well_formed('a') => <a/>|a|f

@@ -3,6 +3,7 @@ package dev.varve.sql.plan.bind;
 import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.function.BoundFunction;
@@ -267,5 +268,32 @@ record Composites(Binder binder, Scope scope) {
     }
     Scalar any = Scalars.test(Op.ANY, value, array, all ? Scalars.not(test) : test);
     return all ? Scalars.not(any) : any;
+  }
+
+  /// Converts a table's row by its column names if the type is that of an ancestor. Returns any
+  /// other value as it is.
+  static Scalar asAncestor(Schema schema, Scalar value, SqlType type) {
+    if (!(type.definition() instanceof RowType target
+        && value.type().definition() instanceof RowType source)) {
+      return value;
+    }
+    Table ancestor = schema.findTable(UserTypes.id(type));
+    if (ancestor == null
+        || schema.descendants(ancestor).stream()
+            .noneMatch(each -> each.id() == UserTypes.id(value.type()))) {
+      return value;
+    }
+    int[] positions =
+        target.fields().stream().mapToInt(field -> source.indexOf(field.name())).toArray();
+    return call(
+        "row of " + ancestor.name(),
+        type,
+        List.of(value),
+        a ->
+            new RowValue(
+                target,
+                Arrays.stream(positions)
+                    .mapToObj(i -> ((RowValue) a.get(0)).fields()[i])
+                    .toArray()));
   }
 }

@@ -324,7 +324,8 @@ final class ExprBinder {
   }
 
   private Scalar cast(Scalar value, TypeName name) {
-    return types.castExplicitly(value, binder.resolver.type(name));
+    SqlType type = binder.resolver.type(name);
+    return types.castExplicitly(Composites.asAncestor(binder.schema(), value, type), type);
   }
 
   private Scalar choice(Expr.Case expr) {

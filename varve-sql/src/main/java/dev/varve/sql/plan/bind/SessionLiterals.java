@@ -61,6 +61,11 @@ public final class SessionLiterals {
         public IntervalStyle intervalStyle() {
           throw new NeedsSession();
         }
+
+        @Override
+        public boolean requiresXmlDocuments() {
+          throw new NeedsSession();
+        }
       };
 
   private final @Nullable TypeContext session;
