@@ -12,6 +12,9 @@ import java.util.logging.Logger;
 
 /// The process of a node under test. It ends with its standard input, so none outlives its test.
 final class NodeMain {
+  /// Stretches the timeouts, for a machine that is too busy to keep a leader.
+  private static final long SLOWDOWN = Long.getLong("varve.slowdown", 1);
+
   private static final Logger RAFT_LOG = Logger.getLogger("com.alipay");
 
   private NodeMain() {}
@@ -51,7 +54,9 @@ final class NodeMain {
                 directory,
                 config.with("store.segment", "256KiB"),
                 new Tuning(
-                    Duration.ofMillis(600), Duration.ofSeconds(2), ByteSize.ofBytes(32 << 10)),
+                    Duration.ofMillis(600 * SLOWDOWN),
+                    Duration.ofSeconds(2 * SLOWDOWN),
+                    ByteSize.ofBytes(32 << 10)),
                 new Environment(
                     new ShortDisk(new VolatileLogs(), Path.of(arguments[0])),
                     peer -> new Address(peer.host(), Integer.getInteger("route." + peer.port())),
