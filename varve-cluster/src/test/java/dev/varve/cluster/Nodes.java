@@ -39,7 +39,7 @@ final class Nodes {
           + 2_000 * (Integer.parseInt(System.getProperty("varve.fork", "fork-1").substring(5)) % 7);
 
   private static final AtomicInteger NEXT_PORT =
-      new AtomicInteger(FIRST_PORT + new Random().nextInt(500));
+      new AtomicInteger(Integer.getInteger("varve.port", FIRST_PORT) + new Random().nextInt(500));
 
   private Nodes() {}
 

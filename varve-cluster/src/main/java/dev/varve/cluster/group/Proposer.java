@@ -112,6 +112,11 @@ final class Proposer implements Committer {
   }
 
   @Override
+  public CompletableFuture<?> commitChecked(long term, WriteBatch batch) {
+    return propose(term, batch.changes(), MERGED_BYTES_MAX);
+  }
+
+  @Override
   public void check(WriteBatch batch) {
     var _ = admission.applyAsDouble(batch);
   }

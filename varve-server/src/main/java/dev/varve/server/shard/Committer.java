@@ -22,6 +22,11 @@ public interface Committer {
   /// @throws RuntimeException if the batch was rejected and certainly has no effect
   CompletableFuture<?> commit(long term, WriteBatch batch);
 
+  /// Like [#commit], for a batch that has passed [#check] earlier and must not be rejected now.
+  default CompletableFuture<?> commitChecked(long term, WriteBatch batch) {
+    return commit(term, batch);
+  }
+
   /// Throws if [#commit] would reject a batch now. Any thread may call it.
   default void check(WriteBatch batch) {}
 

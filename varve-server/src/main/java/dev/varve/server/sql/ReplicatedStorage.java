@@ -142,6 +142,20 @@ final class ReplicatedStorage implements Storage, ShardLink {
   }
 
   @Override
+  public void commitDecided(WriteBatch batch) {
+    try {
+      var _ = commit(batch, false);
+    } catch (LimitException _) {
+      committer.commitChecked(term, batch).join();
+    }
+  }
+
+  @Override
+  public boolean numbersCommits() {
+    return node.sharding.version() >= 3;
+  }
+
+  @Override
   public SqlMemory memory() {
     return node.memory;
   }

@@ -25,6 +25,12 @@ public interface ShardLink {
   /// Throws if the storage would reject a batch.
   void check(WriteBatch batch);
 
+  /// Commits the batch of an intent, even if tables have reached a memory limit since its [#check].
+  void commitDecided(WriteBatch batch);
+
+  /// Returns whether every node follows an [Agenda], as from cluster version 3.
+  boolean numbersCommits();
+
   /// Makes the storage reject all further commits, so that the database is opened again.
   void resign();
 

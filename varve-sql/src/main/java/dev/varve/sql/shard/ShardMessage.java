@@ -7,6 +7,11 @@ public final class ShardMessage {
   public static final int POLL = 2;
   public static final int DECIDE = 3;
 
+  // From cluster version 3: `RUN` with an agenda before its session, and an agenda alone. The
+  // coordinator answers `AGENDA` with one.
+  public static final int NUMBERED_RUN = 8;
+  public static final int AGENDA = 9;
+
   // Requests to the coordinator.
   public static final int RESOLVE = 4;
   public static final int ALIVE = 5;
@@ -22,10 +27,16 @@ public final class ShardMessage {
   public static final int UNDO = 6;
   public static final int CHECK = 7;
   public static final int VALIDATE = 8;
-  public static final int PREPARE = 9;
-  public static final int COMMIT = 10;
+  public static final int UNNUMBERED_PREPARE = 9;
+  public static final int UNNUMBERED_COMMIT = 10;
   public static final int END = 11;
   public static final int ADVANCE = 12;
+
+  // Only in `NUMBERED_RUN`.
+  public static final int OPEN_AT = 13;
+  public static final int ADVANCE_TO = 14;
+  public static final int PREPARE = 15;
+  public static final int COMMIT = 16;
 
   // The first byte of a reply to `RUN` or `POLL`.
   public static final int DONE = 1;
@@ -43,6 +54,9 @@ public final class ShardMessage {
   public static final int STALE = 32;
   public static final int LOCKS = 64;
   public static final int UNSETTLED = 128;
+
+  // In a second byte, which only the reply to `NUMBERED_RUN` has.
+  public static final int KEYED = 256;
 
   // The replies to `RESOLVE`.
   public static final int COMMITTED = 1;

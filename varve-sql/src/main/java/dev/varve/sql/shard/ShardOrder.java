@@ -6,6 +6,7 @@ import dev.varve.sql.type.SqlState;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /// Orders the commits and cuts on data shards. Conflicting turns are granted in order of arrival. A
 /// holder must not wait for a row or table lock.
@@ -20,7 +21,9 @@ public final class ShardOrder {
     CUT,
     /// Commits on one shard.
     ONE_PHASE,
-    /// Holds the commit locks of several shards, so two of these could deadlock.
+    /// Commits on several shards, and holds only key locks there.
+    KEYED,
+    /// Holds the commit locks of several shards, so it could deadlock with any other intent.
     TWO_PHASE,
     /// Validates reads, which must stay valid until the commit.
     EXCLUSIVE;
@@ -29,7 +32,8 @@ public final class ShardOrder {
       return this == EXCLUSIVE
           || other == EXCLUSIVE
           || (this == CUT) != (other == CUT)
-          || (this == TWO_PHASE && other == TWO_PHASE);
+          || (this == TWO_PHASE && other != ONE_PHASE)
+          || (this != ONE_PHASE && other == TWO_PHASE);
     }
   }
 
@@ -37,6 +41,9 @@ public final class ShardOrder {
   public final class Turn implements AutoCloseable {
     private final Kind kind;
     private final BitSet shards;
+
+    /// Completes under the order's monitor.
+    public final CompletableFuture<Boolean> granted = new CompletableFuture<>();
 
     private Turn(Kind kind, BitSet shards) {
       this.kind = kind;
@@ -47,19 +54,33 @@ public final class ShardOrder {
     public void close() {
       synchronized (ShardOrder.this) {
         turns.remove(this);
-        ShardOrder.this.notifyAll();
+        turns.forEach(ShardOrder.this::grantIfFree);
       }
     }
   }
 
   private final Set<Turn> turns = new LinkedHashSet<>();
 
-  /// Waits for a turn on some shards.
-  public synchronized Turn take(Kind kind, BitSet shards, LockOwner session) {
+  /// Queues for a turn on some shards.
+  public synchronized Turn request(Kind kind, BitSet shards) {
     Turn turn = new Turn(kind, shards);
     turns.add(turn);
+    grantIfFree(turn);
+    return turn;
+  }
+
+  private void grantIfFree(Turn turn) {
+    if (!turn.granted.isDone() && !isBlocked(turn)) {
+      turn.granted.complete(true);
+      notifyAll();
+    }
+  }
+
+  /// Waits for a turn on some shards.
+  public synchronized Turn take(Kind kind, BitSet shards, LockOwner session) {
+    Turn turn = request(kind, shards);
     try {
-      while (isBlocked(turn)) {
+      while (!turn.granted.isDone()) {
         session.check();
         wait(POLL_MILLIS);
       }

@@ -135,6 +135,16 @@ record CatalogRecords(Keyspace keyspace) {
     batch.put(keyspace, key('c', space.id()), out.array());
   }
 
+  void changeCounters(WriteBatch batch, CounterChange change) {
+    byte[] key = key('c', change.space());
+    byte[] stored = keyspace.get(key);
+    ByteBuffer counters = ByteBuffer.wrap(stored == null ? new byte[COUNTER_BYTES] : stored);
+    counters.putLong(0, counters.getLong(0) + change.addedRows());
+    counters.putLong(8, Math.max(counters.getLong(8), change.lastRowId()));
+    counters.putLong(16, Math.max(counters.getLong(16), change.lastNumber()));
+    batch.put(keyspace, key, counters.array());
+  }
+
   void deleteCounters(WriteBatch batch, Space space) {
     batch.delete(keyspace, key('c', space.id()));
   }

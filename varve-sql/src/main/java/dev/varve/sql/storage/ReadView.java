@@ -10,6 +10,7 @@ import dev.varve.kv.UsageException;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.shard.Sequencer;
 import dev.varve.sql.storage.column.MergedEntries;
 import dev.varve.sql.storage.column.SeriesEntries;
 import dev.varve.sql.storage.column.SeriesView;
@@ -37,6 +38,7 @@ public final class ReadView {
   private final SqlStore store;
   final Snapshot snapshot;
   private int users = 1;
+  private Sequencer.@Nullable Snapshot numbered;
 
   /// The number of open views of the snapshot, if there has been more than this one.
   private @Nullable AtomicInteger sharers;
@@ -164,6 +166,16 @@ public final class ReadView {
     }
   }
 
+  /// Returns the snapshot of all shards of which this is the part on shard 0, or null.
+  public Sequencer.@Nullable Snapshot numbered() {
+    return numbered;
+  }
+
+  /// Sets [#numbered], which closes with this view.
+  public void numbered(Sequencer.Snapshot ofAllShards) {
+    numbered = ofAllShards;
+  }
+
   public ReadView retain() {
     assert users > 0 : "retained a released snapshot";
     users++;
@@ -171,7 +183,7 @@ public final class ReadView {
   }
 
   /// Returns a view of the same snapshot for another thread.
-  ReadView share() {
+  public ReadView share() {
     assert users > 0 : "shared a released snapshot";
     if (sharers == null) {
       sharers = new AtomicInteger(1);
@@ -179,6 +191,7 @@ public final class ReadView {
     sharers.incrementAndGet();
     ReadView other = new ReadView(store, schema, commit, staged, snapshot);
     other.sharers = sharers;
+    other.numbered = numbered;
     return other;
   }
 
@@ -186,6 +199,9 @@ public final class ReadView {
     assert users > 0 : "released a snapshot twice";
     if (--users == 0 && (sharers == null || sharers.decrementAndGet() == 0)) {
       snapshot.close();
+      if (numbered != null) {
+        numbered.close();
+      }
     }
   }
 }

@@ -13,8 +13,11 @@ public interface ShardWork {
     /// Starts a statement's work.
     ShardWork open(StatementContext context);
 
-    /// Takes the snapshot of a transaction that keeps one.
-    ReadView firstView(SqlTransaction transaction);
+    /// Takes the snapshot of a transaction, or of its next statement.
+    ReadView view(SqlTransaction transaction);
+
+    /// Returns whether other shards may have rows, and so commits that this store does not count.
+    boolean isSharded();
   }
 
   /// Returns the shards.

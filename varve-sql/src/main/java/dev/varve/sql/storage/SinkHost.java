@@ -24,7 +24,7 @@ record SinkHost(SqlTransaction transaction, SqlStore store) implements BulkSink.
   public boolean mayAdopt(Space space) {
     return !space.engine().isResident()
         && store.staged.mayBypassLog()
-        && transaction.vote == null
+        && transaction.intent() == CommitGate.Intent.NONE
         && store.staged.of(space) == null
         && store.borrowed.current.from(space.id()).isEmpty()
         && !transaction.onlyRemoves()

@@ -26,6 +26,7 @@ import java.util.NavigableSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,10 @@ public final class SpaceState extends SharedSpace {
   /// For the source or the state of a roll-up, the last commit that may have changed the roll-up's
   /// result. A refresh does not count, and neither does the retention of the source.
   public volatile long lastRollUpChange;
+
+  /// On the coordinator, the last numbered snapshot that may lack a commit to the table's rows on a
+  /// data shard.
+  public final AtomicLong lastOutdatedSnapshot = new AtomicLong();
 
   /// The position of a sequence that is stored with the counters, and the one that replaces it in
   /// the running commit. The commit lock guards both.

@@ -362,6 +362,17 @@ public final class SqlStore {
     lastDurable = storage.commit(borrowed.prepare(batch), false);
   }
 
+  /// Like [#commitAside], for a batch that is built under the commit lock. It shares its round of
+  /// replication with other commits, and is durable on return.
+  public void commitRecords(Supplier<WriteBatch> batch) {
+    CompletableFuture<Void> durable;
+    synchronized (this) {
+      durable =
+          storage.mayPipeline() ? storage.submit(batch.get()) : storage.commit(batch.get(), false);
+    }
+    SubmittedCommits.await(durable);
+  }
+
   /// Returns a future that completes when all applied commits are durable.
   synchronized CompletableFuture<Void> lastDurable() {
     return lastDurable;
@@ -452,14 +463,23 @@ public final class SqlStore {
     if (followed != null) {
       return followed.view(this::snapshot);
     }
+    ReadView view = tryView();
+    if (view != null) {
+      return view;
+    }
+    synchronized (this) {
+      return view();
+    }
+  }
+
+  /// Like [#view] on a leader, but returns null instead of waiting.
+  public @Nullable ReadView tryView() {
     ReadView view = snapshot();
     if (!changingSchema && view.schema == schema && view.staged == staged.pending) {
       return view;
     }
     view.release();
-    synchronized (this) {
-      return view();
-    }
+    return null;
   }
 
   private ReadView snapshot() {
@@ -503,19 +523,42 @@ public final class SqlStore {
       List<WriteSet.Node> lastWrites,
       @Nullable Schema own,
       @Nullable StagedCommit decision) {
-    CompletableFuture<Void> durable;
-    boolean pipelined;
-    synchronized (this) {
-      pipelined = decision == null && transaction.vote == null && pipeline.admits(transaction);
-      if (!pipelined) {
-        pipeline.drain();
+    try {
+      if (transaction.gate != null) {
+        transaction.gate.written(batch);
       }
-      durable = decide(transaction, batch, lastWrites, own, decision, pipelined);
+      CompletableFuture<Void> durable;
+      boolean pipelined;
+      synchronized (this) {
+        pipelined =
+            decision == null
+                && transaction.intent() != CommitGate.Intent.BATCH
+                && pipeline.admits(transaction);
+        if (!pipelined) {
+          pipeline.drain();
+        }
+        try {
+          durable = decide(transaction, batch, lastWrites, own, decision, pipelined);
+        } catch (RuntimeException | Error e) {
+          // An intent may depend on the commit lock.
+          reportFailure(transaction, e);
+          throw e;
+        }
+      }
+      if (pipelined) {
+        SubmittedCommits.await(durable);
+      }
+      return durable;
+    } catch (RuntimeException | Error e) {
+      reportFailure(transaction, e);
+      throw e;
     }
-    if (pipelined) {
-      SubmittedCommits.await(durable);
+  }
+
+  private static void reportFailure(SqlTransaction transaction, Throwable cause) {
+    if (transaction.gate != null) {
+      transaction.gate.failed(cause);
     }
-    return durable;
   }
 
   private synchronized CompletableFuture<Void> decide(
@@ -525,7 +568,9 @@ public final class SqlStore {
       @Nullable Schema own,
       @Nullable StagedCommit decision,
       boolean pipelined) {
-    transaction.validateReads();
+    if (transaction.intent() != CommitGate.Intent.KEYS) {
+      transaction.validateReads();
+    }
     transaction.tables.validateAppends();
     if (own != null) {
       gate.checkSchemaChange();
@@ -594,17 +639,17 @@ public final class SqlStore {
             || transaction.bulkWrites() > 0);
     lastWrites.clear();
     transaction.submit();
-    changingSchema = changed != null || decision != null;
     CompletableFuture<Void> flight = null;
     try {
+      if (transaction.gate != null) {
+        transaction.gate.finished(batch);
+      }
+      changingSchema = changed != null || decision != null;
       flight = pipelined ? pipeline.submit(number, batch) : null;
       CompletableFuture<Void> durable = flight;
       if (durable == null) {
         boolean alone = changed == null && writers.get() == 1 && lastDurable.isDone();
-        durable =
-            transaction.vote == null
-                ? Removals.commit(storage, batch, alone)
-                : transaction.vote.apply(batch);
+        durable = Removals.commit(storage, batch, alone);
         unsynced.applied(number, durable);
       }
       lastDurable = durable;

@@ -13,6 +13,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.LargeObjects;
 import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.txn.BulkSink;
 import dev.varve.sql.txn.Channels;
 import dev.varve.sql.txn.LockMode;
@@ -68,6 +69,11 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     }
   }
 
+  /// Up to these sizes, a replica takes a batch whole, so that it need not be staged.
+  private static final int KEYED_WRITES_MAX = 128;
+
+  private static final int KEYED_BYTES_MAX = 256 << 10;
+
   final SqlStore store;
   final Interrupts interrupts;
   final @Nullable ReadSet reads;
@@ -93,8 +99,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   /// The schema with this transaction's changes, if it has made any.
   @Nullable Schema changedSchema;
 
-  /// Commits the batch in place of the storage.
-  @Nullable Function<WriteBatch, CompletableFuture<Void>> vote;
+  @Nullable CommitGate gate;
 
   private boolean hasRead;
   private boolean importedSnapshot;
@@ -176,9 +181,30 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     usesReserve = true;
   }
 
-  /// Hands the finished batch to a two-phase commit, in place of the storage.
-  public void voteWith(Function<WriteBatch, CompletableFuture<Void>> commit) {
-    vote = commit;
+  /// Commits as a part of the cluster's protocol.
+  public void commit(CommitGate through) {
+    gate = through;
+    commit();
+  }
+
+  CommitGate.Intent intent() {
+    return gate == null ? CommitGate.Intent.NONE : gate.intent();
+  }
+
+  /// Returns whether an intent of the changes so far would need only their key locks.
+  public boolean mayPrepareKeys() {
+    return bulkWrites() == 0
+        && writeCount() <= KEYED_WRITES_MAX
+        && reserved() <= KEYED_BYTES_MAX
+        && sequences.isEmpty()
+        && !participants.any(Participant::hasChanges)
+        && SubmittedCommits.followsFromKeys(this)
+        && store.tuning.allows(Shortcut.KEYED_INTENTS);
+  }
+
+  /// Returns whether such an intent may be stored on a full disk.
+  public boolean mayUseReserve() {
+    return usesReserve || Removals.mayUseReserve(this, List.of());
   }
 
   /// Returns whether a commit would change rows or the schema.
@@ -300,6 +326,15 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     return new StatementContext(this, currentView().retain(), lastInsertId);
   }
 
+  /// Returns a context on a data shard, which takes over a view that the coordinator has chosen.
+  ///
+  /// @param before it sees no writes of this statement or later ones
+  public StatementContext context(ReadView chosen, int before) {
+    StatementContext context = new StatementContext(this, chosen, 0);
+    context.statement = Math.min(context.statement, before);
+    return context;
+  }
+
   /// Returns the statements that are waiting for routines.
   public Nesting nesting() {
     return nesting;
@@ -389,9 +424,11 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   }
 
   private ReadView currentView() {
-    if (view == null || (!hasFixedSnapshot() && view.commit != store.commits())) {
-      ShardWork.Source shards = hasFixedSnapshot() ? store.shards : null;
-      replaceView(shards != null ? shards.firstView(this) : store.view());
+    ShardWork.Source shards = store.shards;
+    if (view == null
+        || (!hasFixedSnapshot()
+            && (view.commit != store.commits() || (shards != null && shards.isSharded())))) {
+      replaceView(shards != null ? shards.view(this) : store.view());
     }
     return requireNonNull(view);
   }
@@ -694,7 +731,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
               ? 0
               : bulkWrites()
                   + written().stream().filter(node -> node.set.space != store.catalog()).count();
-      if ((divisible < 2 && !adoptsRuns()) || !store.staged.isAvailable()) {
+      if ((divisible < 2 && !adoptsRuns())
+          || !store.staged.isAvailable()
+          || intent() == CommitGate.Intent.KEYS) {
         throw e;
       }
       submitted = false;
@@ -759,13 +798,14 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     closeSink();
   }
 
-  boolean hasReaders() {
+  /// Returns whether an open result may read this transaction's writes.
+  public boolean hasReaders() {
     return readers > 0;
   }
 
   /// Returns whether a prepared commit that has failed may still take effect.
   boolean isUndecided() {
-    return submitted && vote != null;
+    return submitted && intent() != CommitGate.Intent.NONE;
   }
 
   private void releaseView() {
@@ -796,6 +836,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     // Table locks go first, because leaving also forgets the waits for this transaction.
     locks.release();
     leave();
+    if (gate != null) {
+      gate.ended();
+    }
     closeSink();
     releaseView();
     spillFiles.forEach(SpillFile::close);

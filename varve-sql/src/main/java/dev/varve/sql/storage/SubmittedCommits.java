@@ -37,8 +37,12 @@ final class SubmittedCommits {
 
   /// Returns whether a transaction's batch can be built while earlier ones are in flight.
   boolean admits(SqlTransaction transaction) {
-    if (!storage.mayPipeline()
-        || transaction.changedSchema != null
+    return storage.mayPipeline() && followsFromKeys(transaction);
+  }
+
+  /// Returns whether a transaction's batch follows from its locked keys and the counters.
+  static boolean followsFromKeys(SqlTransaction transaction) {
+    if (transaction.changedSchema != null
         || transaction.isLarge()
         || !transaction.store.staged.pending.isEmpty()
         || !transaction.interrupts.zoneLags.isEmpty()

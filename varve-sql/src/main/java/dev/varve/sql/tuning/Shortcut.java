@@ -50,6 +50,8 @@ public enum Shortcut {
   LOCKED_BACKFILL,
   /// New rows and their index entries go to the transaction's sink in batches.
   BATCHED_ROWS,
+  /// A small commit across shards holds its key locks, instead of each shard's commit lock.
+  KEYED_INTENTS,
   /// A lookup by key, or an insert of one row, runs without operators.
   DIRECT_EXECUTION,
   /// An expression of a routine runs without a query.

@@ -96,7 +96,9 @@ enum Configuration {
   Set<Shortcut> disabled() {
     return switch (this) {
       case NO_INDEX_SCANS -> EnumSet.of(Shortcut.INDEX_SCAN);
-      case NO_SHORTCUTS -> EnumSet.complementOf(EnumSet.of(Shortcut.INDEX_SCAN));
+      // Intents need shards; ShardFailureTest turns that shortcut off.
+      case NO_SHORTCUTS ->
+          EnumSet.complementOf(EnumSet.of(Shortcut.INDEX_SCAN, Shortcut.KEYED_INTENTS));
       default -> Set.of();
     };
   }

@@ -88,7 +88,6 @@ CREATE TRIGGER late AFTER INSERT ON t REFERENCING NEW TABLE AS added EXECUTE FUN
 COPY t (n) FROM STDIN <<< 1{n}2{n}3{n} => ok 3
 COPY t (n) FROM STDIN <<< => ok
 COPY t (n) FROM STDIN <<< 4{n}x{n} => error 22P02
-# Not under DISTRIBUTED: a stable function sees the rows that its caller has sent to other shards
 SELECT * FROM t ORDER BY n => 1|0; 2|0; 3|0
 SELECT entry FROM log ORDER BY id => before; after 3; before; after 0
 

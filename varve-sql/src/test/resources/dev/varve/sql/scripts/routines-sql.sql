@@ -89,7 +89,6 @@ CREATE FUNCTION seen_before() RETURNS bigint LANGUAGE sql STABLE AS 'SELECT coun
 INSERT INTO t VALUES (0), (0), (0) => ok 3
 UPDATE t SET n = seen_before() RETURNING n => 3; 3; 3
 CREATE FUNCTION note(v int) RETURNS int LANGUAGE sql AS 'INSERT INTO t VALUES (v) RETURNING 10 / v' => ok
-# Not under DISTRIBUTED: a STABLE function reads a newer cut than its caller.
 SELECT note(g), seen_before() FROM generate_series(1, 2) g => 10|3; 5|3
 SELECT note(g) FROM generate_series(3, 0, -1) g => error 22012
 SELECT count(*) FROM t => 5

@@ -6,6 +6,7 @@ import dev.varve.sql.setting.Notice;
 import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.shard.ShardOrder;
+import dev.varve.sql.shard.Tick;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.Participant;
 import dev.varve.sql.storage.PreparedTransactions;
@@ -57,6 +58,9 @@ public final class Branches implements Participant {
   /// Whether a transaction with a fixed snapshot has taken its cut.
   boolean hasCut;
 
+  /// Whether a snapshot of the transaction lacks a decision that was being stored.
+  boolean racesDecision;
+
   /// The number of steps that may have changed something. A rollback names one of them.
   long position;
 
@@ -65,16 +69,21 @@ public final class Branches implements Participant {
 
   long floor;
 
+  /// Whether a commit of cluster version 2 is between its first intent and its decision.
+  volatile boolean deciding;
+
+  /// The open statements, oldest first.
+  final List<StatementShards> openStatements = new ArrayList<>(2);
+
   private final long id;
   private final Map<Integer, RemoteBranch> branches = new TreeMap<>();
   private long generation;
   private int statements;
-  private int openStatements;
+
   private boolean locksSlots;
   private boolean ended;
   private byte[] checkedConstraints = ShardMessage.EMPTY;
-  private List<RemoteBranch> prepared = List.of();
-  private volatile boolean deciding;
+  private @Nullable BranchCommit commit;
   private volatile boolean abandoned;
 
   /// Creates the branches of a transaction, or of one statement that runs after its end.
@@ -119,12 +128,8 @@ public final class Branches implements Participant {
     return new MessageWriter().code(kind).number(generation).number(id);
   }
 
-  CompletableFuture<byte[]> transmit(int shard, byte[] request) {
-    try {
-      return coordinator.link.send(shard, request);
-    } catch (RuntimeException e) {
-      return CompletableFuture.failedFuture(e);
-    }
+  Tick name() {
+    return new Tick(generation, id);
   }
 
   byte[] session() {
@@ -134,10 +139,6 @@ public final class Branches implements Participant {
 
   byte[] constraints() {
     return transaction.deferred().encodeModes();
-  }
-
-  boolean isDeciding() {
-    return deciding;
   }
 
   boolean isAbandoned() {
@@ -172,17 +173,18 @@ public final class Branches implements Participant {
   }
 
   /// Returns the number of a statement, which must be passed to [#statementClosed].
-  int statementOpened() {
-    openStatements++;
+  int statementOpened(StatementShards statement) {
+    openStatements.add(statement);
     return ++statements;
   }
 
   boolean hasOtherStatements() {
-    return openStatements > 1;
+    return openStatements.size() > 1;
   }
 
-  void statementClosed() {
-    if (--openStatements == 0 && ended) {
+  void statementClosed(StatementShards statement) {
+    openStatements.remove(statement);
+    if (openStatements.isEmpty() && ended) {
       leave();
     }
   }
@@ -258,6 +260,8 @@ public final class Branches implements Participant {
         .toList();
   }
 
+  /// Serves a reader whose snapshot has no number, as at cluster version 2.
+  ///
   /// Takes snapshots on data shards while nothing commits on them, and returns a local one of the
   /// same instant. A fixed snapshot covers all shards, but fails only for those of `slots`.
   ///
@@ -360,16 +364,17 @@ public final class Branches implements Participant {
   }
 
   /// Sends a step to several branches at once, and waits for all.
-  private void onEach(List<RemoteBranch> chosen, int step, RemoteBranch.Delivery delivery) {
+  void onEach(
+      List<RemoteBranch> chosen, Consumer<RemoteBranch> step, RemoteBranch.Delivery delivery) {
     List<CompletableFuture<byte[]>> replies = new ArrayList<>();
     for (RemoteBranch branch : chosen) {
-      branch.step(step);
+      step.accept(branch);
       replies.add(branch.send(delivery, null));
     }
     replies.forEach(reply -> await(reply, delivery == RemoteBranch.Delivery.PATIENT));
   }
 
-  private List<RemoteBranch> having(int flags) {
+  List<RemoteBranch> having(int flags) {
     return branches.values().stream().filter(branch -> branch.is(flags)).toList();
   }
 
@@ -379,100 +384,19 @@ public final class Branches implements Participant {
   @Override
   public CompletableFuture<Void> commit(Supplier<CompletableFuture<Void>> local) {
     having(ShardMessage.CHANGED | ShardMessage.DEPENDS).forEach(each -> await(each.idle(), true));
-    onEach(having(ShardMessage.DEFERRED), ShardMessage.CHECK, RemoteBranch.Delivery.PATIENT);
-    List<RemoteBranch> writers = having(ShardMessage.CHANGED);
-    List<RemoteBranch> involved = having(ShardMessage.CHANGED | ShardMessage.DEPENDS);
-    if (involved.isEmpty()) {
-      return applyLocally(local);
-    }
-    boolean changesHere = transaction.hasLocalChanges() || changedSlots != null;
-    // A staged commit takes long to apply, which its second phase does in the background.
-    boolean onePhase = writers.size() == 1 && !changesHere && !isLarge();
-    boolean validates =
-        transaction.validatesReads() && (involved.size() > 1 || transaction.hasRead());
-    BitSet shards = new BitSet();
-    involved.forEach(branch -> shards.set(branch.shard));
-    if (onePhase && transaction.hasRead() && !validates) {
-      coordinator.link.confirmReads();
-    }
-    ShardOrder.Kind kind =
-        validates
-            ? ShardOrder.Kind.EXCLUSIVE
-            : writers.isEmpty() || onePhase ? ShardOrder.Kind.ONE_PHASE : ShardOrder.Kind.TWO_PHASE;
-    try (var _ = coordinator.order.take(kind, shards, transaction.session())) {
-      onEach(
-          involved.stream().filter(branch -> !writers.contains(branch)).toList(),
-          ShardMessage.VALIDATE,
-          RemoteBranch.Delivery.ONCE);
-      if (writers.isEmpty()) {
-        return applyLocally(local);
-      }
-      return onePhase ? commitOn(writers, validates) : commitInTwoPhases(writers, local);
-    }
-  }
-
-  private CompletableFuture<Void> applyLocally(Supplier<CompletableFuture<Void>> local) {
-    if (!transaction.hasLocalChanges() && changedSlots == null && prepared.isEmpty()) {
-      return CompletableFuture.completedFuture(null);
-    }
-    CompletableFuture<Void> durable = local.get();
-    if (changedSlots != null) {
-      coordinator.slots = changedSlots;
-    }
-    return durable;
-  }
-
-  private CompletableFuture<Void> commitOn(List<RemoteBranch> writer, boolean validates) {
-    if (validates && transaction.hasRead()) {
-      transaction.store().validate(transaction);
-      coordinator.link.confirmReads();
-    }
-    try {
-      onEach(writer, ShardMessage.COMMIT, RemoteBranch.Delivery.COMMIT);
-    } finally {
-      coordinator.lastRemote.accumulateAndGet(transaction.store().commits(), Math::max);
-    }
-    return CompletableFuture.completedFuture(null);
-  }
-
-  private CompletableFuture<Void> commitInTwoPhases(
-      List<RemoteBranch> writers, Supplier<CompletableFuture<Void>> local) {
-    boolean mixed =
-        changedSlots != null || transaction.changesSchema() || transaction.tables().anyLocal();
-    int outcome = ShardMessage.ABORTED;
-    deciding = true;
-    try {
-      onEach(writers, ShardMessage.PREPARE, RemoteBranch.Delivery.ONCE);
-      coordinator.link.reached("sql-prepared");
-      prepared = writers;
-      outcome = ShardMessage.UNDECIDED;
-      CompletableFuture<Void> durable = applyLocally(local);
-      outcome = ShardMessage.COMMITTED;
-      coordinator.link.reached("sql-decided");
-      return durable;
-    } finally {
-      long number = transaction.store().commits();
-      coordinator.lastRemote.accumulateAndGet(number, Math::max);
-      if (mixed) {
-        writers.forEach(branch -> coordinator.lastMixed.merge(branch.shard, number, Math::max));
-      }
-      deciding = false;
-      // No reply is awaited: a shard holds back new snapshots until it has resolved its intent.
-      byte[] decision = request(ShardMessage.DECIDE).code(outcome).toBytes();
-      for (RemoteBranch branch : writers) {
-        var _ = transmit(branch.shard, decision);
-      }
-    }
+    onEach(
+        having(ShardMessage.DEFERRED),
+        branch -> branch.step(ShardMessage.CHECK),
+        RemoteBranch.Delivery.PATIENT);
+    commit = new BranchCommit(this, local);
+    return commit.run();
   }
 
   /// Adds the decision and the slot map to the batch of shard 0.
   @Override
   public void addRecords(WriteBatch batch) {
-    for (RemoteBranch branch : prepared) {
-      batch.put(
-          coordinator.records(),
-          ShardCoordinator.decisionKey(branch.shard),
-          ShardCoordinator.decision(generation, id));
+    if (commit != null && commit.decision != null) {
+      commit.decision.accept(batch);
     }
     if (changedSlots != null) {
       batch.put(coordinator.records(), SlotMap.KEY, changedSlots.encoded);
@@ -496,7 +420,7 @@ public final class Branches implements Participant {
         }
       }
     }
-    if (openStatements == 0) {
+    if (openStatements.isEmpty()) {
       leave();
     }
   }

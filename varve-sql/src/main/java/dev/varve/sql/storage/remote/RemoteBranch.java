@@ -131,6 +131,7 @@ final class RemoteBranch {
     private final @Nullable StatementShards statement;
     private final byte[] session;
     private final byte[] constraints;
+    private final byte @Nullable [] agenda;
     private byte[] message = ShardMessage.EMPTY;
     private boolean begins;
     private boolean mayHaveRun;
@@ -142,6 +143,10 @@ final class RemoteBranch {
       this.statement = statement;
       session = owner.session();
       constraints = owner.constraints();
+      agenda =
+          owner.coordinator.isNumbered()
+              ? owner.coordinator.sequencer.agenda(shard).encode()
+              : null;
     }
 
     CompletableFuture<byte[]> start() {
@@ -152,9 +157,15 @@ final class RemoteBranch {
       if (begins && delivery == Delivery.CLEANUP) {
         return CompletableFuture.completedFuture(ShardMessage.EMPTY);
       }
-      MessageWriter out = owner.request(ShardMessage.RUN).number(++sequence);
+      MessageWriter out =
+          owner
+              .request(agenda == null ? ShardMessage.RUN : ShardMessage.NUMBERED_RUN)
+              .number(++sequence);
       out.bytes(owner.coordinator.takeFinished(shard));
       out.bytes(begins ? owner.modes : null);
+      if (agenda != null) {
+        out.bytes(agenda);
+      }
       out.bytes(begins || !Arrays.equals(session, sentSession) ? session : null);
       sentSession = session;
       message = out.bytes(constraints).raw(body).toBytes();
@@ -166,6 +177,7 @@ final class RemoteBranch {
     private void transmit(byte[] request) {
       var _ =
           owner
+              .coordinator
               .transmit(shard, request)
               .whenComplete(
                   (reply, _) -> {
@@ -243,7 +255,7 @@ final class RemoteBranch {
     }
 
     private void finish(int status, MessageReader in) {
-      state = in.code();
+      state = in.code() | (agenda == null ? 0 : in.code() << 8);
       for (int left = in.integer(); left > 0; left--) {
         owner.notices.add(in.notice());
       }

@@ -5,10 +5,12 @@ import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.shard.MessageReader;
 import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.Sequencer;
 import dev.varve.sql.shard.ShardLink;
 import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.shard.ShardOrder;
 import dev.varve.sql.shard.SlotLocks;
+import dev.varve.sql.shard.Tick;
 import dev.varve.sql.storage.Feature;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.ReadView;
@@ -39,9 +41,13 @@ public final class ShardCoordinator implements Feature, ShardWork.Source {
   /// A cut for a backup or a standby site keeps commits out for at most this long.
   private static final long HOLD_SECONDS = 5;
 
+  /// Bounds the views that a data shard retains, and the size of an agenda.
+  private static final int SNAPSHOTS_MAX = 10_000;
+
   public final SqlStore store;
   public final ShardLink link;
   final ShardOrder order = new ShardOrder();
+  final Sequencer sequencer = new Sequencer(SNAPSHOTS_MAX);
   final SlotLocks slotLocks;
 
   /// The transactions that have branches or open results, by id.
@@ -59,6 +65,7 @@ public final class ShardCoordinator implements Feature, ShardWork.Source {
   private final Map<Long, ShardOrder.Turn> holds = new ConcurrentHashMap<>();
   private final Map<Integer, MessageWriter> finished = new ConcurrentHashMap<>();
   private volatile long generation;
+  private volatile boolean numbered;
 
   /// Creates the coordinator of a store.
   public ShardCoordinator(SqlStore store, ShardLink link) {
@@ -66,6 +73,40 @@ public final class ShardCoordinator implements Feature, ShardWork.Source {
     this.link = link;
     slotLocks = new SlotLocks(store.lockWaits);
     slots = SlotMap.read(store.storage.store());
+    // The node can learn the cluster version later than it applies a decision of that version.
+    numbered = link.numbersCommits() || !Decisions.read(store.storage.store()).isEmpty();
+  }
+
+  /// Returns whether commits and snapshots have numbers. It does not change during a turn.
+  boolean isNumbered() {
+    return numbered;
+  }
+
+  @Override
+  public boolean isSharded() {
+    // A slot map is visible shortly before it is assigned here.
+    return generation != 0 || slots.shards().size() > 1;
+  }
+
+  CompletableFuture<byte[]> transmit(int shard, byte[] request) {
+    try {
+      return link.send(shard, request);
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /// Sends a shard its agenda. If that is lost, the next message brings one, or the shard asks.
+  void announce(int shard) {
+    MessageWriter request = new MessageWriter().code(ShardMessage.AGENDA);
+    var _ =
+        transmit(shard, request.bytes(sequencer.agenda(shard).encode()).toBytes())
+            .thenAccept(
+                reply -> {
+                  if (reply.length > 0) {
+                    sequencer.acknowledge(shard, Tick.read(new MessageReader(reply)));
+                  }
+                });
   }
 
   @Override
@@ -85,6 +126,7 @@ public final class ShardCoordinator implements Feature, ShardWork.Source {
         if (generation == 0) {
           long next = Math.max(storedGeneration(store.storage.store()) + 1, now());
           store.commitAside(putGeneration(new WriteBatch(), records(), next).markFreesSpace());
+          sequencer.start(next, Decisions.read(store.storage.store()));
           generation = next;
         }
       }
@@ -97,11 +139,21 @@ public final class ShardCoordinator implements Feature, ShardWork.Source {
   }
 
   public static long storedGeneration(Store store) {
+    return storedHorizon(store).generation();
+  }
+
+  /// Returns the last result of `ApplyOrder.horizon` that a data shard has stored.
+  public static Tick storedHorizon(Store store) {
     return store
         .findLayerKeyspace(Storage.LAYER, SlotMap.KEYSPACE)
         .map(records -> records.get(GENERATION))
-        .map(value -> new MessageReader(value).number())
-        .orElse(0L);
+        .map(MessageReader::new)
+        .map(in -> new Tick(in.number(), in.hasMore() ? in.number() : 0))
+        .orElse(Tick.ZERO);
+  }
+
+  public static WriteBatch putHorizon(WriteBatch batch, Keyspace records, Tick horizon) {
+    return batch.put(records, GENERATION, horizon.writeTo(new MessageWriter()).toBytes());
   }
 
   public static WriteBatch putGeneration(WriteBatch batch, Keyspace records, long value) {
@@ -125,22 +177,43 @@ public final class ShardCoordinator implements Feature, ShardWork.Source {
     return Arrays.equals(stored, latest.encoded) ? latest : SlotMap.decode(stored);
   }
 
-  /// Returns the key of a shard's last committed intent. One record is enough, because a shard
-  /// resolves each intent before it stores the next.
-  public static byte[] decisionKey(int shard) {
-    return new MessageWriter().code('d').number(shard).toBytes();
-  }
-
-  public static byte[] decision(long generation, long id) {
-    return new MessageWriter().number(generation).number(id).toBytes();
-  }
-
-  /// Takes the snapshot of a transaction that keeps one. Most take their cut when they first need
-  /// it, which can fail; one that only reads, or whose session has failed so before, takes it now.
   @Override
-  public ReadView firstView(SqlTransaction transaction) {
+  public ReadView view(SqlTransaction transaction) {
+    // The holder of a turn may be waiting for the commit lock.
+    if (!numbered && link.numbersCommits() && !Thread.holdsLock(store)) {
+      try (var _ = order.take(ShardOrder.Kind.EXCLUSIVE, allShards(), transaction.session())) {
+        numbered = true;
+      }
+    }
+    if (!numbered) {
+      return unnumberedView(transaction);
+    }
+    if (!isSharded()) {
+      ReadView view = store.view();
+      if (!isSharded()) {
+        return view;
+      }
+      view.release();
+    }
+    while (true) {
+      synchronized (sequencer) {
+        ReadView view = store.tryView();
+        if (view != null) {
+          view.numbered(
+              sequencer.open(id -> view.atSnapshot(records()).contains(Decisions.key(id))));
+          return view;
+        }
+      }
+      store.awaitCommitLock();
+    }
+  }
+
+  /// Most transactions with a fixed snapshot take their cut when they first need it, which can
+  /// fail. One that only reads, or whose session has failed so before, takes it now.
+  private ReadView unnumberedView(SqlTransaction transaction) {
     Interrupts session = transaction.session();
-    if (slots.shards().size() > 1
+    if (transaction.hasFixedSnapshot()
+        && slots.shards().size() > 1
         && session.identity(store).isLoggedIn()
         && (transaction.isReadOnly() || ShardSession.of(session).cutsEarly)) {
       return Branches.of(transaction).cut(new BitSet(), null);
@@ -154,6 +227,10 @@ public final class ShardCoordinator implements Feature, ShardWork.Source {
     MessageWriter out = new MessageWriter();
     switch (in.code()) {
       case ShardMessage.RESOLVE -> out.code(resolve(in.integer(), in.number(), in.number()));
+      case ShardMessage.AGENDA -> {
+        var _ = generation();
+        out.raw(sequencer.agenda(in.integer()).encode());
+      }
       case ShardMessage.ALIVE -> {
         while (in.hasMore()) {
           long asked = in.number();
@@ -188,22 +265,26 @@ public final class ShardCoordinator implements Feature, ShardWork.Source {
 
   private int resolve(int shard, long asked, long id) {
     Branches running = asked == generation ? active.get(id) : null;
-    if (running != null && running.isDeciding()) {
+    if (running != null && running.deciding) {
       return ShardMessage.UNDECIDED;
     }
     // This fails after a commit with an unknown outcome, so no record can appear later.
     link.confirmReads();
-    return Arrays.equals(records().get(decisionKey(shard)), decision(asked, id))
+    return Decisions.hasUnnumbered(store.storage.store(), shard, new Tick(asked, id))
         ? ShardMessage.COMMITTED
         : ShardMessage.ABORTED;
   }
 
-  private long hold() {
-    // This includes a shard that is getting its first slots, and is not in the map yet.
+  /// This includes a shard that is getting its first slots, and is not in the map yet.
+  private static BitSet allShards() {
     BitSet all = new BitSet();
     all.set(1, 1 << 16);
+    return all;
+  }
+
+  private long hold() {
     long token = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-    holds.put(token, order.take(ShardOrder.Kind.CUT, all, new Interrupts()));
+    holds.put(token, order.take(ShardOrder.Kind.CUT, allShards(), new Interrupts()));
     CompletableFuture.delayedExecutor(HOLD_SECONDS, TimeUnit.SECONDS, Runnable::run)
         .execute(() -> release(token));
     return token;

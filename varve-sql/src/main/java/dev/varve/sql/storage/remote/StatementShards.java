@@ -1,5 +1,7 @@
 package dev.varve.sql.storage.remote;
 
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.Sequencer;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.storage.Participant;
@@ -20,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /// One statement's counterparts on the shards.
 ///
-/// A statement on one data shard takes its snapshot there with its first call. That agrees with the
-/// local snapshot unless a later commit has changed both; it then runs again on a cut.
+/// They read the statement's numbered snapshot. Without one, a statement on one data shard takes
+/// its snapshot there with its first call. That agrees with the local snapshot unless a later
+/// commit has changed both; it then runs again on a cut.
 public final class StatementShards implements ShardAccess {
   private static final int MESSAGE_BYTES_MAX = 48 << 20;
   private static final BitSet ALL_SLOTS = new BitSet();
@@ -40,6 +43,7 @@ public final class StatementShards implements ShardAccess {
   private final Branches branches;
   private final ShardCoordinator coordinator;
   private final int number;
+  private final Sequencer.@Nullable Snapshot snapshot;
 
   /// The data shards that were declared, have had a counterpart, and still have it.
   private final BitSet declared = new BitSet();
@@ -47,7 +51,7 @@ public final class StatementShards implements ShardAccess {
   private final BitSet opened = new BitSet();
   private final BitSet live = new BitSet();
 
-  /// The shards whose snapshots were taken outside a cut, and have not been compared yet.
+  /// The shards whose first reply may still restart the statement.
   private final BitSet unchecked = new BitSet();
 
   /// The shards on which checks or referential actions may be due when the statement ends.
@@ -61,13 +65,18 @@ public final class StatementShards implements ShardAccess {
   private boolean hasRead;
   private boolean writes;
 
+  /// Whether the result is being read, so that the statement cannot run again.
+  private boolean streams;
+
   StatementShards(StatementContext context, ShardCoordinator coordinator) {
     this.context = context;
     this.coordinator = coordinator;
     transaction = context.transaction();
     branches =
         transaction.isEnded() ? new Branches(coordinator, transaction) : Branches.of(transaction);
-    number = branches.statementOpened();
+    number = branches.statementOpened(this);
+    snapshot = context.view().numbered();
+    branches.racesDecision |= snapshot != null && snapshot.racesDecision();
     context.cleanups().add(this::close);
   }
 
@@ -77,7 +86,7 @@ public final class StatementShards implements ShardAccess {
 
   private SlotMap slots() {
     if (slots == null) {
-      if (branches.fixed && !branches.hasCut) {
+      if (needsCut()) {
         cutTransaction(new BitSet());
       }
       slots = coordinator.slotsAt(context.view());
@@ -85,12 +94,16 @@ public final class StatementShards implements ShardAccess {
     return slots;
   }
 
+  private boolean needsCut() {
+    return snapshot == null && branches.fixed && !branches.hasCut;
+  }
+
   /// Takes the one cut of a transaction whose local snapshot is older.
   private void cutTransaction(BitSet wanted) {
     if (transaction.hasImportedSnapshot() && coordinator.slots.shards().size() > 1) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED,
-          "a transaction that imports a snapshot cannot read distributed tables");
+          "the imported snapshot does not cover distributed tables");
     }
     ReadView view = branches.cut(wanted, null);
     if (!transaction.hasRead() && !context.isNested() && view.schema == context.view().schema) {
@@ -114,7 +127,7 @@ public final class StatementShards implements ShardAccess {
 
   @Override
   public void read(BitSet wanted) {
-    if (branches.fixed && !branches.hasCut) {
+    if (needsCut()) {
       cutTransaction(wanted);
     }
     BitSet shards = slots().shardsOf(wanted);
@@ -124,7 +137,7 @@ public final class StatementShards implements ShardAccess {
         shards.cardinality() == 1 && first && !context.borrows() && branches.wantedCut.isEmpty();
     shards.clear(LOCAL);
     shards.andNot(declared);
-    if (!branches.fixed && !single && !shards.isEmpty()) {
+    if (snapshot == null && !branches.fixed && !single && !shards.isEmpty()) {
       cutStatement(wanted, first);
       shards = opened;
     }
@@ -162,7 +175,7 @@ public final class StatementShards implements ShardAccess {
 
   @Override
   public void write(BitSet wanted) {
-    if (branches.fixed && !branches.hasCut) {
+    if (needsCut()) {
       cutTransaction(wanted);
     }
     branches.lockSlots(wanted, false);
@@ -201,20 +214,31 @@ public final class StatementShards implements ShardAccess {
   /// Adds the step that creates the counterpart, or replaces one that has not been called.
   void addOpen(RemoteBranch branch) {
     live.set(branch.shard);
-    branch
-        .step(ShardMessage.OPEN)
-        .number(number)
-        .number(++branches.position)
-        .number(branches.pinned)
-        .number(branches.floor)
-        .flag(context.isNested())
-        .time(context.statementStart());
+    MessageWriter out =
+        branch
+            .step(snapshot == null ? ShardMessage.OPEN : ShardMessage.OPEN_AT)
+            .number(number)
+            .number(++branches.position)
+            .number(branches.pinned)
+            .number(branches.floor)
+            .flag(context.isNested())
+            .time(context.statementStart());
+    if (snapshot != null) {
+      out.number(snapshot.number()).number(context.statement()).flag(context.borrows());
+      out.flag(context.isNested() || context.borrows() || transaction.hasReaders());
+    }
   }
 
   private RemoteBranch open(int shard) {
     var _ = slots();
     RemoteBranch branch = branches.on(shard);
     if (!opened.get(shard) || !live.get(shard)) {
+      // An earlier statement that will read this shard must not see what this one writes there.
+      for (StatementShards earlier : branches.openStatements) {
+        if (earlier.number < number && earlier.declared.get(shard) && !earlier.opened.get(shard)) {
+          var _ = earlier.open(shard);
+        }
+      }
       opened.set(shard);
       unchecked.set(shard, !branches.fixed);
       addOpen(branch);
@@ -267,10 +291,20 @@ public final class StatementShards implements ShardAccess {
   public byte[] await(CompletableFuture<byte[]> call) {
     try {
       return branches.await(call, true);
+    } catch (SqlTransaction.Restart e) {
+      throw context.borrows() || streams ? lostSnapshot() : e;
     } finally {
       context.noteStale(stale);
       compareSnapshots();
     }
+  }
+
+  /// Returns the error of a statement that cannot run again on a new snapshot.
+  public static SqlException lostSnapshot() {
+    return new SqlException(
+        SqlState.SERIALIZATION_FAILURE,
+        "a shard no longer has the snapshot, because its leader has changed or too many are open;"
+            + " the transaction can be retried");
   }
 
   /// Takes note of a reply, on the transport's thread.
@@ -289,7 +323,8 @@ public final class StatementShards implements ShardAccess {
       CompletableFuture<byte[]> call = lastCalls.get(shard);
       unchecked.set(shard, call == null || !call.isDone());
       // Rows that are only added depend on the schema alone.
-      if (hasChangedJointly(shard)
+      if (snapshot == null
+          && hasChangedJointly(shard)
           && (hasRead || context.view().schema != transaction.store().schema())) {
         throw restartOnCut();
       }
@@ -305,7 +340,7 @@ public final class StatementShards implements ShardAccess {
   /// neither be restarted later nor be allowed to see later statements.
   void settle(boolean staysOpen) {
     if (staysOpen && !declared.isEmpty()) {
-      ShardSession.of(transaction.session()).queried = transaction;
+      ShardSession.of(transaction.session()).queried = branches.racesDecision ? null : transaction;
       declared.stream().filter(shard -> !opened.get(shard)).forEach(this::openIdle);
     }
     lastCalls.forEach(
@@ -318,6 +353,7 @@ public final class StatementShards implements ShardAccess {
       unsettled.stream().filter(live::get).map(this::sendSettle).toList().forEach(this::await);
       unsettled.clear();
     }
+    streams |= staysOpen;
   }
 
   private CompletableFuture<byte[]> sendSettle(int shard) {
@@ -328,14 +364,24 @@ public final class StatementShards implements ShardAccess {
 
   private void openIdle(int shard) {
     RemoteBranch branch = open(shard);
-    if (!branches.fixed) {
+    if (!branches.fixed || !branch.is(ShardMessage.LIVE)) {
       var _ = send(branch);
     }
   }
 
   /// Makes the counterparts' writes so far visible to their reads.
   void advance() {
-    live.stream().forEach(shard -> branches.on(shard).step(ShardMessage.ADVANCE).number(number));
+    for (int shard = live.nextSetBit(0); shard >= 0; shard = live.nextSetBit(shard + 1)) {
+      RemoteBranch branch = branches.on(shard);
+      if (snapshot == null) {
+        branch.step(ShardMessage.ADVANCE).number(number);
+      } else {
+        branch
+            .step(ShardMessage.ADVANCE_TO)
+            .number(number)
+            .number(transaction.lastStatement() + 1L);
+      }
+    }
   }
 
   private void close() {
@@ -354,6 +400,6 @@ public final class StatementShards implements ShardAccess {
     if (branches != transaction.participant(Participant.Role.SHARDS)) {
       branches.close();
     }
-    branches.statementClosed();
+    branches.statementClosed(this);
   }
 }

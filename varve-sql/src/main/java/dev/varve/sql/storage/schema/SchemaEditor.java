@@ -17,6 +17,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableCodec;
 import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.Sequencer;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.IndexKeys;
@@ -178,7 +179,9 @@ public final class SchemaEditor {
     transaction.deferred().settleBeforeAltering(context, table);
     locks.exclusive(table.id(), false);
     SpaceState state = SpaceState.of(transaction.state(table.space()).lockExclusive(transaction));
-    if ((ignoresRefresh ? state.lastRollUpChange : state.lastCommit) > context.view().commit) {
+    Sequencer.Snapshot snapshot = context.view().numbered();
+    if ((ignoresRefresh ? state.lastRollUpChange : state.lastCommit) > context.view().commit
+        || (snapshot != null && snapshot.number() <= state.lastOutdatedSnapshot.get())) {
       throw transaction.conflict();
     }
     return table;

@@ -4,17 +4,22 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.Isolation;
 import dev.varve.sql.setting.Notice;
+import dev.varve.sql.shard.Agenda;
 import dev.varve.sql.shard.MessageReader;
 import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardMessage;
+import dev.varve.sql.shard.Tick;
 import dev.varve.sql.storage.Cancellation;
+import dev.varve.sql.storage.CommitGate;
 import dev.varve.sql.storage.Interrupts;
+import dev.varve.sql.storage.ReadView;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.remote.StatementShards;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -70,6 +75,8 @@ final class Branch {
   private final NavigableMap<Integer, Counterpart> counterparts = new TreeMap<>();
   private final List<Point> points = new ArrayList<>();
 
+  private final StatementNumbers statements = new StatementNumbers();
+
   private int sequence;
   private CompletableFuture<byte[]> reply = new CompletableFuture<>();
   private CompletableFuture<?> work = CompletableFuture.completedFuture(true);
@@ -84,6 +91,9 @@ final class Branch {
   private byte[] constraints = ShardMessage.EMPTY;
   private boolean confirmed;
 
+  /// The agenda of the running message, or null at cluster version 2.
+  private @Nullable Agenda agenda;
+
   Branch(ShardHost host, long generation, long id, byte[] modes) {
     this.host = host;
     this.generation = generation;
@@ -94,14 +104,14 @@ final class Branch {
   }
 
   /// Starts a message unless it is a repetition, and returns its reply.
-  @Nullable CompletableFuture<byte[]> run(int number, MessageReader in) {
+  @Nullable CompletableFuture<byte[]> run(int number, boolean numbered, MessageReader in) {
     if (number > sequence) {
       sequence = number;
       CompletableFuture<byte[]> next = new CompletableFuture<>();
       Cancellation own = new Cancellation(Long.MAX_VALUE);
       reply = next;
       cancellation = own;
-      work = host.runAfter(work, () -> serve(in, own, next));
+      work = host.runAfter(work, () -> serve(numbered, in, own, next));
     }
     return poll(number, false);
   }
@@ -129,13 +139,18 @@ final class Branch {
     }
   }
 
-  private void serve(MessageReader in, Cancellation own, CompletableFuture<byte[]> out) {
+  private void serve(
+      boolean numbered, MessageReader in, Cancellation own, CompletableFuture<byte[]> out) {
     called = null;
     session.enter(own);
     try {
       byte[] result = ShardMessage.EMPTY;
       Throwable failure = null;
       try {
+        agenda = numbered ? Agenda.decode(in.bytes()) : null;
+        if (agenda != null) {
+          host.commits.follow(agenda);
+        }
         adopt(in.optionalBytes(), in.bytes());
         while (in.hasMore()) {
           result = step(in, out);
@@ -192,13 +207,18 @@ final class Branch {
         failure == null
             ? ShardMessage.DONE
             : failure instanceof SqlException ? ShardMessage.FAILED : ShardMessage.RESTART;
-    MessageWriter out = new MessageWriter().code(status).code(state(failure != null));
+    MessageWriter out = header(status, state(failure != null));
     // The coordinator reports the notices of a schema change itself.
     List<Notice> notices = session.notices().take();
     notices = !transaction.changesSchema() ? notices : List.of();
     out.number(notices.size());
     notices.forEach(out::notice);
     return (failure instanceof SqlException e ? out.error(e) : out.bytes(result)).toBytes();
+  }
+
+  private MessageWriter header(int status, int state) {
+    MessageWriter out = new MessageWriter().code(status).code(state & 0xff);
+    return agenda == null ? out : out.code(state >> 8);
   }
 
   /// Confirms the leadership before a snapshot is revealed. Changes leave that to their commit.
@@ -211,7 +231,7 @@ final class Branch {
       return true;
     }
     try {
-      host.link.confirmReads();
+      host.commits.confirmReads();
     } catch (SqlException _) {
       return false;
     }
@@ -240,31 +260,47 @@ final class Branch {
       transaction.close();
       return stale;
     }
-    return flags | stale | ShardMessage.LIVE;
+    int keyed = transaction.hasChanges() && transaction.mayPrepareKeys() ? ShardMessage.KEYED : 0;
+    return flags | keyed | stale | ShardMessage.LIVE;
   }
 
   private byte[] step(MessageReader in, CompletableFuture<byte[]> out) {
     int step = in.code();
     switch (step) {
       case ShardMessage.SNAPSHOT -> {
-        awaitIntent();
+        catchUp();
         transaction.replaceView(host.store.view());
       }
-      case ShardMessage.OPEN -> open(in);
+      case ShardMessage.OPEN, ShardMessage.OPEN_AT -> open(in, step == ShardMessage.OPEN_AT);
       case ShardMessage.CALL -> {
         return call(in);
       }
       case ShardMessage.SETTLE -> enter(in.integer(), in.number()).context.settle(false);
       case ShardMessage.ADVANCE -> advance(counterparts.get(in.integer()));
+      case ShardMessage.ADVANCE_TO -> {
+        advance(counterparts.get(in.integer()));
+        statements.add(in.integer(), transaction.lastStatement());
+      }
       case ShardMessage.CLOSE -> close(in.integer());
       case ShardMessage.UNDO -> undo(in.number(), in.flag());
-      case ShardMessage.CHECK -> transaction.runDeferred();
+      case ShardMessage.CHECK -> {
+        catchUp();
+        transaction.runDeferred();
+      }
       case ShardMessage.VALIDATE -> {
+        catchUp();
         host.store.validate(transaction);
         host.link.confirmReads();
       }
-      case ShardMessage.PREPARE -> prepare(out);
+      case ShardMessage.PREPARE -> prepare(new Tick(generation, in.number()), in.flag(), out);
       case ShardMessage.COMMIT -> {
+        Tick commit = new Tick(generation, in.number());
+        host.commits.reach(commit);
+        commit(host.commits.new Alone(commit));
+      }
+      case ShardMessage.UNNUMBERED_PREPARE ->
+          commit(host.commits.new Unnumbered(new Tick(generation, id), vote(out)));
+      case ShardMessage.UNNUMBERED_COMMIT -> {
         keepResults();
         transaction.commit();
       }
@@ -277,35 +313,67 @@ final class Branch {
     return ShardMessage.EMPTY;
   }
 
-  /// A transaction that has an intent here may already have committed elsewhere.
-  private void awaitIntent() {
-    if (host.intents.unapplied.get() > 0) {
-      host.store.awaitCommitLock();
-    }
+  /// Waits for the intents that had committed when the running message was sent.
+  private void catchUp() {
+    host.commits.reach(agenda == null ? Tick.ZERO : agenda.at());
   }
 
-  private void open(MessageReader in) {
+  private void open(MessageReader in, boolean numbered) {
     int number = in.integer();
     long position = in.number();
     forgetPoints(in.number(), in.number());
     boolean nested = in.flag();
+    Instant start = in.time();
     close(number);
     pause();
-    if (!transaction.hasFixedSnapshot()) {
-      awaitIntent();
+    if (!numbered && !transaction.hasFixedSnapshot()) {
+      catchUp();
     }
     SqlTransaction.Mark mark = transaction.mark();
     points.add(new Point(position, mark));
     Map.Entry<Integer, Counterpart> outer = nested ? counterparts.lowerEntry(number) : null;
     StatementContext routine =
         outer == null ? null : transaction.nesting().enter(outer.getValue().context);
-    StatementContext context = transaction.context(0);
-    context.statementStart(in.time());
+    Counterpart opened =
+        numbered ? openAt(in, mark) : new Counterpart(transaction.context(0), mark.writes());
+    opened.context.statementStart(start);
     if (routine != null) {
       transaction.nesting().leave(routine);
     }
-    current = new Counterpart(context, mark.writes());
-    counterparts.put(number, current);
+    current = opened;
+    counterparts.put(number, opened);
+    if (opened.failure != null && !in.hasMore()) {
+      throw opened.failure;
+    }
+  }
+
+  /// Returns a counterpart at a numbered snapshot. Its calls fail if the shard does not have that.
+  private Counterpart openAt(MessageReader in, SqlTransaction.Mark mark) {
+    Tick snapshot = new Tick(generation, in.number());
+    int statement = in.integer();
+    boolean borrows = in.flag();
+    boolean keepsEarlier = in.flag();
+    if (!keepsEarlier) {
+      statements.clear();
+    }
+    host.commits.reach(snapshot);
+    ReadView view = host.commits.order.read(snapshot);
+    if (view != null && transaction.hasFixedSnapshot()) {
+      transaction.replaceView(view.retain());
+    }
+    StatementContext context =
+        transaction.context(
+            view == null ? host.commits.take() : view,
+            borrows ? statements.firstSince(statement) : Integer.MAX_VALUE);
+    if (!borrows) {
+      statements.add(statement, context.statement());
+    }
+    Counterpart counterpart = new Counterpart(context, mark.writes());
+    if (view == null) {
+      counterpart.failure =
+          transaction.hasFixedSnapshot() ? StatementShards.lostSnapshot() : transaction.conflict();
+    }
+    return counterpart;
   }
 
   private void pause() {
@@ -415,23 +483,24 @@ final class Branch {
   }
 
   /// Commits, and replies as soon as the intent is stored.
-  private void prepare(CompletableFuture<byte[]> out) {
-    int flags = counterparts.isEmpty() ? 0 : ShardMessage.LIVE;
-    byte[] vote =
-        new MessageWriter()
-            .code(ShardMessage.DONE)
-            .code(flags)
-            .number(0)
-            .bytes(ShardMessage.EMPTY)
-            .toBytes();
-    transaction.voteWith(
-        batch -> host.intents.commit(generation, id, batch, () -> out.complete(vote)));
-    keepResults();
-    host.intents.unapplied.incrementAndGet();
-    try {
-      transaction.commit();
-    } finally {
-      host.intents.unapplied.decrementAndGet();
+  private void prepare(Tick commit, boolean keyed, CompletableFuture<byte[]> out) {
+    // Earlier intents need the commit lock, and a validation must see their changes.
+    if (!keyed || transaction.validatesReads()) {
+      catchUp();
     }
+    commit(
+        keyed
+            ? host.commits.new Keyed(commit, transaction, vote(out))
+            : host.commits.new Locking(commit, vote(out)));
+  }
+
+  private Runnable vote(CompletableFuture<byte[]> out) {
+    MessageWriter yes = header(ShardMessage.DONE, counterparts.isEmpty() ? 0 : ShardMessage.LIVE);
+    return () -> out.complete(yes.number(0).bytes(ShardMessage.EMPTY).toBytes());
+  }
+
+  private void commit(CommitGate gate) {
+    keepResults();
+    transaction.commit(gate);
   }
 }

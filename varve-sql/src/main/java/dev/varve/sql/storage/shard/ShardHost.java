@@ -2,11 +2,13 @@ package dev.varve.sql.storage.shard;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.shard.Agenda;
 import dev.varve.sql.shard.MessageReader;
 import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardLink;
 import dev.varve.sql.shard.ShardMessage;
+import dev.varve.sql.shard.Tick;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.remote.ShardCoordinator;
@@ -38,9 +40,12 @@ public final class ShardHost {
   private static final CompletableFuture<byte[]> LOST =
       CompletableFuture.completedFuture(new byte[] {ShardMessage.LOST});
 
+  private static final CompletableFuture<byte[]> NOTHING =
+      CompletableFuture.completedFuture(ShardMessage.EMPTY);
+
   final SqlStore store;
   final ShardLink link;
-  final Intents intents;
+  final ShardCommits commits;
   final Function<Throwable, SqlException> errors;
   private final Map<Long, Branch> branches = new ConcurrentHashMap<>();
   private final Map<String, ShardSession.Copy> sessions = new ConcurrentHashMap<>();
@@ -59,24 +64,27 @@ public final class ShardHost {
     this.store = store;
     this.errors = errors;
     link = requireNonNull(store.storage.link());
-    intents = new Intents(store.storage, link);
+    commits = new ShardCommits(store, link, this::askForAgenda);
     generation = ShardCoordinator.storedGeneration(store.storage.store());
   }
 
-  /// Resolves the intent that an earlier leader has left. It must precede opening the database, and
-  /// waits for the coordinator.
+  /// Resolves the intents that an earlier leader has left. It must precede opening the database,
+  /// and waits for the coordinator.
   public static void recover(Storage storage) {
-    new Intents(storage, requireNonNull(storage.link())).recover();
+    new Outcomes(requireNonNull(storage.link())).recover(storage);
   }
 
   /// Answers a request of the coordinator without blocking.
   public CompletableFuture<byte[]> answer(byte[] request) {
     MessageReader in = new MessageReader(request);
     int kind = in.code();
+    if (kind == ShardMessage.AGENDA) {
+      return follow(Agenda.decode(in.bytes()));
+    }
     long sender = in.number();
     long id = in.number();
     if (kind == ShardMessage.DECIDE) {
-      intents.decided(sender, id, in.code());
+      commits.decided(new Tick(sender, id), in.code());
       return CompletableFuture.completedFuture(new byte[] {ShardMessage.DONE});
     }
     int sequence = in.integer();
@@ -86,12 +94,14 @@ public final class ShardHost {
       if (!admits(sender)) {
         return LOST;
       }
-      branch = kind == ShardMessage.RUN ? begin(id, in) : branches.get(id);
+      branch = kind != ShardMessage.POLL ? begin(id, in) : branches.get(id);
       if (branch == null) {
         return LOST;
       }
       reply =
-          kind == ShardMessage.RUN ? branch.run(sequence, in) : branch.poll(sequence, in.flag());
+          kind != ShardMessage.POLL
+              ? branch.run(sequence, kind == ShardMessage.NUMBERED_RUN, in)
+              : branch.poll(sequence, in.flag());
     }
     if (reply == null) {
       return LOST;
@@ -100,6 +110,29 @@ public final class ShardHost {
         .copy()
         .completeOnTimeout(ShardMessage.EMPTY, REPLY_MILLIS, TimeUnit.MILLISECONDS)
         .thenApply(result -> result.length == 0 ? working(branch) : delivered(branch, result));
+  }
+
+  /// Follows an agenda on a worker, and returns how far the shard has applied decisions.
+  private synchronized CompletableFuture<byte[]> follow(Agenda agenda) {
+    if (!admits(agenda.at().generation())) {
+      return NOTHING;
+    }
+    MessageWriter reply = new MessageWriter();
+    return runAfter(
+            NOTHING,
+            () -> {
+              commits.follow(agenda);
+              commits.order.appliedThrough().writeTo(reply);
+            })
+        .thenApply(_ -> reply.toBytes());
+  }
+
+  private void askForAgenda() {
+    new Outcomes(link)
+        .askForAgenda(
+            agenda -> {
+              var _ = follow(agenda);
+            });
   }
 
   /// Rejects former coordinators. A new one ends the branches of its predecessors.
@@ -164,8 +197,16 @@ public final class ShardHost {
   }
 
   /// Asks the coordinator about the branches that have been silent, and ends those that it does not
-  /// know. Call it every few seconds.
+  /// know. Also releases the views of closed snapshots. Call it every few seconds.
   public void sweep() {
+    var _ =
+        runAfter(
+            NOTHING,
+            () -> {
+              if (!commits.order.isIdle()) {
+                askForAgenda();
+              }
+            });
     long now = System.nanoTime();
     List<Branch> silent =
         branches.values().stream().filter(branch -> now - branch.lastHeard > IDLE_NANOS).toList();
@@ -183,7 +224,7 @@ public final class ShardHost {
                         .forEach(i -> abort(silent.get(i))));
   }
 
-  /// Rolls back all branches, and waits until none uses the store. An intent stays for the next
+  /// Rolls back all branches, and waits until none uses the store. Intents stay for the next
   /// leader.
   public void close() {
     link.resign();
@@ -194,5 +235,6 @@ public final class ShardHost {
     while (tasks.get() > 0) {
       LockSupport.parkNanos(1_000_000);
     }
+    commits.order.close();
   }
 }

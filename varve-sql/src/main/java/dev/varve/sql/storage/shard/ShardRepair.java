@@ -11,12 +11,13 @@ import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryCodec;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.shard.Tick;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.storage.Storage;
+import dev.varve.sql.storage.remote.Decisions;
 import dev.varve.sql.storage.remote.ShardCoordinator;
 import dev.varve.sql.storage.remote.SlotMap;
 import dev.varve.sql.storage.row.RowCodec;
@@ -72,14 +73,16 @@ public final class ShardRepair {
     return slots;
   }
 
-  /// Ends the transaction that is in doubt in a closed database, as a copy of shard 0 decides it.
+  /// Ends the intents in a closed database, as a copy of shard 0 decides them.
   public static void settle(Store copy, int shard, Store first) {
-    byte[] committed =
-        first
-            .findLayerKeyspace(Storage.LAYER, SlotMap.KEYSPACE)
-            .map(records -> records.get(ShardCoordinator.decisionKey(shard)))
-            .orElse(null);
-    Intents.settle(() -> copy, decision -> Arrays.equals(committed, decision));
+    Set<Tick> decided = Decisions.read(first).keySet();
+    for (StoredIntent intent : StoredIntent.readAll(() -> copy)) {
+      boolean committed =
+          intent.numbered()
+              ? decided.contains(intent.id())
+              : Decisions.hasUnnumbered(first, shard, intent.id());
+      copy.write(intent.resolve(() -> copy, committed));
+    }
   }
 
   private Catalog catalog() {

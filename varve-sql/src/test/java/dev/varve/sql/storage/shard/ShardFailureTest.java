@@ -18,12 +18,16 @@ import dev.varve.kv.StoreOptions;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.storage.Storage;
+import dev.varve.sql.tuning.Shortcut;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.SqlException;
 import dev.varve.testing.Samples;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -66,6 +70,8 @@ class ShardFailureTest {
       outcome = e.code();
     }
     crashed.join();
+    // An intent of cluster version 2 is still in doubt when the upgrade ends.
+    shards.numbersCommits = true;
     shards.elect(victim);
     return outcome;
   }
@@ -80,12 +86,66 @@ class ShardFailureTest {
     "2, sql-resolving, ok"
   })
   void rows_and_schema_change_on_all_shards_or_on_none(int victim, String step, String expected) {
+    crashDuringCommit(victim, step, expected, true);
+    restart(true);
+    crashDuringCommit(victim, step, expected, false);
+    restart(false);
+    crashDuringCommit(victim, step, expected, true);
+  }
+
+  private void restart(boolean numbersCommits) {
+    shards.close();
+    shards = new TestShards(3, Varve::inMemory, Tuning.STANDARD, numbersCommits);
+  }
+
+  @Test
+  void at_cluster_version_2_a_cut_that_comes_too_late_fails_once() {
+    restart(false);
+    Session session = shards.session();
+    createAccounts(session);
+    run(session, "CREATE TABLE fees (amount int)");
+    Session other = shards.session();
+    for (int round = 0; round < 2; round++) {
+      run(session, "BEGIN ISOLATION LEVEL REPEATABLE READ");
+      assertEquals(round, number(session, "SELECT count(*) FROM fees"));
+      other.atomically(
+          () -> {
+            add(other, idOn(shards, 1), -1);
+            run(other, "INSERT INTO fees VALUES (1)");
+          });
+      if (round == 0) {
+        assertEquals("40001", failure(() -> total(session)));
+      } else {
+        assertEquals(9_999, total(session));
+      }
+      session.rollback();
+    }
+  }
+
+  @Test
+  void open_transactions_outlast_the_change_to_cluster_version_3() {
+    restart(false);
+    Session session = shards.session();
+    createAccounts(session);
+    run(session, "BEGIN ISOLATION LEVEL REPEATABLE READ");
+    add(session, idOn(shards, 1), 1);
+    shards.numbersCommits = true;
+    run(shards.session(), "INSERT INTO accounts SELECT generate_series(100, 119), 1");
+    add(session, idOn(shards, 2), 1);
+    assertEquals(10_002, total(session));
+    session.commit();
+    assertEquals(10_022, total(session));
+  }
+
+  private void crashDuringCommit(int victim, String step, String expected, boolean changesSchema) {
     Session session = shards.session();
     createAccounts(session);
     total(session);
     session.begin();
     run(session, "UPDATE accounts SET balance = balance + 1");
-    run(session, "CREATE INDEX by_balance ON accounts (balance)");
+    if (changesSchema) {
+      run(session, "CREATE INDEX by_balance ON accounts (balance)");
+    }
     assertEquals(expected, withCrash(victim, step, session::commit));
     Session next = shards.session();
     assertEquals(expected.equals("ok") ? 10_100 : 10_000, total(next));
@@ -224,8 +284,13 @@ class ShardFailureTest {
     assertEquals(10_000, total(shards.session()));
   }
 
-  @Test
-  void every_read_sees_the_same_total_while_rows_move() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true"})
+  void every_read_sees_the_same_total_while_rows_move(boolean upgraded, boolean keyed)
+      throws Exception {
+    shards.close();
+    Tuning tuning = new Tuning(Map.of(), keyed ? Set.of() : Set.of(Shortcut.KEYED_INTENTS));
+    shards = new TestShards(3, Varve::inMemory, tuning, upgraded);
     createAccounts(shards.session());
     AtomicBoolean stopped = new AtomicBoolean();
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
@@ -238,6 +303,7 @@ class ShardFailureTest {
         for (int move = 0; move < Samples.size(12, 500); move++) {
           int first = random.nextInt(HashSlots.COUNT - 2000);
           shards.move(first, first + 1999, random.nextInt(3));
+          shards.numbersCommits = upgraded || move >= 6;
         }
       } finally {
         stopped.set(true);

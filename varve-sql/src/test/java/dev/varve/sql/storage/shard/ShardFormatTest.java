@@ -9,10 +9,13 @@ import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.kv.WriteBatch;
+import dev.varve.sql.shard.Tick;
+import dev.varve.sql.storage.CounterChange;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.remote.SlotMap;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// The stored records of distributed tables match their format page.
@@ -40,7 +43,16 @@ class ShardFormatTest {
           new WriteBatch()
               .put(rows, new byte[] {'a'}, new byte[] {'b'})
               .delete(rows, new byte[] {'c'});
-      page.require("intent", Intents.encode(7, 9, batch));
+      Tick id = new Tick(7, 9);
+      Map.of(
+              "intent", new StoredIntent(true, id, List.of(new CounterChange(5, -1, 3, 0)), batch),
+              "unnumbered", new StoredIntent(false, id, List.of(), batch))
+          .forEach(
+              (name, intent) -> {
+                page.require(name, intent.encode());
+                page.require(name, StoredIntent.decode(storage, intent.encode()).encode());
+              });
+      assertThrows(UsageException.class, () -> StoredIntent.decode(storage, new byte[] {3}));
     }
   }
 }

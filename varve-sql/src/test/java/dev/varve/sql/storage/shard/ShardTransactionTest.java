@@ -270,27 +270,6 @@ class ShardTransactionTest {
   }
 
   @Test
-  void a_cut_that_comes_too_late_fails_once() {
-    run(session, "CREATE TABLE fees (amount int)");
-    Session other = shards.session();
-    for (int round = 0; round < 2; round++) {
-      run(session, "BEGIN ISOLATION LEVEL REPEATABLE READ");
-      assertEquals(round, number(session, "SELECT count(*) FROM fees"));
-      other.atomically(
-          () -> {
-            add(other, on[1], -1);
-            run(other, "INSERT INTO fees VALUES (1)");
-          });
-      if (round == 0) {
-        assertEquals("40001", failure(() -> total(session)));
-      } else {
-        assertEquals(9_999, total(session));
-      }
-      session.rollback();
-    }
-  }
-
-  @Test
   void serializable_rejects_write_skew_across_shards() {
     for (int[] pair : new int[][] {{1, 2}, {0, 1}, {1, 0}}) {
       Session other = shards.session();

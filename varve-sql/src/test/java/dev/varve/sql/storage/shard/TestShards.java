@@ -29,6 +29,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -57,6 +58,9 @@ public final class TestShards implements AutoCloseable {
   /// A shard has no disk space for a larger batch in two phases.
   public volatile long batchBytesMax = Long.MAX_VALUE;
 
+  /// False stands for cluster version 2.
+  volatile boolean numbersCommits;
+
   private final ExecutorService workers = Executors.newCachedThreadPool();
   private final Tuning tuning;
   private final List<Store> stores = new ArrayList<>();
@@ -76,6 +80,11 @@ public final class TestShards implements AutoCloseable {
 
   /// Likewise with a tuning that all shards share.
   public TestShards(int count, Supplier<Store> newStore, Tuning tuning) {
+    this(count, newStore, tuning, true);
+  }
+
+  TestShards(int count, Supplier<Store> newStore, Tuning tuning, boolean numbersCommits) {
+    this.numbersCommits = numbersCommits;
     this.tuning = tuning;
     for (int shard = 0; shard < count; shard++) {
       stores.add(newStore.get());
@@ -100,7 +109,7 @@ public final class TestShards implements AutoCloseable {
   /// Verifies the tables of a shard, and returns the number of their rows there.
   public long rows(int shard) {
     if (shard != 0) {
-      leaders.get(shard).host.store.awaitCommitLock();
+      awaitIntents(shard);
     }
     TableVerifier.Report report = database(shard).verify();
     assertEquals(List.of(), report.problems());
@@ -161,9 +170,28 @@ public final class TestShards implements AutoCloseable {
 
   /// Returns copies of all shards, which the caller closes. No commit may be under way.
   public List<Store> backUp() {
-    leaders.values().stream()
-        .filter(each -> each.host != null)
-        .forEach(each -> each.host.store.awaitCommitLock());
+    IntStream.range(1, stores.size()).forEach(this::awaitIntents);
+    return copyAll();
+  }
+
+  private void awaitIntents(int shard) {
+    Leader leader = leaders.get(shard);
+    while (intents(shard) > 0 && !leader.ended && !leaders.get(0).ended) {
+      LockSupport.parkNanos(1_000_000);
+    }
+    leader.host.store.awaitCommitLock();
+  }
+
+  int intents(int shard) {
+    return StoredIntent.readAll(leaders.get(shard)).size();
+  }
+
+  boolean isIdle(int shard) {
+    return leaders.get(shard).host.commits.order.isIdle();
+  }
+
+  /// Like [#backUp], with the intents.
+  List<Store> copyAll() {
     return stores.stream().map(TestShards::copy).toList();
   }
 
@@ -319,6 +347,16 @@ public final class TestShards implements AutoCloseable {
       if (batch.byteSize() > batchBytesMax) {
         throw new DiskFullException("the shard is full", new IOException("low disk space"));
       }
+    }
+
+    @Override
+    public void commitDecided(WriteBatch batch) {
+      commit(batch, true).join();
+    }
+
+    @Override
+    public boolean numbersCommits() {
+      return numbersCommits;
     }
 
     @Override

@@ -1,0 +1,32 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.WriteBatch;
+
+/// Fits a data shard's commit into the cluster's protocol. A step may wait, or throw to abort.
+///
+/// @threads the transaction's
+public interface CommitGate {
+  /// What is stored as an intent before the outcome is known.
+  enum Intent {
+    NONE,
+    /// The writes, which their key locks keep valid. The gate validates the reads.
+    KEYS,
+    /// The finished batch, which the commit lock keeps valid.
+    BATCH
+  }
+
+  /// Returns what the gate stores.
+  Intent intent();
+
+  /// Receives the transaction's own writes, before the commit lock is taken.
+  default void written(WriteBatch batch) {}
+
+  /// Receives the finished batch under the commit lock. The batch is committed next.
+  void finished(WriteBatch batch);
+
+  /// Reports that the commit has failed, while the transaction still has its locks.
+  default void failed(Throwable cause) {}
+
+  /// Reports that the transaction has ended and released its locks.
+  void ended();
+}

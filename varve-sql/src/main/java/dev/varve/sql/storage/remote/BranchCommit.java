@@ -1,0 +1,214 @@
+package dev.varve.sql.storage.remote;
+
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.shard.CommitRound;
+import dev.varve.sql.shard.ShardMessage;
+import dev.varve.sql.shard.Tick;
+import dev.varve.sql.storage.SpaceState;
+import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.txn.WriteSet;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Carries out the [CommitRound] of a transaction's branches.
+///
+/// @threads the transaction's
+final class BranchCommit implements CommitRound.Effects {
+  /// Adds the decision to the batch of shard 0.
+  @Nullable Consumer<WriteBatch> decision;
+
+  private final Branches branches;
+  private final ShardCoordinator coordinator;
+  private final SqlTransaction transaction;
+  private final Supplier<CompletableFuture<Void>> local;
+  private final List<RemoteBranch> writers;
+  private final List<RemoteBranch> involved;
+  private final boolean changesHere;
+  private final CommitRound round;
+  private CompletableFuture<Void> durable = CompletableFuture.completedFuture(null);
+
+  /// @param local commits on shard 0
+  BranchCommit(Branches branches, Supplier<CompletableFuture<Void>> local) {
+    this.branches = branches;
+    this.local = local;
+    coordinator = branches.coordinator;
+    transaction = branches.transaction;
+    writers = branches.having(ShardMessage.CHANGED);
+    involved = branches.having(ShardMessage.CHANGED | ShardMessage.DEPENDS);
+    changesHere = transaction.hasLocalChanges() || branches.changedSlots != null;
+    // A staged commit takes long to apply, which its second phase does in the background.
+    boolean needsDecision = changesHere || branches.isLarge();
+    round =
+        new CommitRound(
+            shardsOf(writers),
+            needsDecision,
+            transaction.validatesReads()
+                && (involved.size() > 1 || transaction.hasRead() || needsDecision),
+            writers.stream().allMatch(branch -> branch.is(ShardMessage.KEYED)));
+  }
+
+  private static BitSet shardsOf(List<RemoteBranch> chosen) {
+    BitSet shards = new BitSet();
+    chosen.forEach(branch -> shards.set(branch.shard));
+    return shards;
+  }
+
+  /// Commits, and returns a future that completes when the batch of shard 0 is durable.
+  CompletableFuture<Void> run() {
+    if (involved.isEmpty()) {
+      commitLocally();
+      return durable;
+    }
+    boolean unconfirmed =
+        transaction.hasRead() || (transaction.validatesReads() && branches.racesDecision);
+    if (unconfirmed && !changesHere && !round.hasTwoPhases()) {
+      coordinator.link.confirmReads();
+    }
+    try (var _ = coordinator.order.take(round.turn(), shardsOf(involved), transaction.session())) {
+      if (coordinator.isNumbered()) {
+        round.run(coordinator.sequencer, this);
+      } else {
+        runUnnumbered();
+      }
+    } finally {
+      // A schema change that waits for these tables must not read them at its older snapshot.
+      long now = coordinator.sequencer.now();
+      for (WriteSet table : transaction.writeSets()) {
+        SpaceState.of(table).lastOutdatedSnapshot.accumulateAndGet(now, Math::max);
+      }
+    }
+    return durable;
+  }
+
+  @Override
+  public void validate() {
+    branches.onEach(
+        involved.stream().filter(branch -> !writers.contains(branch)).toList(),
+        branch -> branch.step(ShardMessage.VALIDATE),
+        RemoteBranch.Delivery.ONCE);
+  }
+
+  @Override
+  public void commitLocally() {
+    if (changesHere || decision != null) {
+      durable = local.get();
+      if (branches.changedSlots != null) {
+        coordinator.slots = branches.changedSlots;
+      }
+    }
+  }
+
+  @Override
+  public void commitAlone(Tick id) {
+    commitAlone(branch -> branch.step(ShardMessage.COMMIT).number(id.number()));
+  }
+
+  private void commitAlone(Consumer<RemoteBranch> step) {
+    try {
+      branches.onEach(writers, step, RemoteBranch.Delivery.COMMIT);
+    } finally {
+      noteForCuts(false);
+    }
+  }
+
+  @Override
+  public void prepare(Tick id) {
+    prepare(branch -> branch.step(ShardMessage.PREPARE).number(id.number()).flag(round.keyed()));
+  }
+
+  private void prepare(Consumer<RemoteBranch> step) {
+    branches.onEach(writers, step, RemoteBranch.Delivery.ONCE);
+    coordinator.link.reached("sql-prepared");
+  }
+
+  @Override
+  public void decide(Tick id, List<Tick> obsolete) {
+    Keyspace records = coordinator.records();
+    decide(
+        batch -> {
+          batch.put(records, Decisions.key(id), round.writers().toByteArray());
+          obsolete.forEach(old -> batch.delete(records, Decisions.key(old)));
+        });
+  }
+
+  private void decide(Consumer<WriteBatch> records) {
+    boolean mixed =
+        branches.changedSlots != null
+            || transaction.changesSchema()
+            || transaction.tables().anyLocal();
+    decision = records;
+    try {
+      commitLocally();
+    } finally {
+      noteForCuts(mixed);
+    }
+    coordinator.link.reached("sql-decided");
+  }
+
+  @Override
+  public void confirm() {
+    try {
+      coordinator.link.confirmReads();
+    } catch (RuntimeException e) {
+      coordinator.link.resign();
+      throw e;
+    }
+  }
+
+  @Override
+  public boolean hasDecision(Tick id) {
+    return coordinator.records().contains(Decisions.key(id));
+  }
+
+  @Override
+  public void announce(int shard) {
+    coordinator.announce(shard);
+  }
+
+  /// Tells the readers whose snapshots have no number what they may have missed.
+  private void noteForCuts(boolean mixed) {
+    long number = transaction.store().commits();
+    coordinator.lastRemote.accumulateAndGet(number, Math::max);
+    if (mixed) {
+      writers.forEach(branch -> coordinator.lastMixed.merge(branch.shard, number, Math::max));
+    }
+  }
+
+  /// Commits with the messages and records of cluster version 2.
+  private void runUnnumbered() {
+    validate();
+    if (writers.isEmpty()) {
+      commitLocally();
+      return;
+    }
+    if (!round.hasTwoPhases()) {
+      commitAlone(branch -> branch.step(ShardMessage.UNNUMBERED_COMMIT));
+      return;
+    }
+    int outcome = ShardMessage.ABORTED;
+    branches.deciding = true;
+    try {
+      prepare(branch -> branch.step(ShardMessage.UNNUMBERED_PREPARE));
+      outcome = ShardMessage.UNDECIDED;
+      Keyspace records = coordinator.records();
+      byte[] value = Decisions.unnumberedValue(branches.name());
+      decide(
+          batch ->
+              writers.forEach(
+                  each -> batch.put(records, Decisions.unnumberedKey(each.shard), value)));
+      outcome = ShardMessage.COMMITTED;
+    } finally {
+      branches.deciding = false;
+      // No reply is awaited: a shard holds back new snapshots until it has resolved its intent.
+      byte[] message = branches.request(ShardMessage.DECIDE).code(outcome).toBytes();
+      for (RemoteBranch branch : writers) {
+        var _ = coordinator.transmit(branch.shard, message);
+      }
+    }
+  }
+}

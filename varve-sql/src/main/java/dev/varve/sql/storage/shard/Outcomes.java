@@ -1,0 +1,119 @@
+package dev.varve.sql.storage.shard;
+
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.shard.Agenda;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardAccess;
+import dev.varve.sql.shard.ShardLink;
+import dev.varve.sql.shard.ShardMessage;
+import dev.varve.sql.shard.ShardOrder;
+import dev.varve.sql.shard.Tick;
+import dev.varve.sql.storage.Storage;
+import dev.varve.sql.storage.remote.ShardCoordinator;
+import dev.varve.sql.storage.remote.SlotMap;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/// Waits for the outcomes of intents, and asks the coordinator for those that do not arrive.
+///
+/// @threads safe
+record Outcomes(ShardLink link) {
+  private static final long ASK_MILLIS = 200;
+
+  /// Returns a future's result, or throws when the term ends. Runs `meanwhile` periodically.
+  <T> T await(CompletableFuture<T> future, Runnable meanwhile) {
+    try {
+      while (future.isDone() || link.isCurrent()) {
+        try {
+          return future.get(ASK_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException _) {
+          meanwhile.run();
+        }
+      }
+    } catch (InterruptedException e) {
+      throw ShardOrder.interrupted(e);
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e);
+    }
+    throw new SqlException(SqlState.ADMIN_SHUTDOWN, "this node no longer leads the shard");
+  }
+
+  /// Passes the shard's agenda to `receiver`, if the coordinator answers.
+  void askForAgenda(Consumer<Agenda> receiver) {
+    ask(question(ShardMessage.AGENDA), reply -> receiver.accept(Agenda.decode(reply)));
+  }
+
+  /// Completes the outcome of an intent of cluster version 2, if the coordinator knows it.
+  void askAbout(Tick transaction, CompletableFuture<Boolean> outcome) {
+    ask(transaction.writeTo(question(ShardMessage.RESOLVE)), reply -> complete(outcome, reply[0]));
+  }
+
+  static void complete(CompletableFuture<Boolean> outcome, int code) {
+    if (code != ShardMessage.UNDECIDED) {
+      outcome.complete(code == ShardMessage.COMMITTED);
+    }
+  }
+
+  private MessageWriter question(int kind) {
+    return new MessageWriter().code(kind).number(link.shard());
+  }
+
+  private void ask(MessageWriter question, Consumer<byte[]> receiver) {
+    var _ =
+        link.send(ShardAccess.LOCAL, question.toBytes())
+            .thenAccept(
+                reply -> {
+                  if (reply.length > 0) {
+                    receiver.accept(reply);
+                  }
+                });
+  }
+
+  /// Resolves the intents that earlier leaders have left in a closed database.
+  void recover(Storage storage) {
+    Map<Tick, StoredIntent> left = new LinkedHashMap<>();
+    for (StoredIntent intent : StoredIntent.readAll(storage)) {
+      if (intent.numbered()) {
+        left.put(intent.id(), intent);
+      } else {
+        CompletableFuture<Boolean> outcome = new CompletableFuture<>();
+        commit(intent.resolve(storage, askUntil(outcome, () -> askAbout(intent.id(), outcome))));
+      }
+    }
+    if (left.isEmpty()) {
+      return;
+    }
+    List<Tick> ids = List.copyOf(left.keySet());
+    CompletableFuture<Agenda> complete = new CompletableFuture<>();
+    Consumer<Agenda> receiver =
+        agenda -> {
+          if (agenda.resolves(ids)) {
+            complete.complete(agenda);
+          }
+        };
+    Agenda agenda = askUntil(complete, () -> askForAgenda(receiver));
+    Tick horizon = agenda.horizonAfter(ids, ShardCoordinator.storedHorizon(storage.store()));
+    for (StoredIntent intent : left.values()) {
+      WriteBatch batch = intent.resolve(storage, agenda.hasCommitted(intent.id()));
+      commit(ShardCoordinator.putHorizon(batch, storage.keyspace(SlotMap.KEYSPACE), horizon));
+    }
+  }
+
+  private <T> T askUntil(CompletableFuture<T> answer, Runnable ask) {
+    ask.run();
+    return await(answer, ask);
+  }
+
+  private void commit(WriteBatch batch) {
+    link.reached("sql-resolving");
+    link.commitDecided(batch);
+  }
+}

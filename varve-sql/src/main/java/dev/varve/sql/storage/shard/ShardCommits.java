@@ -1,0 +1,299 @@
+package dev.varve.sql.storage.shard;
+
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.VarveException;
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.shard.Agenda;
+import dev.varve.sql.shard.ApplyOrder;
+import dev.varve.sql.shard.ShardLink;
+import dev.varve.sql.shard.Tick;
+import dev.varve.sql.storage.CommitGate;
+import dev.varve.sql.storage.CounterChange;
+import dev.varve.sql.storage.ReadView;
+import dev.varve.sql.storage.SqlStore;
+import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.storage.remote.ShardCoordinator;
+import dev.varve.sql.storage.remote.SlotMap;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+
+/// Connects a data shard's commits and snapshots to its [ApplyOrder].
+///
+/// @threads workers, since any method but [#decided] may wait for replication
+final class ShardCommits implements ApplyOrder.Views<ReadView> {
+  final ApplyOrder<ReadView> order;
+  private final SqlStore store;
+  private final ShardLink link;
+  private final Outcomes outcomes;
+  private final Runnable askForAgenda;
+  private final Map<Tick, Unnumbered> unnumbered = new ConcurrentHashMap<>();
+
+  ShardCommits(SqlStore store, ShardLink link, Runnable askForAgenda) {
+    this.store = store;
+    this.link = link;
+    this.askForAgenda = askForAgenda;
+    outcomes = new Outcomes(link);
+    order = new ApplyOrder<>(ShardCoordinator.storedHorizon(store.storage.store()), this);
+  }
+
+  /// This must not wait for the commit lock, whose next holder may wait for the order.
+  @Override
+  public ReadView take() {
+    ReadView view = store.tryView();
+    while (view == null) {
+      LockSupport.parkNanos(100_000);
+      view = store.tryView();
+    }
+    return view;
+  }
+
+  @Override
+  public ReadView share(ReadView view) {
+    return view.share();
+  }
+
+  @Override
+  public void release(ReadView view) {
+    view.release();
+  }
+
+  void follow(Agenda agenda) {
+    awaitUnnumbered();
+    order.follow(agenda);
+  }
+
+  /// Waits until the commits that were decided before a tick are applied.
+  void reach(Tick tick) {
+    awaitUnnumbered();
+    var _ = outcomes.await(order.reach(tick), () -> {});
+  }
+
+  /// Such an intent may already have committed elsewhere, and no agenda lists it.
+  private void awaitUnnumbered() {
+    unnumbered.values().forEach(vote -> outcomes.await(vote.ended, () -> {}));
+  }
+
+  /// Throws unless what has been read here may be revealed.
+  void confirmReads() {
+    if (!order.mustStoreHorizon()) {
+      link.confirmReads();
+      return;
+    }
+    Tick horizon = order.horizon();
+    try {
+      store.commitRecords(() -> putHorizon(new WriteBatch()).markFreesSpace());
+    } catch (VarveException e) {
+      // The next term has revealed nothing, so it can read without this write.
+      link.resign();
+      throw new SqlException(SqlState.IO_ERROR, "cannot confirm a read: " + e.getMessage(), e);
+    }
+    order.stored(horizon);
+  }
+
+  /// The caller holds the commit lock, so the stored horizon never falls.
+  private WriteBatch putHorizon(WriteBatch batch) {
+    return ShardCoordinator.putHorizon(batch, records(), order.horizon());
+  }
+
+  private Keyspace records() {
+    return store.keyspace(SlotMap.KEYSPACE);
+  }
+
+  /// Passes on the outcome of an intent of cluster version 2.
+  void decided(Tick transaction, int code) {
+    Unnumbered vote = unnumbered.get(transaction);
+    if (vote != null) {
+      Outcomes.complete(vote.outcome, code);
+    }
+  }
+
+  private static SqlException aborted() {
+    return new SqlException(SqlState.SERIALIZATION_FAILURE, "the transaction was rolled back");
+  }
+
+  /// A commit in one phase.
+  final class Alone implements CommitGate {
+    private final Tick id;
+    private boolean admitted;
+
+    Alone(Tick id) {
+      this.id = id;
+    }
+
+    @Override
+    public Intent intent() {
+      return Intent.NONE;
+    }
+
+    @Override
+    public void finished(WriteBatch batch) {
+      // A rejected batch is tried again as a staged commit.
+      ended();
+      admitted = order.admit(id);
+      if (!admitted) {
+        throw aborted();
+      }
+      putHorizon(batch);
+    }
+
+    @Override
+    public void ended() {
+      if (admitted) {
+        order.replicated();
+      }
+    }
+  }
+
+  /// A commit in two phases.
+  abstract class Vote implements CommitGate {
+    final Tick id;
+    private final Runnable reply;
+
+    /// Whether the intent is stored and the transaction's own batch is to delete it.
+    boolean promised;
+
+    Vote(Tick id, Runnable reply) {
+      this.id = id;
+      this.reply = reply;
+    }
+
+    CompletableFuture<Boolean> register() {
+      return order.prepare(id);
+    }
+
+    void ask() {
+      askForAgenda.run();
+    }
+
+    /// Stores an intent and replies. Returns when its batch must be applied, or throws.
+    final void vote(StoredIntent intent) {
+      WriteBatch record = new WriteBatch().put(records(), intent.key(), intent.encode());
+      link.check(intent.batch().delete(records(), intent.key()));
+      store.commitRecords(() -> intent.batch().freesSpace() ? record.markFreesSpace() : record);
+      promised = true;
+      CompletableFuture<Boolean> outcome = register();
+      link.reached("sql-intent");
+      reply.run();
+      boolean committed = outcomes.await(outcome, this::ask);
+      link.reached("sql-resolving");
+      if (!committed) {
+        store.commitRecords(() -> intent.resolve(store.storage, false));
+        promised = false;
+        throw aborted();
+      }
+      intent.batch().markFreesSpace();
+    }
+
+    /// Nothing else may commit in this term. The next one finds the intent.
+    @Override
+    public void failed(Throwable cause) {
+      if (promised) {
+        promised = false;
+        link.resign();
+        throw new SqlException(
+            SqlState.IO_ERROR, "cannot resolve a transaction: " + cause.getMessage(), cause);
+      }
+    }
+
+    @Override
+    public void ended() {
+      if (promised) {
+        order.applied(id);
+      }
+    }
+  }
+
+  /// A vote that keeps only its key locks, so that many can be open at once.
+  final class Keyed extends Vote {
+    private final SqlTransaction transaction;
+
+    Keyed(Tick id, SqlTransaction transaction, Runnable reply) {
+      super(id, reply);
+      this.transaction = transaction;
+    }
+
+    @Override
+    public Intent intent() {
+      return Intent.KEYS;
+    }
+
+    @Override
+    public void written(WriteBatch batch) {
+      if (transaction.validatesReads()) {
+        store.validate(transaction);
+      }
+      if (transaction.mayUseReserve()) {
+        batch.markFreesSpace();
+      }
+      vote(new StoredIntent(true, id, CounterChange.of(transaction), batch));
+    }
+
+    @Override
+    public void finished(WriteBatch batch) {
+      putHorizon(batch);
+    }
+  }
+
+  /// A vote that keeps the commit lock, because its batch depends on more than its locked keys.
+  final class Locking extends Vote {
+    Locking(Tick id, Runnable reply) {
+      super(id, reply);
+    }
+
+    @Override
+    public Intent intent() {
+      return Intent.BATCH;
+    }
+
+    @Override
+    public void finished(WriteBatch batch) {
+      vote(new StoredIntent(true, id, List.of(), batch));
+      putHorizon(batch);
+    }
+  }
+
+  /// A vote at cluster version 2.
+  final class Unnumbered extends Vote {
+    private final CompletableFuture<Boolean> outcome = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+    Unnumbered(Tick transaction, Runnable reply) {
+      super(transaction, reply);
+    }
+
+    @Override
+    public Intent intent() {
+      return Intent.BATCH;
+    }
+
+    @Override
+    CompletableFuture<Boolean> register() {
+      unnumbered.put(id, this);
+      return outcome;
+    }
+
+    @Override
+    void ask() {
+      outcomes.askAbout(id, outcome);
+    }
+
+    @Override
+    public void finished(WriteBatch batch) {
+      // A later leader must reject the coordinators before one that has moved rows or changed
+      // tables.
+      ShardCoordinator.putGeneration(batch, records(), id.generation());
+      vote(new StoredIntent(false, id, List.of(), batch));
+    }
+
+    @Override
+    public void ended() {
+      unnumbered.remove(id);
+      ended.complete(true);
+    }
+  }
+}

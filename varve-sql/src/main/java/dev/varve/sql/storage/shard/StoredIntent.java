@@ -1,0 +1,113 @@
+package dev.varve.sql.storage.shard;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.kv.Change;
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.UsageException;
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.Tick;
+import dev.varve.sql.storage.CounterChange;
+import dev.varve.sql.storage.Storage;
+import dev.varve.sql.storage.remote.SlotMap;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The changes that a data shard has promised to apply if their commit is decided.
+///
+/// @param numbered false at cluster version 2, where the id names a transaction
+/// @param counters empty if the batch has the counters
+record StoredIntent(boolean numbered, Tick id, List<CounterChange> counters, WriteBatch batch) {
+  private static final byte PREFIX = 'i';
+  private static final int UNNUMBERED_FORMAT = 1;
+  private static final int FORMAT = 2;
+  private static final int KEYSPACE = 1;
+  private static final int PUT = 2;
+  private static final int DELETE = 3;
+  private static final int DELETE_RANGE = 4;
+
+  static List<StoredIntent> readAll(Storage storage) {
+    return storage.store().findLayerKeyspace(Storage.LAYER, SlotMap.KEYSPACE).stream()
+        .flatMap(
+            records ->
+                records.entries(KeyRange.prefix(new byte[] {PREFIX}), Integer.MAX_VALUE).stream())
+        .map(entry -> decode(storage, entry.value()))
+        .toList();
+  }
+
+  byte[] key() {
+    MessageWriter out = new MessageWriter().code(PREFIX);
+    return (numbered ? id.writeTo(out) : out).toBytes();
+  }
+
+  /// Returns the batch that ends the intent in a closed database. It must be committed next.
+  WriteBatch resolve(Storage storage, boolean committed) {
+    if (committed) {
+      counters.forEach(change -> change.addTo(batch, storage));
+    }
+    return (committed ? batch : new WriteBatch())
+        .delete(storage.keyspace(SlotMap.KEYSPACE), key())
+        .markFreesSpace();
+  }
+
+  byte[] encode() {
+    MessageWriter out = id.writeTo(new MessageWriter().code(numbered ? FORMAT : UNNUMBERED_FORMAT));
+    if (numbered) {
+      out.number(counters.size());
+      for (CounterChange change : counters) {
+        out.number(change.space()).number(change.addedRows());
+        out.number(change.lastRowId()).number(change.lastNumber());
+      }
+    }
+    String keyspace = "";
+    for (Change change : batch.changes()) {
+      if (!change.keyspace().equals(keyspace)) {
+        keyspace = change.keyspace();
+        out.code(KEYSPACE).text(keyspace.substring(keyspace.lastIndexOf(':') + 1));
+      }
+      switch (change) {
+        case Change.Put put -> out.code(PUT).bytes(put.key()).bytes(put.value());
+        case Change.Delete delete -> out.code(DELETE).bytes(delete.key());
+        case Change.DeleteRange(String _, KeyRange range) ->
+            out.code(DELETE_RANGE).bytes(range.from()).bytes(range.to());
+        default -> throw new IllegalArgumentException("cannot prepare " + change);
+      }
+    }
+    return out.toBytes();
+  }
+
+  static StoredIntent decode(Storage storage, byte[] stored) {
+    MessageReader in = new MessageReader(stored);
+    int format = in.code();
+    if (format != FORMAT && format != UNNUMBERED_FORMAT) {
+      throw new UsageException(
+          "a newer version of Varve prepared a transaction; upgrade this node");
+    }
+    Tick id = Tick.read(in);
+    List<CounterChange> counters = new ArrayList<>();
+    for (int left = format == FORMAT ? in.integer() : 0; left > 0; left--) {
+      counters.add(new CounterChange(in.integer(), in.number(), in.number(), in.number()));
+    }
+    WriteBatch batch = new WriteBatch();
+    for (Keyspace keyspace = null; in.hasMore(); ) {
+      switch (in.code()) {
+        case KEYSPACE -> keyspace = storage.keyspace(in.text());
+        case PUT -> batch.put(requireNonNull(keyspace), in.bytes(), in.bytes());
+        case DELETE -> batch.delete(requireNonNull(keyspace), in.bytes());
+        default ->
+            batch.deleteRange(
+                requireNonNull(keyspace), range(in.optionalBytes(), in.optionalBytes()));
+      }
+    }
+    return new StoredIntent(format == FORMAT, id, counters, batch);
+  }
+
+  private static KeyRange range(byte @Nullable [] from, byte @Nullable [] to) {
+    KeyRange tail = from == null ? KeyRange.all() : KeyRange.atLeast(from);
+    return to == null ? tail : tail.intersect(KeyRange.lessThan(to));
+  }
+}

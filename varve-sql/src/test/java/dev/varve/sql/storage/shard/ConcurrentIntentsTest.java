@@ -1,0 +1,154 @@
+package dev.varve.sql.storage.shard;
+
+import static dev.varve.sql.storage.shard.ShardTransactionTest.add;
+import static dev.varve.sql.storage.shard.ShardTransactionTest.createAccounts;
+import static dev.varve.sql.storage.shard.ShardTransactionTest.idOn;
+import static dev.varve.sql.storage.shard.ShardTransactionTest.number;
+import static dev.varve.sql.storage.shard.ShardTransactionTest.run;
+import static dev.varve.sql.storage.shard.ShardTransactionTest.total;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.kv.Store;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.storage.remote.Decisions;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// A shard has many intents at once, and serves other transactions meanwhile.
+class ConcurrentIntentsTest {
+  private static final int OPEN = 4;
+
+  private final TestShards shards = new TestShards(3);
+  private final Session session = shards.session();
+  private final CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+
+  @BeforeEach
+  void create() {
+    createAccounts(session);
+    run(session, "CREATE TABLE history (id int, n int) DISTRIBUTE BY (id)");
+    run(session, "CREATE INDEX ON history (n)");
+    total(session);
+  }
+
+  @AfterEach
+  void close() {
+    resumed.complete(true);
+    shards.close();
+  }
+
+  private void insertPair(Session into) {
+    run(into, "INSERT INTO history VALUES (?, 1), (?, 1)", idOn(shards, 1), idOn(shards, 2));
+  }
+
+  /// Starts commits on shards 1 and 2, and returns when all of them wait at a step.
+  private CompletableFuture<?> stopAt(String step) {
+    Semaphore prepared = new Semaphore(0);
+    Semaphore stopped = new Semaphore(0);
+    CompletableFuture<Boolean> allPrepared = new CompletableFuture<>();
+    shards.onStep =
+        (_, reached) -> {
+          if (reached.equals("sql-prepared")) {
+            prepared.release();
+            allPrepared.join();
+          }
+          if (reached.equals(step)) {
+            stopped.release();
+            resumed.join();
+          }
+        };
+    CompletableFuture<?>[] commits =
+        IntStream.range(0, OPEN)
+            .mapToObj(
+                _ ->
+                    CompletableFuture.runAsync(
+                        () -> insertPair(shards.session()), Thread.ofPlatform()::start))
+            .toArray(CompletableFuture<?>[]::new);
+    prepared.acquireUninterruptibly(OPEN);
+    allPrepared.complete(true);
+    stopped.acquireUninterruptibly(OPEN);
+    shards.onStep = (_, _) -> {};
+    assertEquals(List.of(OPEN, OPEN), List.of(shards.intents(1), shards.intents(2)));
+    return CompletableFuture.allOf(commits);
+  }
+
+  /// Also checks the stored numbers of rows, and that row ids are not used again.
+  private void assertPairs(int expected) {
+    Session next = shards.session();
+    insertPair(next);
+    assertEquals(2L * expected + 2, number(next, "SELECT sum(n) FROM history"));
+    assertEquals(102 + 2L * expected, shards.rows(0) + shards.rows(1) + shards.rows(2));
+  }
+
+  @Test
+  void undecided_intents_delay_neither_readers_nor_other_commits() {
+    CompletableFuture<?> commits = stopAt("sql-prepared");
+    insertPair(session);
+    add(session, idOn(shards, 1), 1);
+    assertEquals(2, number(session, "SELECT count(*) FROM history"));
+    resumed.complete(true);
+    commits.join();
+    assertPairs(OPEN + 1);
+  }
+
+  @Test
+  void a_snapshot_includes_decisions_that_their_writers_have_not_announced() {
+    var _ = stopAt("sql-decided");
+    assertEquals(2 * OPEN, number(session, "SELECT count(*) FROM history"));
+  }
+
+  @Test
+  void recovered_intents_add_to_the_counters_of_later_commits() {
+    CompletableFuture<?> commits = stopAt("sql-prepared");
+    insertPair(session);
+    total(session);
+    shards.depose(1);
+    resumed.complete(true);
+    commits.join();
+    shards.elect(1);
+    assertPairs(OPEN + 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"sql-prepared, 0", "sql-decided, 4"})
+  void a_new_coordinator_resolves_them(String step, int committed) {
+    CompletableFuture<?> commits = stopAt(step);
+    shards.depose(0);
+    shards.depose(1);
+    resumed.complete(true);
+    commits.exceptionally(_ -> null).join();
+    shards.elect(0);
+    shards.elect(1);
+    assertPairs(committed);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"sql-prepared, 0", "sql-decided, 4"})
+  void a_backup_resolves_them_by_its_own_decisions(String step, int committed) {
+    CompletableFuture<?> commits = stopAt(step);
+    List<Store> backup = shards.copyAll();
+    resumed.complete(true);
+    commits.join();
+    shards.restore(1, backup);
+    shards.restore(2, backup);
+    backup.forEach(Store::close);
+    assertPairs(committed);
+  }
+
+  @Test
+  void decisions_are_deleted_once_they_are_applied() {
+    IntStream.range(0, 30).forEach(_ -> insertPair(session));
+    // Acknowledgments arrive in the background.
+    for (int more = 0; Decisions.read(shards.coordinator().store()).size() > 3; more++) {
+      assertTrue(more < 1000);
+      insertPair(session);
+    }
+  }
+}
