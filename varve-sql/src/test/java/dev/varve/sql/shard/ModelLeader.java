@@ -1,0 +1,148 @@
+package dev.varve.sql.shard;
+
+import dev.varve.simulation.Node;
+import dev.varve.simulation.ReplicatedLog;
+import dev.varve.sql.type.SqlException;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/// One term of a simulated shard's leader: its log, its key locks and its commit lock.
+@NullMarked
+abstract class ModelLeader {
+  /// A replica's data. A log entry is a change of it.
+  static final class State {
+    final Map<Integer, List<Integer>> rows = new HashMap<>();
+    final Map<Tick, Map<Integer, List<Integer>>> intents = new TreeMap<>();
+    final Map<Tick, BitSet> decisions = new TreeMap<>();
+    Tick horizon = Tick.ZERO;
+  }
+
+  /// A transaction's part on this shard.
+  static final class Part {
+    final Map<Integer, List<Integer>> reads = new TreeMap<>();
+    final Map<Integer, List<Integer>> writes = new TreeMap<>();
+    boolean committing;
+  }
+
+  /// A conflict, or a request to the wrong leader.
+  static final class Rejected extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    Rejected() {
+      super(null, null, false, false);
+    }
+  }
+
+  final CommitScenario cluster;
+  final Node node;
+  final int shard;
+  final State state;
+  final Map<Integer, Part> parts = new TreeMap<>();
+  boolean ended;
+  boolean open;
+
+  private CompletableFuture<?> lastWrite = CompletableFuture.completedFuture(true);
+  private CompletableFuture<?> commitLock = lastWrite;
+
+  ModelLeader(CommitScenario cluster, Node node, int shard, State state) {
+    this.cluster = cluster;
+    this.node = node;
+    this.shard = shard;
+    this.state = state;
+  }
+
+  /// Runs in a fiber at the start of the term.
+  abstract void lead();
+
+  static void require(boolean condition) {
+    if (!condition) {
+      throw new Rejected();
+    }
+  }
+
+  /// Returns false after a failure that faults or conflicts can cause.
+  static boolean attempt(Runnable action) {
+    try {
+      action.run();
+      return true;
+    } catch (Rejected | CompletionException | SqlException _) {
+      return false;
+    }
+  }
+
+  private ReplicatedLog<Consumer<State>> log() {
+    require(!ended);
+    return cluster.logs.get(shard);
+  }
+
+  final CompletableFuture<?> submit(Consumer<State> entry) {
+    lastWrite = log().propose(node, entry);
+    return lastWrite;
+  }
+
+  final void confirm() {
+    node.await(log().confirm(node));
+  }
+
+  final void locked(Runnable action) {
+    CompletableFuture<?> earlier = commitLock;
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    commitLock = released;
+    try {
+      node.await(earlier);
+      action.run();
+    } finally {
+      released.complete(true);
+    }
+  }
+
+  /// Submits an entry under the commit lock, and waits outside it.
+  final void write(Supplier<Consumer<State>> entry) {
+    locked(
+        () -> {
+          var _ = submit(entry.get());
+        });
+    drain();
+  }
+
+  final void drain() {
+    node.await(lastWrite);
+  }
+
+  /// Reads a key. A writer also locks it, and fails if it is locked or newer than the view.
+  final List<Integer> access(
+      int transaction, Map<Integer, List<Integer>> view, int key, boolean writes) {
+    List<Integer> value = view.getOrDefault(key, List.of());
+    Part part = parts.computeIfAbsent(transaction, _ -> new Part());
+    require(!part.committing);
+    if (writes) {
+      require(parts.values().stream().noneMatch(other -> other.writes.containsKey(key)));
+      require(isLatest(key, value));
+      part.writes.put(key, Stream.concat(value.stream(), Stream.of(transaction)).toList());
+    } else {
+      part.reads.put(key, value);
+    }
+    return value;
+  }
+
+  /// The caller holds the commit lock.
+  final void validate(Part part) {
+    if (!part.reads.isEmpty()) {
+      drain();
+      part.reads.forEach((key, value) -> require(isLatest(key, value)));
+    }
+  }
+
+  private boolean isLatest(int key, List<Integer> value) {
+    return value.equals(state.rows.getOrDefault(key, List.of()));
+  }
+}

@@ -1,0 +1,182 @@
+package dev.varve.sql.shard;
+
+import dev.varve.simulation.Node;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/// Drives a real [ApplyOrder] over a map, as `Branch` and `ShardCommits` do over a database.
+@NullMarked
+final class ModelShard extends ModelLeader
+    implements ApplyOrder.Views<Map<Integer, List<Integer>>> {
+  private static final Duration SWEEP = Duration.ofMillis(300);
+
+  private ApplyOrder<Map<Integer, List<Integer>>> order = new ApplyOrder<>(Tick.ZERO, this);
+  private long generation;
+  private int views;
+
+  ModelShard(CommitScenario cluster, Node node, int shard, State state) {
+    super(cluster, node, shard, state);
+  }
+
+  @Override
+  public Map<Integer, List<Integer>> take() {
+    return share(Map.copyOf(state.rows));
+  }
+
+  @Override
+  public Map<Integer, List<Integer>> share(Map<Integer, List<Integer>> view) {
+    views++;
+    return view;
+  }
+
+  @Override
+  public void release(Map<Integer, List<Integer>> view) {
+    views--;
+  }
+
+  boolean isIdle() {
+    return open && views == 0 && order.isIdle() && state.intents.isEmpty() && parts.isEmpty();
+  }
+
+  @Override
+  void lead() {
+    while (!state.intents.isEmpty() && !attempt(this::recover)) {
+      require(!ended);
+      node.sleep(SWEEP);
+    }
+    order = new ApplyOrder<>(state.horizon, this);
+    generation = state.horizon.generation();
+    open = true;
+    while (!ended) {
+      node.sleep(SWEEP);
+      if (!order.isIdle()) {
+        attempt(() -> follow(ask()));
+      }
+      List.copyOf(parts.keySet()).stream()
+          .filter(id -> !cluster.running.contains(id))
+          .forEach(this::end);
+    }
+  }
+
+  private Agenda ask() {
+    return node.await(
+        cluster.<Agenda>call(
+            node, 0, (leader, reply) -> reply.complete(((ModelCoordinator) leader).agenda(shard))));
+  }
+
+  private void recover() {
+    List<Tick> ids = List.copyOf(state.intents.keySet());
+    Agenda agenda = ask();
+    require(agenda.resolves(ids));
+    Tick horizon = agenda.horizonAfter(ids, state.horizon);
+    for (Tick id : ids) {
+      var writes = state.intents.getOrDefault(id, Map.of());
+      write(() -> entry(id, agenda.hasCommitted(id) ? writes : Map.of(), horizon));
+    }
+  }
+
+  private static Consumer<State> entry(Tick id, Map<Integer, List<Integer>> writes, Tick horizon) {
+    return replica -> {
+      replica.rows.putAll(writes);
+      replica.intents.remove(id);
+      replica.horizon = horizon;
+    };
+  }
+
+  Tick follow(Agenda agenda) {
+    generation = Math.max(generation, agenda.at().generation());
+    require(generation == agenda.at().generation());
+    order.follow(agenda);
+    return order.appliedThrough();
+  }
+
+  private void reach(Tick tick) {
+    node.await(order.reach(tick));
+    cluster.dawdle(node);
+  }
+
+  List<Integer> run(int transaction, Tick snapshot, int key, boolean writes) {
+    reach(snapshot);
+    Map<Integer, List<Integer>> view = order.read(snapshot);
+    if (view == null) {
+      throw new Rejected();
+    }
+    release(view);
+    List<Integer> value = access(transaction, view, key, writes);
+    if (!writes && order.mustStoreHorizon()) {
+      Tick horizon = order.horizon();
+      write(() -> entry(Tick.ZERO, Map.of(), order.horizon()));
+      order.stored(horizon);
+    } else if (!writes) {
+      confirm();
+    }
+    return value;
+  }
+
+  void end(int transaction) {
+    parts.computeIfPresent(transaction, (_, part) -> part.committing ? part : null);
+  }
+
+  /// Runs the last step of a part, which must have all of its keys.
+  void finish(int transaction, long keys, Consumer<Part> step) {
+    Part part = parts.getOrDefault(transaction, new Part());
+    require(part.reads.size() + part.writes.size() == keys);
+    part.committing = true;
+    try {
+      step.accept(part);
+    } finally {
+      parts.remove(transaction);
+    }
+  }
+
+  void validateOnly(Part part, Agenda agenda) {
+    reach(agenda.at());
+    locked(() -> validate(part));
+    confirm();
+  }
+
+  void commitAlone(Part part, Tick id) {
+    reach(id);
+    write(
+        () -> {
+          validate(part);
+          require(order.admit(id));
+          return entry(id, part.writes, order.horizon());
+        });
+    order.replicated();
+  }
+
+  void prepare(Part part, Tick id, boolean keyed, Agenda agenda, Runnable vote) {
+    if (!keyed || !part.reads.isEmpty()) {
+      reach(agenda.at());
+    }
+    if (keyed) {
+      vote(part, id, vote, this::write);
+    } else {
+      locked(() -> vote(part, id, vote, entry -> node.await(submit(entry.get()))));
+    }
+  }
+
+  private void vote(Part part, Tick id, Runnable vote, Consumer<Supplier<Consumer<State>>> writer) {
+    writer.accept(
+        () -> {
+          validate(part);
+          return replica -> replica.intents.put(id, part.writes);
+        });
+    CompletableFuture<Boolean> outcome = order.prepare(id);
+    vote.run();
+    if (node.await(outcome)) {
+      cluster.dawdle(node);
+      writer.accept(() -> entry(id, part.writes, order.horizon()));
+      order.applied(id);
+      cluster.mayStrike();
+    } else {
+      writer.accept(() -> replica -> replica.intents.remove(id));
+    }
+  }
+}
