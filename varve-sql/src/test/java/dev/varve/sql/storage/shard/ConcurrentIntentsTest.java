@@ -12,9 +12,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.kv.Store;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.storage.remote.Decisions;
+import dev.varve.sql.type.SqlException;
+import dev.varve.testing.Samples;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,6 +36,7 @@ class ConcurrentIntentsTest {
 
   @BeforeEach
   void create() {
+    shards.pipelines = true;
     createAccounts(session);
     run(session, "CREATE TABLE history (id int, n int) DISTRIBUTE BY (id)");
     run(session, "CREATE INDEX ON history (n)");
@@ -140,6 +145,67 @@ class ConcurrentIntentsTest {
     shards.restore(2, backup);
     backup.forEach(Store::close);
     assertPairs(committed);
+  }
+
+  @Test
+  void a_shard_that_rejects_a_decided_batch_serves_nothing_until_it_has_recovered() {
+    CompletableFuture<?> commits = stopAt("sql-prepared");
+    shards.rejectsBatch = shard -> shard == 1;
+    resumed.complete(true);
+    commits.join();
+    long before = shards.refusals.get();
+    var read = CompletableFuture.supplyAsync(() -> number(session, "SELECT count(*) FROM history"));
+    while (shards.refusals.get() == before && !read.isDone()) {
+      LockSupport.parkNanos(1_000_000);
+    }
+    shards.elect(1);
+    assertEquals(2L * OPEN, read.join());
+    shards.rejectsBatch = _ -> false;
+    assertPairs(OPEN);
+  }
+
+  @Test
+  void keyed_and_locking_commits_of_hot_rows_mix_with_schema_changes() {
+    run(
+        session,
+        "CREATE TABLE heat (id int, at timestamptz NOT NULL) TIMESERIES (at) DISTRIBUTE BY (id)");
+    int rounds = Samples.size(25, 2000);
+    List<String> extras =
+        List.of(
+            "SELECT 1",
+            "INSERT INTO history SELECT g, 0 FROM generate_series(1, 9) g",
+            "INSERT INTO heat SELECT g, now() FROM generate_series(1, 9) g",
+            "ALTER TABLE history ALTER n SET DEFAULT 1");
+    IntStream.range(0, 6)
+        .mapToObj(
+            seed ->
+                CompletableFuture.runAsync(
+                    () -> transfer(new Random(seed), rounds, extras), Thread.ofPlatform()::start))
+        .toList()
+        .forEach(CompletableFuture::join);
+    assertEquals(10_000, total(session));
+    assertEquals(
+        100
+            + number(session, "SELECT count(*) FROM history")
+            + number(session, "SELECT count(*) FROM heat"),
+        shards.rows(0) + shards.rows(1) + shards.rows(2));
+  }
+
+  private void transfer(Random random, int rounds, List<String> extras) {
+    Session own = shards.session();
+    for (int round = 0; round < rounds; round++) {
+      try {
+        own.begin();
+        run(own, extras.get(random.nextInt(extras.size())));
+        add(own, random.nextInt(5), -1);
+        add(own, random.nextInt(5, 10), 1);
+        own.commit();
+      } catch (SqlException e) {
+        assertEquals("40P01", e.code(), e::toString);
+        own.rollback();
+      }
+      assertEquals(10_000, total(own));
+    }
   }
 
   @Test

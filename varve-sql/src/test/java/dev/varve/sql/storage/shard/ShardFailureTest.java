@@ -291,6 +291,7 @@ class ShardFailureTest {
     shards.close();
     Tuning tuning = new Tuning(Map.of(), keyed ? Set.of() : Set.of(Shortcut.KEYED_INTENTS));
     shards = new TestShards(3, Varve::inMemory, tuning, upgraded);
+    shards.pipelines = true;
     createAccounts(shards.session());
     AtomicBoolean stopped = new AtomicBoolean();
     try (ExecutorService threads = Executors.newCachedThreadPool()) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.varve.Varve;
 import dev.varve.kv.DiskFullException;
 import dev.varve.kv.KeyRange;
+import dev.varve.kv.LimitException;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.session.Database;
@@ -60,6 +61,12 @@ public final class TestShards implements AutoCloseable {
 
   /// False stands for cluster version 2.
   volatile boolean numbersCommits;
+
+  /// Whether batches become visible in the background, as with replication.
+  volatile boolean pipelines;
+
+  /// Decides, by shard, whether a submitted batch exceeds a memory limit.
+  volatile IntPredicate rejectsBatch = _ -> false;
 
   private final ExecutorService workers = Executors.newCachedThreadPool();
   private final Tuning tuning;
@@ -255,6 +262,7 @@ public final class TestShards implements AutoCloseable {
     private Database database;
     private ShardHost host;
     private volatile boolean ended;
+    private volatile CompletableFuture<Void> submitted = CompletableFuture.completedFuture(null);
 
     Leader(int shard) {
       this.shard = shard;
@@ -298,7 +306,28 @@ public final class TestShards implements AutoCloseable {
     }
 
     @Override
-    public synchronized CompletableFuture<Void> commit(WriteBatch batch, boolean alone) {
+    public boolean mayPipeline() {
+      return pipelines;
+    }
+
+    @Override
+    public CompletableFuture<Void> submit(WriteBatch batch) {
+      confirmReads();
+      if (rejectsBatch.test(shard)) {
+        throw new LimitException("the tables are full");
+      }
+      CompletableFuture<Void> next = submitted.thenComposeAsync(_ -> write(batch), workers);
+      submitted = next;
+      return next;
+    }
+
+    @Override
+    public CompletableFuture<Void> commit(WriteBatch batch, boolean alone) {
+      submitted.exceptionally(_ -> null).join();
+      return write(batch);
+    }
+
+    private synchronized CompletableFuture<Void> write(WriteBatch batch) {
       confirmReads();
       return Storage.super.commit(batch, true);
     }
