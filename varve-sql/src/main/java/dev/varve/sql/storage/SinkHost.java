@@ -35,7 +35,7 @@ record SinkHost(SqlTransaction transaction, SqlStore store) implements BulkSink.
   public boolean mayFill(Space space) {
     return transaction.created(space)
         && !space.engine().isResident()
-        && transaction.vote == null
+        && transaction.intent() == CommitGate.Intent.NONE
         && !keepsOthersWaiting()
         && !new CatalogRecords(store.catalog().keyspace).isReleased();
   }
