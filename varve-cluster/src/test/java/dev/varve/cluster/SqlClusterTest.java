@@ -83,6 +83,23 @@ final class SqlClusterTest {
   }
 
   @Test
+  void a_new_table_that_is_filled_ahead_of_its_commit_follows_the_leader() throws Exception {
+    SqlNodes nodes = new SqlNodes(root);
+    List<ClusterNode> running = new ArrayList<>();
+    try {
+      ALL.forEach(node -> running.add(SqlNodes.start(nodes.path(node), nodes.ports.get(node))));
+      ALL.forEach(node -> awaitVoters(nodes, node));
+      nodes.onLeader("CREATE TABLE IF NOT EXISTS t (id int PRIMARY KEY, s text)");
+      nodes.onLeader(
+          "TRUNCATE t; INSERT INTO t SELECT g, repeat('x', 2000) FROM generate_series(1, 6000) g");
+      lead(nodes, (nodes.awaitLeader(ALL) + 1) % ALL.size());
+      assertEquals("12000000", nodes.onLeader("SELECT sum(length(s)) FROM t"));
+    } finally {
+      running.parallelStream().forEach(ClusterNode::close);
+    }
+  }
+
+  @Test
   void the_copy_of_a_template_follows_the_leader() throws Exception {
     SqlNodes nodes = new SqlNodes(root);
     List<ClusterNode> running = new ArrayList<>();

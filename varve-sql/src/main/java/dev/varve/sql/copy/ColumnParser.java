@@ -23,6 +23,7 @@ final class ColumnParser {
     INTEGER,
     SCALED,
     DOUBLE,
+    TIMESTAMP,
     TEXT,
     PADDED,
     OTHER
@@ -54,6 +55,9 @@ final class ColumnParser {
     }
     if (kind == SqlType.DECIMAL.definition() && type.layout() == SqlType.Layout.LONG) {
       return Form.SCALED;
+    }
+    if (type.equals(SqlType.TIMESTAMP)) {
+      return Form.TIMESTAMP;
     }
     if (kind == SqlType.DOUBLE.definition()) {
       return Form.DOUBLE;
@@ -121,8 +125,11 @@ final class ColumnParser {
       value = value >= 0 ? value : PlainText.digits(bytes, from, to, -1);
       vector.longs[row] = value == NOT_A_NUMBER ? 0 : Casts.checkRange(value, type);
       return value != NOT_A_NUMBER;
-    } else if (form == Form.SCALED) {
-      vector.longs[row] = PlainText.scaled(bytes, from, to, type);
+    } else if (form == Form.SCALED || form == Form.TIMESTAMP) {
+      vector.longs[row] =
+          form == Form.SCALED
+              ? PlainText.scaled(bytes, from, to, type)
+              : PlainText.micros(bytes, from, to);
       return vector.longs[row] != NOT_A_NUMBER;
     } else if (form == Form.DOUBLE) {
       vector.doubles[row] = PlainText.real(bytes, from, to);

@@ -9,7 +9,6 @@ import dev.varve.sql.type.Utf8;
 import java.math.BigDecimal;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
-import java.time.LocalTime;
 import java.time.Month;
 import java.time.Year;
 import java.time.ZoneOffset;
@@ -157,10 +156,16 @@ public final class PlainText {
   }
 
   private static @Nullable LocalDateTime timestamp(byte[] bytes, int from, int to) {
+    long micros = micros(bytes, from, to);
+    return micros == NOT_A_NUMBER ? null : (LocalDateTime) SqlType.TIMESTAMP.fromLong(micros);
+  }
+
+  /// Returns the stored form of a `timestamp`.
+  static long micros(byte[] bytes, int from, int to) {
     int point = from + TIMESTAMP_LENGTH;
     int places = to - point - 1;
     if (to < point || (to > point && (bytes[point] != '.' || places < 1 || places > 6))) {
-      return null;
+      return NOT_A_NUMBER;
     }
     LocalDate date = date(bytes, from);
     int hour = bytes[from + 10] == ' ' ? field(bytes, from + 11, 2) : -1;
@@ -172,8 +177,9 @@ public final class PlainText {
             || hour > 23
             || minute > 59
             || second > 59
-        ? null
-        : LocalDateTime.of(date, LocalTime.of(hour, minute, second, nanos));
+        ? NOT_A_NUMBER
+        : (((date.toEpochDay() * 24 + hour) * 60 + minute) * 60 + second) * 1_000_000
+            + nanos / 1000;
   }
 
   /// Reads a timestamp with an offset of whole hours.

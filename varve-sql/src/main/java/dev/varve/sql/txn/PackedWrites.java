@@ -7,6 +7,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Entries packed in arrays in order of arrival: the part of [SortedInserts] that is in memory.
@@ -38,6 +39,9 @@ final class PackedWrites {
   private static final int NUMBER_MASK = (1 << NUMBER_BITS) - 1;
   private static final int SORTED_BYTES = (Long.SIZE - NUMBER_BITS) / Byte.SIZE;
 
+  /// So many scattered entries are fetched together, so that their cache misses overlap.
+  private static final int PREFETCHED = 32;
+
   /// Whether duplicate keys must be found.
   private final boolean unique;
 
@@ -49,6 +53,10 @@ final class PackedWrites {
   private int count;
   private long bytes;
   private boolean ascending = true;
+
+  /// Keeps the compiler from dropping the reads of [#prefetch].
+  @SuppressWarnings("UnusedVariable")
+  private int fetched;
 
   /// The number of times that the statement has changed from one entry to the next, or more.
   private int statements;
@@ -295,6 +303,9 @@ final class PackedWrites {
         if (low >= high) {
           return false;
         }
+        if (sorted != null && !reverse && low % PREFETCHED == 0) {
+          prefetch(rank -> sorted[rank], low, high);
+        }
         int entry = at(sorted, reverse ? --high : low++);
         key.wrap(chunk(entry), offset(entry) + HEADER_BYTES, keyLength(entry));
         value.wrap(key.array(), key.offset() + key.length(), valueLength(entry));
@@ -341,7 +352,7 @@ final class PackedWrites {
       int last = to;
       int next = from;
       to = from;
-      while (next < last) {
+      for (int ahead = next; next < last; ) {
         int first = next;
         while (next < last && items[next] >> NUMBER_BITS == items[first] >> NUMBER_BITS) {
           next++;
@@ -350,10 +361,29 @@ final class PackedWrites {
           from = first;
           to = next;
         } else if (next - first > 1) {
+          if (first >= ahead) {
+            ahead = prefetch(i -> (int) items[i] & NUMBER_MASK, first, last);
+          }
           sort(items, first, next, known);
         }
       }
     }
+  }
+
+  /// Reads the start of the entries at some positions, and returns the position after them.
+  private int prefetch(IntUnaryOperator entries, int from, int limit) {
+    int[] places = new int[Math.min(PREFETCHED, limit - from)];
+    for (int i = 0; i < places.length; i++) {
+      places[i] = addresses[entries.applyAsInt(from + i)];
+    }
+    int sum = 0;
+    for (int place : places) {
+      byte[] holder = chunks[place >>> CHUNK_BITS];
+      int at = place & ((1 << CHUNK_BITS) - 1);
+      sum += holder[at] + holder[Math.min(at + 4 * HEADER_BYTES, holder.length - 1)];
+    }
+    fetched = sum;
+    return from + places.length;
   }
 
   private long word(int entry, int depth) {
