@@ -152,7 +152,9 @@ public final class FinishJar {
               builder.moduleFlags(ClassFile.ACC_OPEN);
               builder.requires(ModuleDesc.of("java.base"), ClassFile.ACC_MANDATED, null);
               for (String other : required.split(",", -1)) {
-                builder.requires(ModuleDesc.of(other), ClassFile.ACC_TRANSITIVE, null);
+                if (!other.equals("java.base")) {
+                  builder.requires(ModuleDesc.of(other), ClassFile.ACC_TRANSITIVE, null);
+                }
               }
               packages.forEach(each -> builder.exports(PackageDesc.of(each), 0));
               uses.forEach(service -> builder.uses(ClassDesc.ofDescriptor(service)));

@@ -44,8 +44,12 @@ final class Assets {
     }
   }
 
+  /// A class in a named module finds only its own module's resources.
   private static InputStream open(String resource) {
-    InputStream in = Assets.class.getResourceAsStream(resource);
+    InputStream in =
+        resource.startsWith("/")
+            ? Assets.class.getClassLoader().getResourceAsStream(resource.substring(1))
+            : Assets.class.getResourceAsStream(resource);
     if (in == null) {
       throw notFound();
     }
