@@ -152,6 +152,11 @@ final class ReplicatedStorage implements Storage, ShardLink {
 
   @Override
   public boolean numbersCommits() {
+    return hasLatestVersion();
+  }
+
+  @Override
+  public boolean hasLatestVersion() {
     return node.sharding.version() >= 3;
   }
 

@@ -10,6 +10,7 @@ import dev.varve.sql.storage.borrow.Borrowing;
 import dev.varve.sql.storage.borrow.EntryForm;
 import dev.varve.sql.storage.column.SeriesView;
 import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
@@ -73,6 +74,9 @@ public final class BorrowedTables implements Participant {
   }
 
   private boolean canLend(Table table, StatementContext snapshot) {
+    if (!store.storage.hasLatestVersion() || !snapshot.tuning().allows(Shortcut.BORROWED_TABLES)) {
+      return false;
+    }
     for (Space space : table.spaces()) {
       SpaceState state = store.find(space);
       if (state == null
@@ -131,7 +135,7 @@ public final class BorrowedTables implements Participant {
       }
     }
     if (!added.isEmpty()) {
-      store.gate.checkSchemaChange();
+
       started.addAll(added);
       store.borrowed.start(added);
       kept.addAll(added);

@@ -48,6 +48,11 @@ public interface Storage {
     return true;
   }
 
+  /// Returns whether every node that applies the commits reads what was added after release 0.2.0.
+  default boolean hasLatestVersion() {
+    return true;
+  }
+
   /// Returns whether this is a clone, whose subscriptions would take the changes of its original.
   default boolean isClone() {
     return false;

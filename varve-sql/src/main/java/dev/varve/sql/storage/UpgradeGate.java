@@ -1,5 +1,7 @@
 package dev.varve.sql.storage;
 
+import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.NewFeatures;
 import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.Interval;
@@ -12,7 +14,8 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import org.jspecify.annotations.Nullable;
 
-/// Rejects the writes that a node of release 0.1.1 could not read, while a cluster may have one.
+/// Rejects the writes that a node of an earlier release could not read, while a cluster may have
+/// one.
 ///
 /// @threads safe
 public final class UpgradeGate {
@@ -28,7 +31,7 @@ public final class UpgradeGate {
     open = converted;
   }
 
-  /// Returns whether anything may be written. Once true, it stays true.
+  /// Returns whether all of release 0.2.0 may be used. Once true, it stays true.
   boolean isOpen() {
     if (!open && storage.isUpgraded()) {
       open = true;
@@ -39,6 +42,27 @@ public final class UpgradeGate {
   public void checkSchemaChange() {
     if (!isOpen()) {
       throw refusal("the schema cannot change");
+    }
+  }
+
+  /// Rejects a feature that release 0.2.0 lacks.
+  public void checkFeature(String name) {
+    if (!storage.hasLatestVersion()) {
+      throw new SqlException(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          name + " cannot be used until the cluster has version 3; finish the upgrade");
+    }
+  }
+
+  /// Rejects the entries that release 0.2.0 cannot read.
+  public void checkEntries(Catalog before, Catalog after) {
+    checkSchemaChange();
+    if (!storage.hasLatestVersion()) {
+      for (Catalog.Change change : after.changesSince(before)) {
+        if (change.after() != null) {
+          NewFeatures.in(change.after()).ifPresent(this::checkFeature);
+        }
+      }
     }
   }
 

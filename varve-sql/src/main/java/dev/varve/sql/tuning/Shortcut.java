@@ -52,6 +52,8 @@ public enum Shortcut {
   BATCHED_ROWS,
   /// A small commit across shards holds its key locks, instead of each shard's commit lock.
   KEYED_INTENTS,
+  /// The copy of a database reads its template's entries until it has its own.
+  BORROWED_TABLES,
   /// A lookup by key, or an insert of one row, runs without operators.
   DIRECT_EXECUTION,
   /// An expression of a routine runs without a query.

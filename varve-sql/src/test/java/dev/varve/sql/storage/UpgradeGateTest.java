@@ -3,6 +3,7 @@ package dev.varve.sql.storage;
 import static dev.varve.sql.session.Scripts.check;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.varve.Varve;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
 import dev.varve.sql.session.Database;
@@ -16,6 +17,56 @@ class UpgradeGateTest {
     @Override
     public boolean isUpgraded() {
       return upgraded.get();
+    }
+  }
+
+  private record BesideLastRelease(Store store, AtomicBoolean upgraded) implements Storage {
+    @Override
+    public boolean hasLatestVersion() {
+      return upgraded.get();
+    }
+  }
+
+  @Test
+  void features_that_the_last_release_lacks_wait_for_the_upgrade() {
+    String features =
+        """
+        CREATE TABLE a (n int) PARTITION BY LIST (n)
+        CREATE TABLE b () INHERITS (t)
+        CREATE TABLE c (r int4range, EXCLUDE USING gist (r WITH &&))
+        CREATE TABLE d AS SELECT '{}'::int4multirange
+        CREATE TABLE e (at bigint NOT NULL) TIMESERIES (at)
+        ALTER TABLE t ADD x xml[]
+        ALTER TABLE t FORCE ROW LEVEL SECURITY
+        ALTER VIEW v ALTER n SET DEFAULT 1
+        CREATE VIEW w AS SELECT NULL::circle
+        CREATE TYPE pair AS (a box, b int)
+        CREATE TYPE span AS RANGE (subtype = float8)
+        CREATE DOMAIN address macaddr8
+        CREATE FUNCTION f(polygon) RETURNS int RETURN 1
+        CREATE POLICY p ON t USING (true)
+        CREATE PUBLICATION everything FOR ALL TABLES
+        CREATE EXTENSION hstore
+        CREATE DATABASE model IS_TEMPLATE true
+        SELECT pg_create_logical_replication_slot('s', 'pgoutput')
+        """;
+    AtomicBoolean upgraded = new AtomicBoolean();
+    try (Store store = Varve.inMemory();
+        Database database = Database.through(new BesideLastRelease(store, upgraded))) {
+      check(
+          database,
+          """
+          CREATE TYPE my_multirange AS ENUM ('a')
+          CREATE TABLE t (n int PRIMARY KEY, p point, m my_multirange, r tstzrange[])
+          CREATE VIEW v AS SELECT n FROM t
+          CREATE FUNCTION g(anyarray) RETURNS void LANGUAGE sql AS ''
+          CREATE EXTENSION citext
+          BEGIN
+          PREPARE TRANSACTION 'p' => !55000 version 3
+          """);
+      check(database, features.replace("\n", " => !55000 version 3\n"));
+      upgraded.set(true);
+      check(database, features);
     }
   }
 

@@ -131,7 +131,7 @@ public final class Slots {
           SqlState.FEATURE_NOT_SUPPORTED,
           "cannot enable failover for a temporary replication slot");
     }
-    log.store.gate.checkSchemaChange();
+    log.store.gate.checkFeature("replication slots");
     var _ = log.identifier();
     Slot slot =
         new Slot(

@@ -77,7 +77,7 @@ public final class SchemaEditor {
   /// Replaces the schema with one derived from it. The commit deletes the spaces that it no longer
   /// uses.
   public void set(Schema schema) {
-    transaction.store().gate.checkSchemaChange();
+    transaction.store().gate.checkEntries(schema().catalog(), schema.catalog());
     context.advance();
     locks.cover(schema().catalog(), schema.catalog());
     if (context.role() == ShardRole.COORDINATOR) {
