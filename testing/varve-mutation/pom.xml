@@ -41,7 +41,7 @@
     <dependency>
       <!-- Has the measured modules built first. -->
       <groupId>dev.varve</groupId>
-      <artifactId>varve-sync</artifactId>
+      <artifactId>varve-cli</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -183,6 +183,53 @@ final class SubscriptionTest {
   }
 
   @Test
+  void a_local_key_finds_changed_rows_and_missing_ones_are_counted() {
+    both("CREATE TABLE t (id int PRIMARY KEY, v text)");
+    run(
+        source,
+        "ALTER TABLE t REPLICA IDENTITY FULL",
+        "INSERT INTO t SELECT generate_series(1, 4), 'old'");
+    subscribe();
+    run(target, "UPDATE t SET v = 'local'", "DELETE FROM t WHERE id > 2");
+    run(source, "UPDATE t SET v = 'new'", "DELETE FROM t WHERE id IN (2, 3)");
+    await("[[1, new]]", "TABLE t");
+    assertEquals(
+        "[[2, 1]]",
+        run(
+            target,
+            "SELECT confl_update_missing, confl_delete_missing FROM pg_stat_subscription_stats"));
+  }
+
+  @Test
+  void a_missing_column_holds_changes_back_until_it_is_added() {
+    both("CREATE TABLE t (id int PRIMARY KEY)");
+    subscribe();
+    run(source, "ALTER TABLE t ADD v int", "INSERT INTO t VALUES (1, 2)");
+    await(
+        "[[true]]",
+        "SELECT last_error LIKE '%lacks the replicated column%' FROM pg_stat_subscription");
+    run(target, "ALTER TABLE t ADD v int");
+    awaitSame("TABLE t");
+    await("[[null]]", "SELECT last_error FROM pg_stat_subscription");
+    assertEquals(
+        "[[true, 0]]",
+        run(
+            target,
+            "SELECT apply_error_count > 0, sync_error_count FROM pg_stat_subscription_stats"));
+  }
+
+  @Test
+  void a_truncation_leaves_local_tables_that_refer_to_its_table() {
+    both("CREATE TABLE t (id int PRIMARY KEY)");
+    run(source, "INSERT INTO t VALUES (1)");
+    subscribe();
+    run(target, "CREATE TABLE notes (id int REFERENCES t)", "INSERT INTO notes VALUES (NULL)");
+    run(source, "TRUNCATE t");
+    await("[]", "TABLE t");
+    assertEquals("[[null]]", run(target, "TABLE notes"));
+  }
+
+  @Test
   void a_restored_store_notices_the_changes_that_it_has_missed() {
     both("CREATE TABLE t (id int)");
     subscribe();

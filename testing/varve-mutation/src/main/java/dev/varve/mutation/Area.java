@@ -7,7 +7,8 @@ import java.util.List;
 ///
 /// @param module the module whose tests must detect the mutants
 /// @param prefixes the beginnings of the classes' names
-record Area(String name, String module, List<String> prefixes) {
+/// @param serverTests further tests, which need a server and so are in `varve-cli`
+record Area(String name, String module, List<String> prefixes, List<String> serverTests) {
   static final List<Area> ALL =
       List.of(
           ofSql(
@@ -33,11 +34,11 @@ record Area(String name, String module, List<String> prefixes) {
           ofSql("expressions", "exec.eval."),
           ofSql("optimizer", "plan.optimize."),
           new Area(
-              "sync", "varve-sync", List.of("dev.varve.sync.", "dev.varve.sql.storage.outbox.")));
+              "sync", "varve-sync", List.of("dev.varve.sync.", "dev.varve.sql.storage.outbox."), List.of("dev.varve.cli.SubscriptionTest", "dev.varve.cli.server.SyncCommandTest")));
 
   private static Area ofSql(String name, String... prefixes) {
     return new Area(
-        name, "varve-sql", Arrays.stream(prefixes).map("dev.varve.sql."::concat).toList());
+        name, "varve-sql", Arrays.stream(prefixes).map("dev.varve.sql."::concat).toList(), List.of());
   }
 
   boolean contains(String className) {
