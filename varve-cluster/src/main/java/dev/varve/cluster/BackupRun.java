@@ -15,9 +15,12 @@ import dev.varve.server.shard.NotCommittedException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One backup of all shards, as the leader of shard 0 directs it. No data passes through this node.
@@ -26,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class BackupRun {
   /// A shard's snapshot at the cut, the node that holds it, and the slots that it owns.
   private record Pinned(Pins.Pin pin, Member node, BitSet slots) {}
+
+  /// A backup whose cut is taken, with the log index of each shard.
+  record Start(String series, long number, long made, Map<Integer, Long> indexes) {}
 
   private final Jobs jobs;
   private final Status status;
@@ -69,11 +75,18 @@ final class BackupRun {
     }
   }
 
-  BackupInfo run() {
+  BackupInfo run(Consumer<Start> afterCut) {
     series.removeUnfinished();
     long number = series.newest() + 1;
     List<Pinned> cut = cut();
     long made = System.currentTimeMillis();
+    Map<Integer, Long> indexes = new HashMap<>();
+    Map<Integer, BitSet> slots = new HashMap<>();
+    for (Pinned pinned : cut) {
+      indexes.put(pinned.pin.shard(), pinned.pin.index());
+      slots.put(pinned.pin.shard(), pinned.slots);
+    }
+    afterCut.accept(new Start(name, number, made, indexes));
     sharding.reached("backup-cut");
     List<Manifest.Part> parts =
         jobs.forAll(
@@ -92,7 +105,7 @@ final class BackupRun {
             requireNonNull(status.formation().id()),
             number,
             made,
-            slots(cut),
+            ranges(slots),
             parts);
     String file = FileNames.manifest(number);
     volumes.stream()
@@ -141,12 +154,7 @@ final class BackupRun {
   /// Returns the shard's leader, unless only a follower's directory has the previous backup. Shard
   /// 0 takes writes during the cut, and only its leader is sure to apply each in one piece.
   private Member source(int shard) {
-    Peers peers = status.peers();
-    Member leader =
-        peers
-            .leader(shard)
-            .orElseThrow(() -> new UsageException("shard " + shard + " has no leader"))
-            .node();
+    Member leader = leader(status.peers(), shard);
     Manifest.Part base = previous(shard).orElse(null);
     if (base == null || shard == 0 || onlyLeaders) {
       return leader;
@@ -159,6 +167,13 @@ final class BackupRun {
         .orElse(leader);
   }
 
+  static Member leader(Peers peers, int shard) {
+    return peers
+        .leader(shard)
+        .orElseThrow(() -> new UsageException("shard " + shard + " has no leader"))
+        .node();
+  }
+
   private boolean isCurrent(Member node, int shard) {
     return sharding.controller.layout().shard(shard).stream()
         .flatMap(each -> each.seats().stream())
@@ -166,13 +181,14 @@ final class BackupRun {
         .anyMatch(seat -> status.peers().isOnline(shard, node.seated(seat.id())));
   }
 
-  private static List<LayoutStatus.Range> slots(List<Pinned> cut) {
+  /// Converts the slots of each shard to ranges in slot order.
+  static List<LayoutStatus.Range> ranges(Map<Integer, BitSet> owners) {
     List<LayoutStatus.Range> ranges = new ArrayList<>();
-    for (Pinned pinned : cut) {
-      BitSet slots = pinned.slots;
+    for (Map.Entry<Integer, BitSet> owner : owners.entrySet()) {
+      BitSet slots = owner.getValue();
       for (int first = slots.nextSetBit(0); first >= 0; ) {
         int end = slots.nextClearBit(first);
-        ranges.add(new LayoutStatus.Range(first, end - 1, pinned.pin.shard()));
+        ranges.add(new LayoutStatus.Range(first, end - 1, owner.getKey()));
         first = slots.nextSetBit(end);
       }
     }

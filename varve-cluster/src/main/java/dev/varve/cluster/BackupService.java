@@ -16,12 +16,16 @@ import dev.varve.kv.UsageException;
 import dev.varve.kv.VerifyReport;
 import dev.varve.server.cluster.ShardBackups;
 import dev.varve.server.config.ServerConfig;
+import dev.varve.server.config.Setting;
 import dev.varve.server.maintenance.Maintenance;
+import dev.varve.server.partition.Request;
 import dev.varve.server.reply.CommandException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +40,12 @@ final class BackupService implements ShardBackups, AutoCloseable {
   private final Pins pins;
   private final ShardBuilder builder;
   private final Restorer restorer;
+  private final Archives archives;
+  private final boolean archiving;
   private volatile boolean closed;
+
+  /// The last backup that [#archiveLog] has asked for.
+  private @Nullable CompletableFuture<?> baseBackup;
 
   BackupService(
       Status status,
@@ -53,6 +62,9 @@ final class BackupService implements ShardBackups, AutoCloseable {
     pins = new Pins(jobs, status.replicas(), volumes, disk.keys());
     builder = new ShardBuilder(jobs, status, volumes, disk, directory, raft);
     restorer = new Restorer(jobs, status, sharding, volumes, network.limits());
+    archives = new Archives(jobs, status, sharding, volumes);
+    archiving = config.number(Setting.ARCHIVE_INTERVAL) > 0;
+    ArchiveRun.serve(jobs, status.replicas(), volumes, disk.keys());
   }
 
   /// Returns a check that throws once this node has lost its present leadership of shard 0.
@@ -86,25 +98,73 @@ final class BackupService implements ShardBackups, AutoCloseable {
   public BackupReport backup(String name, boolean full) {
     long began = System.nanoTime();
     BackupInfo made =
-        direct(stop -> new BackupRun(jobs, status, sharding, volumes, name, full, stop).run());
+        direct(
+            stop -> {
+              BackupRun run = new BackupRun(jobs, status, sharding, volumes, name, full, stop);
+              return archiving && name.equals(scheduled())
+                  ? archives.follow(run)
+                  : run.run(_ -> {});
+            });
     return new BackupReport(
         made, made.sequenceNumber(), Duration.ofNanos(System.nanoTime() - began));
   }
 
   /// The name has the cluster's id, since a restored cluster cannot continue its ancestor's series.
+  private String scheduled() {
+    return Maintenance.SCHEDULED + "-" + status.formation().id();
+  }
+
   @Override
-  public boolean backUpOnSchedule(int keep) {
+  public boolean backUpOnSchedule(BackupRetention retention) {
     if (!status.replicas().first().leads()) {
       return false;
     }
-    String name = Maintenance.SCHEDULED + "-" + status.formation().id();
+    String name = scheduled();
     try {
       var _ = backup(name, false);
-      var _ = prune(name, BackupRetention.ofLast(keep));
+      var _ = prune(name, retention);
       return true;
     } catch (CancellationException e) {
       return false; // The next leader takes the next backup.
     }
+  }
+
+  @Override
+  public boolean archiveLog(Executor backups) {
+    if (closed
+        || !status.replicas().first().leads()
+        || status.peers().leader(0).isEmpty()
+        || status.formation().refusal() != null) {
+      return false;
+    }
+    if (sharding.version() < 3) {
+      throw new UsageException("this needs cluster version 3; upgrade all nodes first");
+    }
+    try {
+      boolean restorable = archives.advance(whileLeading());
+      CompletableFuture<?> asked = baseBackup;
+      if (asked != null && asked.isDone()) {
+        baseBackup = null;
+        var _ = Request.await(asked);
+      }
+      if (baseBackup == null && archives.isEmpty()) {
+        baseBackup = CompletableFuture.runAsync(this::beginArchive, backups);
+      }
+      return restorable;
+    } catch (CancellationException e) {
+      return false; // The next leader begins its own archive.
+    }
+  }
+
+  private void beginArchive() {
+    if (archives.isEmpty()) {
+      var _ = backup(scheduled(), false);
+    }
+  }
+
+  @Override
+  public List<BackupInfo> archives(String name) {
+    return direct(stop -> volumes.series(name, stop).archives());
   }
 
   @Override
@@ -129,6 +189,7 @@ final class BackupService implements ShardBackups, AutoCloseable {
 
   @Override
   public List<String> recover(int shard, @Nullable String name, long number) {
+    archives.end(); // The shard's log indexes start again.
     return direct(stop -> restorer.recover(shard, name, number, stop));
   }
 

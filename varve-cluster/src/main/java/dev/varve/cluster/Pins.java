@@ -43,7 +43,7 @@ final class Pins {
 
   private static final int WRITERS = 2;
 
-  private record Held(List<Keyspace> keyspaces, Snapshot snapshot, long since) {}
+  private record Held(List<Keyspace> keyspaces, Snapshot snapshot, long index, long since) {}
 
   private final Jobs jobs;
   private final Replicas replicas;
@@ -74,7 +74,8 @@ final class Pins {
       snapshot.close(); // It may have a catalog whose rows are in the new keyspace.
       throw new UsageException("the keyspaces of shard " + pin.shard + " are changing");
     }
-    release(held.put(pin, new Held(keyspaces, snapshot, System.nanoTime())));
+    release(
+        held.put(pin, new Held(keyspaces, snapshot, data.indexAt(snapshot), System.nanoTime())));
     return Image.slotsAt(data.store(), pin.shard, snapshot).toByteArray();
   }
 
@@ -98,7 +99,7 @@ final class Pins {
     try {
       return new Manifest.Part(
           shard,
-          write.pin.index,
+          pinned.index,
           new Dump(
                   volumes.local(write.series),
                   pinned.keyspaces,

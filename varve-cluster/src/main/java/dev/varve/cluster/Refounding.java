@@ -24,8 +24,10 @@ import dev.varve.server.config.ServerConfig;
 import dev.varve.server.maintenance.Maintenance;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// Gives a stopped node a new shard 0 that keeps the data shards in its layout.
 public final class Refounding {
@@ -41,9 +43,20 @@ public final class Refounding {
   /// A backup to restore.
   ///
   /// @param name a series in the `backup-dir` of every node
-  /// @param number 0 for the newest
+  /// @param number 0 for the newest, with its archived log
   /// @param replicas the copies of each data shard, or 0 for as many as before
-  public record Source(String name, long number, int replicas) {}
+  /// @param time selects the latest state up to it, in place of a number
+  public record Source(String name, long number, int replicas, @Nullable Instant time) {
+    public Source {
+      if (number != 0 && time != null) {
+        throw new UsageException("give either --backup or --to-time");
+      }
+    }
+
+    public Source(String name, long number, int replicas) {
+      this(name, number, replicas, null);
+    }
+  }
 
   /// Creates the first node of a cluster from a backup, which it returns. The cluster loads the
   /// data shards once `nodes` vote, and serves clients after that.
@@ -55,7 +68,8 @@ public final class Refounding {
       throw new UsageException("a shard has at most " + Controller.REPLICAS_MAX + " replicas");
     }
     Series series = Series.at(Maintenance.backupDirectory(config, source.name));
-    Manifest manifest = series.find(source.number);
+    Manifest manifest =
+        source.time == null ? series.findWithLog(source.number) : series.findUpTo(source.time);
     Charter charter = awaiting(UUID.randomUUID(), nodes);
     Disk disk = Disk.of(OsFileSystem.INSTANCE, ClusterNode.storeOptions(config), directory.keys());
     NodeDirectory next = directory.prepare(settings, key);
@@ -65,7 +79,8 @@ public final class Refounding {
           disk,
           new Loader(series::open, disk.keys(), () -> {}),
           manifest,
-          new ShardBuilder.Order(0, source.name, manifest.number(), manifest.slots(), null, 0),
+          new ShardBuilder.Order(
+              0, source.name, manifest.number(), manifest.made(), manifest.slots(), null, 0),
           next.shard(0));
       Layout layout = unplaced(layoutIn(disk, next.shard(0)), manifest, source.replicas);
       if ((long) layout.shards().size() * Math.min(nodes, layout.replicas())

@@ -68,12 +68,12 @@ final class Restorer {
       awaitLoss(shard);
       force(shard, cancellation, lines);
     } else {
-      Manifest manifest = volumes.series(series, cancellation).find(number);
+      Manifest manifest = volumes.series(series, cancellation).findWithLog(number);
       requireOwn(series, manifest);
       awaitLoss(shard);
       Member node = leastUsed(shard);
       List<String> losses =
-          replace(order(shard, series, manifest.number(), true), List.of(node), cancellation);
+          replace(order(shard, series, manifest, true), List.of(node), cancellation);
       lines.add(
           "restored shard %s on %s from backup %s; its writes since %s are lost"
               .formatted(shard, node.address(), manifest.number(), manifest.info().made()));
@@ -160,7 +160,7 @@ final class Restorer {
                     new UsageException(
                         "no reachable node has a replica of shard %s; restore it with --from NAME"
                             .formatted(shard)));
-    List<String> losses = replace(order(shard, null, 0, true), List.of(best.node), cancellation);
+    List<String> losses = replace(order(shard, null, null, true), List.of(best.node), cancellation);
     lines.add(
         "recovered shard %s from %s, whose log ends at index %s; later writes are lost"
             .formatted(shard, best.node.address(), best.end.index()));
@@ -183,12 +183,14 @@ final class Restorer {
         .orElseThrow();
   }
 
-  private ShardBuilder.Order order(int shard, @Nullable String series, long number, boolean alone) {
+  private ShardBuilder.Order order(
+      int shard, @Nullable String series, @Nullable Manifest backup, boolean alone) {
     Layout layout = controller.layout();
     return new ShardBuilder.Order(
         shard,
         series,
-        number,
+        backup == null ? 0 : backup.number(),
+        backup == null ? null : backup.made(),
         layout.slots(),
         layout.migrations().stream()
             .filter(move -> move.stage() == Layout.Stage.SWITCHING)
@@ -269,7 +271,8 @@ final class Restorer {
     if (!members.values().stream().allMatch(status.peers()::isReachable)) {
       throw new UsageException("a node is unreachable; start it, or join another at its address");
     }
-    Manifest manifest = volumes.series(origin.name(), cancellation).find(origin.number());
+    Manifest manifest =
+        volumes.series(origin.name(), cancellation).findAgain(origin.number(), origin.made());
     List<Integer> largestFirst =
         absent.stream()
             .sorted(
@@ -288,7 +291,7 @@ final class Restorer {
             cancellation,
             (id, stop) ->
                 replace(
-                    order(id, origin.name(), origin.number(), false),
+                    order(id, origin.name(), manifest, false),
                     planned.shard(id).orElseThrow().nodes().stream()
                         .map(node -> requireNonNull(members.get(node)))
                         .toList(),

@@ -20,6 +20,7 @@ import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.shard.NotCommittedException;
 import dev.varve.server.sql.ShardedTables;
+import dev.varve.server.transaction.WholeShards;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -92,11 +93,15 @@ final class ShardService implements Sharding {
 
   /// See [WholeShards#cut(Function)]. Blocks.
   <T> T cut(Function<Map<Integer, Long>, T> whileLocked) {
+    return wholeShards().cut(whileLocked);
+  }
+
+  WholeShards wholeShards() {
     VarveServer server = holder.server();
     if (server == null) {
       throw new NotCommittedException("the node is starting");
     }
-    return server.partitions().whole().cut(whileLocked);
+    return server.partitions().whole();
   }
 
   @Override

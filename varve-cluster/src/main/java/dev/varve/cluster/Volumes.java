@@ -23,6 +23,8 @@ final class Volumes {
 
   record Check(String series, Manifest.Run run) {}
 
+  record CheckLog(String series, Manifest.Log log) {}
+
   record Delete(String series, List<String> files) {}
 
   record Publish(String series, String file, Manifest manifest) {}
@@ -33,6 +35,8 @@ final class Volumes {
       new Jobs.Kind<>("read", Page.class, byte[].class);
   private static final Jobs.Kind<Check, String> CHECK =
       new Jobs.Kind<>("check", Check.class, String.class);
+  private static final Jobs.Kind<CheckLog, String> CHECK_LOG =
+      new Jobs.Kind<>("check-log", CheckLog.class, String.class);
   private static final Jobs.Kind<Delete, Long> DELETE =
       new Jobs.Kind<>("delete", Delete.class, Long.class);
   private static final Jobs.Kind<Publish, Boolean> PUBLISH =
@@ -49,6 +53,7 @@ final class Volumes {
     jobs.serve(LIST, (series, _) -> local(series).list().toArray(String[]::new));
     jobs.serve(READ, (page, _) -> local(page.series).read(page.file, page.offset, PAGE_BYTES));
     jobs.serve(CHECK, (check, _) -> local(check.series).check(check.run));
+    jobs.serve(CHECK_LOG, (check, _) -> local(check.series).check(check.log));
     jobs.serve(DELETE, (delete, _) -> local(delete.series).delete(delete.files));
     jobs.serve(
         PUBLISH,
@@ -102,6 +107,11 @@ final class Volumes {
     @Override
     public String check(Manifest.Run run) {
       return jobs.call(node, CHECK, new Check(series, run), cancellation);
+    }
+
+    @Override
+    public String check(Manifest.Log log) {
+      return jobs.call(node, CHECK_LOG, new CheckLog(series, log), cancellation);
     }
 
     @Override

@@ -53,11 +53,7 @@ public final class BackupsCommand implements Callable<Integer> {
     return print(console, report);
   }
 
-  public static int print(Console console, List<BackupInfo> backups) {
-    return print(console, backups, List.of());
-  }
-
-  private static int print(Console console, List<BackupInfo> backups, List<BackupInfo> archives) {
+  public static int print(Console console, List<BackupInfo> backups, List<BackupInfo> archives) {
     Map<Long, BackupInfo> logs = new HashMap<>();
     archives.forEach(log -> logs.put(log.number(), log));
     Table table =

@@ -15,11 +15,6 @@ import dev.varve.kv.CorruptionException;
 import dev.varve.kv.RestorePoint;
 import dev.varve.kv.UsageException;
 import java.nio.file.Path;
-import java.time.DateTimeException;
-import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.OffsetDateTime;
-import java.time.ZoneId;
 import java.util.Comparator;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -55,12 +50,7 @@ final class RestoreCommand implements Callable<Integer> {
         description = "Restore the state as of commit N.")
     private @Nullable Long commit;
 
-    @Option(
-        names = "--to-time",
-        paramLabel = "TIME",
-        description =
-            "Restore the latest state up to TIME: 2026-05-01T12:00 (local), 2026-05-01T12:00:00Z or"
-                + " '2026-05-01 14:00:00.25+02'.")
+    @Option(names = "--to-time", paramLabel = "TIME", description = RestoreTime.DESCRIPTION)
     private @Nullable String time;
 
     RestorePoint chosen() {
@@ -70,29 +60,9 @@ final class RestoreCommand implements Callable<Integer> {
       if (commit != null) {
         return new RestorePoint.Commit(commit);
       }
-      return time == null ? new RestorePoint.Newest() : new RestorePoint.Time(instant(time));
-    }
-
-    private static Instant zoned(String text) {
-      try {
-        return OffsetDateTime.parse(text).toInstant();
-      } catch (DateTimeException _) {
-        // Only this parser takes 24:00:00 and leap seconds.
-        return Instant.parse(text);
-      }
-    }
-
-    private static Instant instant(String text) {
-      try {
-        String iso = text.strip().replaceFirst(" ", "T");
-        return iso.matches(".*T.*[-+Z].*")
-            ? zoned(iso)
-            : LocalDateTime.parse(iso).atZone(ZoneId.systemDefault()).toInstant();
-      } catch (DateTimeException e) {
-        throw new UsageException(
-            "expected a time such as 2026-05-01T12:00 or 2026-05-01T12:00:00Z, not '" + text + "'",
-            e);
-      }
+      return time == null
+          ? new RestorePoint.Newest()
+          : new RestorePoint.Time(RestoreTime.parse(time));
     }
   }
 

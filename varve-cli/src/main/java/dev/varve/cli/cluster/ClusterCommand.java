@@ -3,6 +3,7 @@ package dev.varve.cli.cluster;
 import dev.varve.cli.backup.BackupCommand;
 import dev.varve.cli.backup.BackupsCommand;
 import dev.varve.cli.backup.PruneCommand;
+import dev.varve.cli.backup.RestoreTime;
 import dev.varve.cli.backup.RetentionChoice;
 import dev.varve.cli.command.ExitCode;
 import dev.varve.cli.command.LocalNodes;
@@ -357,7 +358,8 @@ final class ClusterCommand {
     try (RemoteCluster leader = connectToLeader()) {
       return check
           ? BackupsCommand.print(console, leader.backups().check(name))
-          : BackupsCommand.print(console, leader.backups().list(name));
+          : BackupsCommand.print(
+              console, leader.backups().list(name), leader.backups().archives(name));
     }
   }
 
@@ -389,8 +391,10 @@ final class ClusterCommand {
       @Option(
               names = "--backup",
               paramLabel = "N",
-              description = "The backup. Default: the newest.")
+              description = "The backup, without its archived log. Default: the newest, with it.")
           @Nullable Integer backup,
+      @Option(names = "--to-time", paramLabel = "TIME", description = RestoreTime.DESCRIPTION)
+          @Nullable String time,
       @Option(
               names = "--replicas",
               paramLabel = "N",
@@ -406,8 +410,11 @@ final class ClusterCommand {
                 nodes,
                 config,
                 new Refounding.Source(
-                    name, positive("--backup", backup), positive("--replicas", replicas)));
-    console.note("restoring backup " + restored.number() + " of " + restored.made());
+                    name,
+                    positive("--backup", backup),
+                    positive("--replicas", replicas),
+                    time == null ? null : RestoreTime.parse(time)));
+    console.note("restoring backup " + restored.number() + " as of " + restored.made());
     explainJoining();
     return start(options, address, List.of(), false, null);
   }

@@ -30,7 +30,8 @@ final class RecoveryChoice {
   @Option(
       names = "--backup",
       paramLabel = "N",
-      description = "With --from: the backup. Default: the newest.")
+      description =
+          "With --from: the backup, without its archived log. Default: the newest, with it.")
   private @Nullable Long backup;
 
   @Option(

@@ -6,6 +6,7 @@ import dev.varve.kv.CorruptionException;
 import dev.varve.kv.EncryptionKey;
 import dev.varve.kv.EncryptionKeyException;
 import dev.varve.kv.KeyProvider;
+import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -71,6 +72,31 @@ final class Blocks {
     CRC32C sum = new CRC32C();
     sum.update(bytes, 0, bytes.length);
     return (int) sum.getValue();
+  }
+
+  /// Returns whether the first `bytes` of consecutive streams match their checksums. This needs no
+  /// key.
+  static boolean areValid(InputStream streams, long bytes) throws IOException {
+    DataInputStream in = new DataInputStream(new BufferedInputStream(streams));
+    long offset = 0;
+    while (offset < bytes) {
+      long head = in.readLong();
+      int length = (int) (head >>> Integer.SIZE);
+      if (head == ByteBuffer.wrap(MAGIC).getLong()) {
+        if (in.readInt() != VERSION) {
+          return false;
+        }
+        int sealBytes = in.readBoolean() ? KEY_ID_BYTES + SALT_BYTES : 0;
+        in.skipNBytes(sealBytes);
+        length = Integer.BYTES + 1 + sealBytes;
+      } else if (length <= 0
+          || length > 1 + BLOCK_BYTES + TAG_BYTES
+          || checksum(in.readNBytes(length)) != (int) head) {
+        return false;
+      }
+      offset += Long.BYTES + length;
+    }
+    return offset == bytes;
   }
 
   /// Writes blocks. [#flush] ends a block, and [#close] leaves the target open.
@@ -207,6 +233,11 @@ final class Blocks {
       } catch (GeneralSecurityException e) {
         throw new IllegalStateException(e);
       }
+    }
+
+    /// Returns the size of the header and the blocks read so far.
+    long length() {
+      return offset;
     }
 
     CorruptionException corrupt(String expected, String found) {

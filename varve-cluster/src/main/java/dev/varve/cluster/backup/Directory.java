@@ -5,12 +5,14 @@ import dev.varve.fs.OsFileSystem;
 import dev.varve.kv.StoreIoException;
 import dev.varve.kv.UsageException;
 import java.io.BufferedOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.DigestInputStream;
@@ -88,6 +90,17 @@ public record Directory(Path path) implements Volume {
     }
   }
 
+  @Override
+  public String check(Manifest.Log log) {
+    try (InputStream in = Files.newInputStream(resolve(log.file()))) {
+      return Blocks.areValid(in, log.bytes()) ? "" : log.file() + " is corrupt";
+    } catch (EOFException _) {
+      return log.file() + " is too short";
+    } catch (IOException e) {
+      return log.file() + " cannot be read: " + e;
+    }
+  }
+
   /// Stores a manifest, which makes its backup exist. Doing so again has no effect.
   public void publish(String file, Manifest manifest) {
     if (!has(file)) {
@@ -103,10 +116,7 @@ public record Directory(Path path) implements Volume {
       Path temporary = Files.createTempFile(path, file + "-", ".tmp");
       try {
         try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-          OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel));
-          contents.writeTo(out);
-          out.flush();
-          channel.force(true);
+          write(channel, contents);
         }
         Disk.rename(temporary, target);
         return Files.size(target);
@@ -116,6 +126,32 @@ public record Directory(Path path) implements Volume {
     } catch (IOException e) {
       throw new StoreIoException("cannot write " + target, e);
     }
+  }
+
+  /// Durably replaces the part of a file from `offset` on, and returns the file's size. The offset
+  /// 0 creates it.
+  long append(String file, long offset, Contents contents) {
+    if (offset == 0 && !has(file)) {
+      return create(file, contents);
+    }
+    try (FileChannel channel = FileChannel.open(resolve(file), StandardOpenOption.WRITE)) {
+      if (channel.size() < offset) {
+        throw new ShardLog.GapException(file + " was truncated");
+      }
+      write(channel.truncate(offset).position(offset), contents);
+      return channel.position();
+    } catch (NoSuchFileException _) {
+      throw new ShardLog.GapException(file + " was deleted");
+    } catch (IOException e) {
+      throw new StoreIoException("cannot write " + resolve(file), e);
+    }
+  }
+
+  private static void write(FileChannel channel, Contents contents) throws IOException {
+    OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel));
+    contents.writeTo(out);
+    out.flush();
+    channel.force(true);
   }
 
   @Override

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 public final class FileNames {
   private static final Pattern NAME =
       Pattern.compile(
-          "(?:cluster|shard-\\d{1,9})-(\\d{10})-[0-9a-f]{16}\\.(manifest|run)(-\\d{1,20}\\.tmp)?");
+          "(?:cluster|shard-\\d{1,9})-(\\d{10})-[0-9a-f]{16}\\.(manifest|run|log|points)(-\\d{1,20}\\.tmp)?");
 
   private FileNames() {}
 
@@ -23,6 +23,16 @@ public final class FileNames {
     return "shard-" + shard + "-" + unique(number) + ".run";
   }
 
+  /// Returns a new name for a shard's log after a backup.
+  public static String log(int shard, long number) {
+    return "shard-" + shard + "-" + unique(number) + ".log";
+  }
+
+  /// Returns a new name for the points after a backup.
+  public static String points(long number) {
+    return "shard-0-" + unique(number) + ".points";
+  }
+
   private static String unique(long number) {
     return String.format(Locale.ROOT, "%010d-%016x", number, new SecureRandom().nextLong());
   }
@@ -33,6 +43,19 @@ public final class FileNames {
 
   static boolean isManifest(String name) {
     return isValid(name) && name.endsWith(".manifest");
+  }
+
+  static boolean isLog(String name) {
+    return isValid(name) && name.endsWith(".log");
+  }
+
+  static boolean isPoints(String name) {
+    return isValid(name) && name.endsWith(".points");
+  }
+
+  /// Includes a file that is being created, since an archive grows after its backup has ended.
+  static boolean isOfArchive(String name) {
+    return name.contains(".log") || name.contains(".points");
   }
 
   static boolean isRun(String name) {

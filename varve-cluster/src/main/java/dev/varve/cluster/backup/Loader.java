@@ -1,5 +1,6 @@
 package dev.varve.cluster.backup;
 
+import dev.varve.cluster.storage.ShardStore;
 import dev.varve.kv.BulkLoad;
 import dev.varve.kv.Durability;
 import dev.varve.kv.EngineKind;
@@ -13,7 +14,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Loads a shard's runs into an empty store.
+/// Loads a shard's runs and archived log into an empty store.
 ///
 /// @param files opens a run by its name
 /// @param cancellation runs often, and throws to stop the work
@@ -37,8 +38,26 @@ public record Loader(
   }
 
   /// Creates all keyspaces, and loads the accepted entries durably. After a failure, the store must
-  /// be discarded.
+  /// be discarded. A part with a log is loaded whole, since a filter can depend on values that the
+  /// log changes.
   public void load(Manifest.Part part, Store store, Filter filter) {
+    if (part.logs().isEmpty()) {
+      loadRuns(part, store, filter);
+    } else {
+      loadRuns(part, store, (_, _, _) -> true);
+      ShardStore data = new ShardStore(store);
+      ShardLog.replay(
+          part,
+          this,
+          entry -> {
+            cancellation.run();
+            data.applyInPieces(0, entry);
+          });
+    }
+    store.flush();
+  }
+
+  private void loadRuns(Manifest.Part part, Store store, Filter filter) {
     try (Chain chain = new Chain(part.runs(), files, keys)) {
       for (var section = chain.openNext(); section != null; section = chain.openNext()) {
         Keyspace keyspace = create(store, section);
@@ -55,7 +74,6 @@ public record Loader(
       }
       var _ = chain.finish();
     }
-    store.flush();
   }
 
   private static Keyspace create(Store store, RunReader.Section section) {

@@ -2,6 +2,7 @@ package dev.varve.cluster.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.FormatException;
@@ -13,6 +14,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import tools.jackson.core.JacksonException;
@@ -40,7 +42,20 @@ public record Manifest(
   ///
   /// @param index the shard's log index at the cut
   /// @param runs a full run, then the changes to it, oldest first
-  public record Part(int shard, long index, List<Run> runs) {
+  /// @param logs the archived entries to apply after the runs; a stored manifest has none
+  public record Part(
+      int shard,
+      long index,
+      List<Run> runs,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Log> logs) {
+    public Part {
+      logs = Objects.requireNonNullElse(logs, List.of());
+    }
+
+    public Part(int shard, long index, List<Run> runs) {
+      this(shard, index, runs, List.of());
+    }
+
     public long bytes() {
       return runs.stream().mapToLong(Run::bytes).sum();
     }
@@ -53,6 +68,15 @@ public record Manifest(
     public Run {
       if (!FileNames.isRun(file)) {
         throw new IllegalArgumentException("not the name of a run: " + file);
+      }
+    }
+  }
+
+  /// The first `bytes` of a [ShardLog].
+  public record Log(String file, long bytes) {
+    public Log {
+      if (!FileNames.isLog(file)) {
+        throw new IllegalArgumentException("not the name of a log: " + file);
       }
     }
   }

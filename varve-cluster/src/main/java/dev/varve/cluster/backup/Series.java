@@ -93,6 +93,57 @@ public final class Series implements Backups {
         .orElseThrow(() -> new UsageException("there is no backup " + wanted + " in " + name));
   }
 
+  /// Like [#find], but the newest backup includes its archived log.
+  public Manifest findWithLog(long number) {
+    return number == 0 ? archive(find(0), Long.MAX_VALUE).manifest() : find(number);
+  }
+
+  /// Returns the latest state up to a time.
+  public Manifest findUpTo(Instant time) {
+    requireAny();
+    for (String file : manifestFiles().reversed()) {
+      Manifest backup = read(file);
+      if (!backup.info().made().isAfter(time)) {
+        return archive(
+                backup,
+                time.isAfter(Instant.ofEpochMilli(Long.MAX_VALUE))
+                    ? Long.MAX_VALUE
+                    : time.toEpochMilli())
+            .manifest();
+      }
+    }
+    throw new UsageException(
+        "there is no backup up to %s in %s; the oldest is of %s"
+            .formatted(time, name, list().getFirst().made()));
+  }
+
+  /// Returns exactly the state that another node has chosen.
+  public Manifest findAgain(long number, long made) {
+    for (String file : manifestFiles()) {
+      if (FileNames.number(file) == number) {
+        Manifest state = archive(read(file), made).manifest();
+        if (state.made() == made) {
+          return state;
+        }
+      }
+    }
+    throw new UsageException(
+        "%s lacks backup %s as of %s; copy its manifest and shard-0 files there"
+            .formatted(name, number, Instant.ofEpochMilli(made)));
+  }
+
+  /// Reads every copy of the points, since one may have been made while the file grew.
+  private Archive archive(Manifest backup, long until) {
+    Archive archive = new Archive(backup);
+    holders.forEach(
+        (file, copies) -> {
+          if (FileNames.isPoints(file) && FileNames.number(file) == backup.number()) {
+            copies.forEach(volume -> archive.read(Path.of(name, file), volume.open(file), until));
+          }
+        });
+    return archive;
+  }
+
   private List<Volume> holdersOf(String file) {
     return holders.getOrDefault(file, List.of());
   }
@@ -133,6 +184,14 @@ public final class Series implements Backups {
   }
 
   @Override
+  public List<BackupInfo> archives() {
+    return manifestFiles().stream()
+        .map(file -> archive(read(file), Long.MAX_VALUE).info())
+        .filter(log -> log.files() > 0)
+        .toList();
+  }
+
+  @Override
   public BackupReport restore(RestorePoint point, Path to, ProgressListener listener) {
     throw new UsageException(
         name + " has backups of a cluster's shards; use 'varve cluster restore'");
@@ -144,6 +203,7 @@ public final class Series implements Backups {
     long began = System.nanoTime();
     List<String> problems = new ArrayList<>();
     Map<Manifest.Run, List<Long>> users = new LinkedHashMap<>();
+    List<Manifest.Log> logs = new ArrayList<>();
     for (String file : manifestFiles()) {
       try {
         Manifest manifest = read(file);
@@ -151,6 +211,7 @@ public final class Series implements Backups {
             .runs()
             .forEach(
                 run -> users.computeIfAbsent(run, _ -> new ArrayList<>()).add(manifest.number()));
+        logs.addAll(archive(manifest, Long.MAX_VALUE).files());
       } catch (CorruptionException e) {
         problems.add(String.valueOf(e.getMessage()));
       }
@@ -164,19 +225,32 @@ public final class Series implements Backups {
             problems.add(problem + "; it is needed by the backups " + backups);
           }
         });
+    for (Manifest.Log log : logs) {
+      List<Volume> found = holdersOf(log.file());
+      String problem = found.isEmpty() ? log.file() + " is missing" : found.getFirst().check(log);
+      if (!problem.isEmpty()) {
+        problems.add(
+            problem + "; it is needed by the archive of backup " + FileNames.number(log.file()));
+      }
+    }
     return new VerifyReport(
-        manifestFiles().size() + users.size(),
-        users.keySet().stream().mapToLong(Manifest.Run::bytes).sum(),
+        manifestFiles().size() + users.size() + logs.size(),
+        users.keySet().stream().mapToLong(Manifest.Run::bytes).sum()
+            + logs.stream().mapToLong(Manifest.Log::bytes).sum(),
         0,
         problems,
-        unused(users.keySet()).map(file -> file + " belongs to no backup").toList(),
+        unused(manifestFiles(), users.keySet())
+            .map(file -> file + " belongs to no backup")
+            .toList(),
         Duration.ofNanos(System.nanoTime() - began));
   }
 
-  private Stream<String> unused(Collection<Manifest.Run> used) {
+  private Stream<String> unused(List<String> manifests, Collection<Manifest.Run> used) {
+    Set<Long> backups = manifests.stream().map(FileNames::number).collect(Collectors.toSet());
     Set<String> files = used.stream().map(Manifest.Run::file).collect(Collectors.toSet());
     return holders.keySet().stream()
-        .filter(file -> !FileNames.isManifest(file) && !files.contains(file));
+        .filter(file -> !FileNames.isManifest(file) && !files.contains(file))
+        .filter(file -> !FileNames.isOfArchive(file) || !backups.contains(FileNames.number(file)));
   }
 
   @Override
@@ -205,10 +279,11 @@ public final class Series implements Backups {
     // The manifests go first, so that a crash leaves no backup without its runs.
     long freed = delete(List.copyOf(removed.keySet()));
     long newest = newest();
-    freed += delete(unused(used).filter(file -> FileNames.number(file) <= newest).toList());
+    List<String> kept = files.stream().filter(file -> !removed.containsKey(file)).toList();
+    freed += delete(unused(kept, used).filter(file -> FileNames.number(file) <= newest).toList());
     return new PruneReport(
         List.copyOf(removed.values()),
-        files.size() - removed.size(),
+        kept.size(),
         freed,
         Duration.ofNanos(System.nanoTime() - began));
   }

@@ -14,6 +14,9 @@ public interface Volume {
   /// Reads a run, and returns what is wrong with it, or empty text. This needs no key.
   String check(Manifest.Run run);
 
+  /// Like [#check(Manifest.Run)], for a log.
+  String check(Manifest.Log log);
+
   /// Durably deletes those of the files that exist, and returns their size.
   long delete(List<String> files);
 }

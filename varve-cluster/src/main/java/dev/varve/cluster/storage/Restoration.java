@@ -6,7 +6,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// The backup that a cluster was created from. It is one value in shard 0.
 ///
 /// @param name the series in each node's `backup-dir`
-/// @param made the time of the backup's cut, in milliseconds since 1970
+/// @param made the time of the restored cut, in milliseconds since 1970
 /// @param cluster the id of the cluster that was backed up
 /// @param pending whether data shards are still to be loaded
 public record Restoration(String name, long number, long made, UUID cluster, boolean pending) {

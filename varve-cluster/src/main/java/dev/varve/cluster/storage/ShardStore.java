@@ -79,7 +79,12 @@ public final class ShardStore implements AutoCloseable {
 
   /// Opens or creates the store in a shard's directory.
   public ShardStore(Disk disk, Path shard) {
-    store = disk.store(directory(shard)).options(disk.options()).open();
+    this(disk.store(directory(shard)).options(disk.options()).open());
+  }
+
+  /// Uses an open store, which [#close] closes.
+  public ShardStore(Store store) {
+    this.store = store;
     position = store.layerKeyspace(LAYER, "position", KeyspaceOptions.of(EngineKind.ARRAY));
     memberTable = store.layerKeyspace(LAYER, "members", KeyspaceOptions.of(EngineKind.RBTREE));
     layoutTable = store.layerKeyspace(LAYER, "layout", KeyspaceOptions.of(EngineKind.RBTREE));
@@ -106,6 +111,11 @@ public final class ShardStore implements AutoCloseable {
   /// Like [#applied], but never older than data that was read before the call.
   public long storedIndex() {
     return Disk.number(position.get(APPLIED), 0);
+  }
+
+  /// Returns the index of the last entry that a snapshot contains completely.
+  public long indexAt(Snapshot snapshot) {
+    return Disk.number(position.at(snapshot).get(APPLIED), 0);
   }
 
   /// Returns all members, including removed ones.
@@ -324,11 +334,12 @@ public final class ShardStore implements AutoCloseable {
   /// Returns the keyspaces that belong in a backup, sorted by name: the clients' data and the
   /// layout.
   public List<Keyspace> backedUp() {
-    return replicated().stream()
-        .filter(
-            each ->
-                each.name().equals(LAYOUT) || !each.name().startsWith(LAYER_PREFIX + LAYER + ":"))
-        .toList();
+    return replicated().stream().filter(each -> isBackedUp(each.name())).toList();
+  }
+
+  /// Returns whether a replicated keyspace belongs in a backup.
+  public static boolean isBackedUp(String keyspace) {
+    return keyspace.equals(LAYOUT) || !keyspace.startsWith(LAYER_PREFIX + LAYER + ":");
   }
 
   /// Starts computing a checksum of the replicated data as it is now.

@@ -4,6 +4,7 @@ import dev.varve.kv.BackupInfo;
 import dev.varve.kv.BackupReport;
 import dev.varve.kv.BackupRetention;
 import dev.varve.kv.PruneReport;
+import dev.varve.kv.UsageException;
 import dev.varve.kv.VerifyReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,18 @@ public final class RemoteBackups {
 
   public List<BackupInfo> list(String name) {
     return List.of(requests.json(BackupInfo[].class, "CLUSTER", "BACKUPS", name));
+  }
+
+  /// Returns none if the server is too old to archive its log.
+  public List<BackupInfo> archives(String name) {
+    try {
+      return List.of(requests.json(BackupInfo[].class, "CLUSTER", "BACKUPS", name, "LOG"));
+    } catch (UsageException e) {
+      if (String.valueOf(e.getMessage()).contains("syntax error")) {
+        return List.of();
+      }
+      throw e;
+    }
   }
 
   public VerifyReport check(String name) {

@@ -8,6 +8,7 @@ import dev.varve.kv.PruneReport;
 import dev.varve.kv.VerifyReport;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /// Backups that each shard's own node writes, and the recovery of single shards. A name is that of
@@ -18,9 +19,18 @@ public interface ShardBackups {
   /// Adds a backup of all shards at one instant.
   BackupReport backup(String name, boolean full);
 
-  /// Adds a scheduled backup and keeps the last `keep`. Returns false, and does nothing, unless
-  /// this node leads shard 0.
-  boolean backUpOnSchedule(int keep);
+  /// Adds a scheduled backup and prunes the others. Returns false, and does nothing, unless this
+  /// node leads shard 0.
+  boolean backUpOnSchedule(BackupRetention retention);
+
+  /// Archives the logs of all shards after the last scheduled backup. Returns whether the present
+  /// state can now be restored, which is false unless this node leads shard 0.
+  ///
+  /// @param backups runs the new backup that the archive needs at its start and after a gap
+  boolean archiveLog(Executor backups);
+
+  /// See [Backups#archives].
+  List<BackupInfo> archives(String name);
 
   /// See [Backups#list].
   List<BackupInfo> list(String name);
@@ -37,6 +47,6 @@ public interface ShardBackups {
   /// Replaces a data shard that has lost its majority, and returns what was done and lost.
   ///
   /// @param name the backups to restore it from, or null to use the best surviving replica
-  /// @param number the backup, or 0 for the newest
+  /// @param number the backup, or 0 for the newest with its archived log
   List<String> recover(int shard, @Nullable String name, long number);
 }

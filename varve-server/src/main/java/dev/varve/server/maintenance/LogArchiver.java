@@ -1,15 +1,13 @@
 package dev.varve.server.maintenance;
 
-import dev.varve.kv.Store;
+import dev.varve.kv.ProgressListener;
 import dev.varve.server.maintenance.Maintenance.Status;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Lock;
 
-/// Archives the store's log at an interval. It has its own thread, because a verification can
-/// occupy that of [Maintenance] for hours.
+/// Archives the log at an interval. It has its own thread, because a verification can occupy that
+/// of [Maintenance] for hours.
 ///
 /// @threads safe
 final class LogArchiver implements AutoCloseable {
@@ -21,35 +19,33 @@ final class LogArchiver implements AutoCloseable {
   /// The time that a shutdown allows for the last commits.
   private static final Duration CLOSING = Duration.ofSeconds(10);
 
-  private final Store store;
-  private final Path directory;
-  private final Lock directoryLock;
+  /// One round of archiving.
+  @FunctionalInterface
+  interface Step {
+    /// Returns false if this server has no archive to add to at present.
+    boolean archive(ProgressListener hasTime);
+  }
+
+  private final Step step;
   private final long intervalMillis;
   private final CountDownLatch stop = new CountDownLatch(1);
   private final Thread thread;
   private volatile Status status = new Status(0, null);
   private volatile long stoppedAt;
-  private long archived = -1;
+  private long retryMillis;
 
   /// Starts archiving.
-  ///
-  /// @param directoryLock serializes archiving with backups and pruning
-  LogArchiver(Store store, Path directory, Lock directoryLock, long intervalMillis) {
-    this.store = store;
-    this.directory = directory;
-    this.directoryLock = directoryLock;
+  LogArchiver(Step step, long intervalMillis) {
+    this.step = step;
     this.intervalMillis = intervalMillis;
     thread = Thread.ofPlatform().name("varve-archive").start(this::run);
   }
 
   private void run() {
     try {
-      long pause = intervalMillis;
+      long pause;
       do {
-        pause =
-            archive()
-                ? intervalMillis
-                : Math.max(intervalMillis, Math.min(2 * pause, RETRY_MILLIS_MAX));
+        pause = archive() ? intervalMillis : Math.max(intervalMillis, retryMillis);
       } while (!stop.await(pause, TimeUnit.MILLISECONDS));
       archive();
     } catch (InterruptedException _) {
@@ -58,20 +54,20 @@ final class LogArchiver implements AutoCloseable {
   }
 
   private boolean archive() {
-    String problem = null;
-    directoryLock.lock();
     try {
-      if (store.lastSequence() != archived) {
-        archived = store.archiveLog(directory, _ -> hasTime()).sequenceNumber();
+      if (step.archive(_ -> hasTime())) {
+        status = status().after(null);
+        retryMillis = 0;
+      } else {
+        status = new Status(0, null);
       }
+      return true;
     } catch (RuntimeException e) {
-      problem = String.valueOf(e.getMessage());
-      LOG.log(System.Logger.Level.ERROR, "Archiving the log failed: " + problem);
-    } finally {
-      directoryLock.unlock();
+      LOG.log(System.Logger.Level.ERROR, "Archiving the log failed: " + e.getMessage());
+      status = status().after(String.valueOf(e.getMessage()));
+      retryMillis = Math.min(2 * Math.max(intervalMillis, retryMillis), RETRY_MILLIS_MAX);
+      return false;
     }
-    status = status().after(problem);
-    return problem == null;
   }
 
   private boolean hasTime() {

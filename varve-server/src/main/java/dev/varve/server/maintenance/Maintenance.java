@@ -10,6 +10,7 @@ import dev.varve.kv.Backups;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.kv.VerifyReport;
@@ -69,6 +70,7 @@ public final class Maintenance implements Executor, AutoCloseable {
   private final ReentrantLock scheduledDirectory = new ReentrantLock(true);
   private volatile @Nullable LogArchiver archiver;
   private volatile boolean closed;
+  private long archived = -1;
   private @Nullable Function<Function<Store, BackupReport>, BackupReport> source;
   private @Nullable ShardBackups shards;
 
@@ -103,20 +105,22 @@ public final class Maintenance implements Executor, AutoCloseable {
   /// Starts the schedules.
   public void start() {
     if (archives()) {
-      if (shards != null) {
-        throw new UsageException(
-            "archive-interval is not supported in a cluster; use backup-interval, or a second"
-                + " site");
-      }
-      archiver =
-          new LogArchiver(
-              store,
-              backupDirectory(config, SCHEDULED),
-              scheduledDirectory,
-              config.number(Setting.ARCHIVE_INTERVAL));
+      archiver = new LogArchiver(this::archiveLog, config.number(Setting.ARCHIVE_INTERVAL));
     }
     schedule("backup", config.number(Setting.BACKUP_INTERVAL), this::backupAndPrune, backupStatus);
     schedule("verify", config.number(Setting.VERIFY_INTERVAL), this::pacedVerify, verifyStatus);
+  }
+
+  private boolean archiveLog(ProgressListener hasTime) {
+    if (shards != null) {
+      return !closed && shards.archiveLog(this);
+    }
+    if (store.lastSequence() != archived) {
+      archived =
+          whileNotArchiving(() -> store.archiveLog(backupDirectory(config, SCHEDULED), hasTime))
+              .sequenceNumber();
+    }
+    return true;
   }
 
   private void schedule(String name, long interval, Runnable job, AtomicReference<Status> status) {
@@ -170,7 +174,7 @@ public final class Maintenance implements Executor, AutoCloseable {
   /// Adds a backup to the subdirectory `name` of `backup-dir`.
   public BackupReport backup(String name, BackupOptions options) {
     Path directory = backupDirectory(config, name);
-    if (archives() && name.equals(SCHEDULED)) {
+    if (archives() && shards == null && name.equals(SCHEDULED)) {
       return whileNotArchiving(
           () -> store.backup(directory, options.withEveryCommit(true), _ -> !closed));
     }
@@ -205,22 +209,20 @@ public final class Maintenance implements Executor, AutoCloseable {
   }
 
   private void backupAndPrune() {
-    if (shards != null && config.number(Setting.BACKUP_SHARDS) == 1) {
-      boolean leads = shards.backUpOnSchedule((int) config.number(Setting.BACKUP_KEEP));
-      // A former leader must not report its last failure, or an ever older success, for good.
-      backupStatus.updateAndGet(last -> leads ? last.after(null) : new Status(0, null));
-      return;
-    }
-    backup(SCHEDULED, BackupOptions.defaults());
     int keep = (int) config.number(Setting.BACKUP_KEEP);
     // The further backups that archiving takes must not shorten the time that can be restored.
     Duration age =
         Duration.ofMillis(archives() ? config.number(Setting.BACKUP_INTERVAL) : 0)
             .multipliedBy(keep);
-    whileNotArchiving(
-        () ->
-            Varve.backups(backupDirectory(config, SCHEDULED))
-                .prune(new BackupRetention(keep, age)));
+    BackupRetention retention = new BackupRetention(keep, age);
+    if (shards != null && (archives() || config.number(Setting.BACKUP_SHARDS) == 1)) {
+      boolean leads = shards.backUpOnSchedule(retention);
+      // A former leader must not report its last failure, or an ever older success, for good.
+      backupStatus.updateAndGet(last -> leads ? last.after(null) : new Status(0, null));
+      return;
+    }
+    backup(SCHEDULED, BackupOptions.defaults());
+    whileNotArchiving(() -> Varve.backups(backupDirectory(config, SCHEDULED)).prune(retention));
     backupStatus.updateAndGet(last -> last.after(null));
   }
 

@@ -32,6 +32,9 @@ import java.util.stream.IntStream;
 
 /// The operations that lock whole shards. All methods block.
 public record WholeShards(Coordinator coordinator) {
+  /// The log index and the slots of each shard at a [cut][#cut()].
+  public record Cut(Map<Integer, Long> indexes, Map<Integer, BitSet> slots) {}
+
   private Sharding sharding() {
     return coordinator.sharding;
   }
@@ -133,11 +136,15 @@ public record WholeShards(Coordinator coordinator) {
   /// Passes such indexes to `whileLocked`, and returns its result once the locks have proved to be
   /// held throughout. It is called again after a [NotCommittedException].
   public <T> T cut(Function<Map<Integer, Long>, T> whileLocked) {
-    return onAll(transaction -> pin(transaction, false, whileLocked));
+    return onAll(transaction -> pin(transaction, false, whileLocked.compose(Cut::indexes)));
   }
 
-  private <T> T pin(
-      Attempt transaction, boolean keep, Function<Map<Integer, Long>, T> whileLocked) {
+  /// Like [#cut()], and also returns who owned the slots.
+  public Cut cutWithSlots() {
+    return onAll(transaction -> pin(transaction, false, cut -> cut));
+  }
+
+  private <T> T pin(Attempt transaction, boolean keep, Function<Cut, T> whileLocked) {
     transaction.flush();
     // No SQL commits in a cluster that cannot write, and none is distributed before the upgrade.
     T result =
@@ -153,7 +160,7 @@ public record WholeShards(Coordinator coordinator) {
     return result;
   }
 
-  private Map<Integer, Long> pinLocked(Attempt transaction, boolean keep) {
+  private Cut pinLocked(Attempt transaction, boolean keep) {
     Map<Integer, CompletableFuture<Packet.Reader>> asked = new TreeMap<>();
     transaction
         .shards()
@@ -163,6 +170,7 @@ public record WholeShards(Coordinator coordinator) {
                     shard,
                     Request.send(sharding(), Request.PIN.to(shard).id(transaction.id).flag(keep))));
     Map<Integer, Long> indexes = new TreeMap<>();
+    Map<Integer, BitSet> owners = new TreeMap<>();
     BitSet owned = new BitSet();
     int claims = 0;
     for (var each : asked.entrySet()) {
@@ -171,11 +179,12 @@ public record WholeShards(Coordinator coordinator) {
       BitSet slots = BitSet.valueOf(in.bytes());
       claims += slots.cardinality();
       owned.or(slots);
+      owners.put(each.getKey(), slots);
     }
     if (claims != Slots.COUNT || owned.cardinality() != Slots.COUNT) {
       throw new NotCommittedException("a slot is moving");
     }
-    return indexes;
+    return new Cut(indexes, owners);
   }
 
   /// Replaces the keys in a store with those of the whole cluster at one instant.
@@ -184,7 +193,8 @@ public record WholeShards(Coordinator coordinator) {
       onAll(
           transaction -> {
             try {
-              Queue<Integer> unread = new ArrayDeque<>(pin(transaction, true, Map::keySet));
+              Queue<Integer> unread =
+                  new ArrayDeque<>(pin(transaction, true, cut -> cut.indexes.keySet()));
               target.clear();
               // Taking turns keeps every pin in use.
               while (!unread.isEmpty()) {

@@ -27,10 +27,10 @@ final class BackupCommands {
           return inTurn(call, backups -> Texts.json(backups.backup(args.text(2), full)));
         });
     table.add(
-        "cluster|backups name [CHECK]",
+        "cluster|backups name [CHECK|LOG]",
         -3,
         ADMIN,
-        "Lists the backups of the shards, or with CHECK verifies them, as JSON.",
+        "Lists the backups of the shards as JSON. CHECK verifies them; LOG lists their archives.",
         BackupCommands::list);
     table.add(
         "cluster|prune name last [age]",
@@ -60,11 +60,14 @@ final class BackupCommands {
   }
 
   private static Reply list(Call call, Args args) {
-    if (endsWith(args, "check")) {
+    boolean log = args.size() == 4 && args.is(3, "log");
+    if (!log && endsWith(args, "check")) {
       return inTurn(call, backups -> Texts.json(backups.check(args.text(2))));
     }
     ShardBackups backups = ClusterCommands.cluster(call).backups();
-    return call.offload(call.service.readWorkers, () -> Texts.json(backups.list(args.text(2))));
+    return call.offload(
+        call.service.readWorkers,
+        () -> Texts.json(log ? backups.archives(args.text(2)) : backups.list(args.text(2))));
   }
 
   private static Reply prune(Call call, Args args) {

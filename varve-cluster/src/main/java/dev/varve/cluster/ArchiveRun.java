@@ -1,0 +1,148 @@
+package dev.varve.cluster;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.cluster.backup.FileNames;
+import dev.varve.cluster.backup.Manifest;
+import dev.varve.cluster.backup.Point;
+import dev.varve.cluster.backup.ShardLog;
+import dev.varve.cluster.group.Replica;
+import dev.varve.cluster.storage.Member;
+import dev.varve.kv.KeyProvider;
+import dev.varve.kv.UsageException;
+import dev.varve.server.cluster.LayoutStatus;
+import dev.varve.server.transaction.WholeShards;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The archive of one backup, as the leader of shard 0 directs it. Each shard's leader appends to a
+/// log in its own directory, and this node then records the [Point].
+///
+/// @threads one calls [#advance]
+final class ArchiveRun {
+  record Append(String series, Manifest.Log log, ShardLog.Span span) {}
+
+  /// The result of an [Append].
+  ///
+  /// @param gap why the log cannot continue, or empty
+  record Appended(long bytes, String gap) {}
+
+  private static final Jobs.Kind<Append, Appended> APPEND =
+      new Jobs.Kind<>("append-log", Append.class, Appended.class);
+
+  /// The file that a node is appending to.
+  private record Tail(int shard, int node, Manifest.Log log) {}
+
+  private final Jobs jobs;
+  private final Peers peers;
+  private final Volumes volumes;
+  private final BackupRun.Start backup;
+  private final String points;
+  private final Map<Integer, Tail> tails = new HashMap<>();
+  private Map<Integer, Long> indexes;
+  private List<LayoutStatus.Range> slots = List.of();
+  private long made;
+  private long pointsBytes;
+
+  ArchiveRun(Jobs jobs, Peers peers, Volumes volumes, BackupRun.Start backup) {
+    this.jobs = jobs;
+    this.peers = peers;
+    this.volumes = volumes;
+    this.backup = backup;
+    points = FileNames.points(backup.number());
+    indexes = backup.indexes();
+    made = backup.made();
+  }
+
+  /// Lets any node's run archive the logs of this node's replicas.
+  static void serve(Jobs jobs, Replicas replicas, Volumes volumes, @Nullable KeyProvider keys) {
+    jobs.serve(
+        APPEND,
+        (append, cancellation) -> {
+          Replica replica = replicas.get(append.span.shard());
+          // Only applied entries are known to be committed.
+          if (replica == null || replica.data().applied() < append.span.last()) {
+            throw new UsageException("the replica of shard " + append.span.shard() + " is behind");
+          }
+          try {
+            long bytes =
+                ShardLog.append(
+                    volumes.local(append.series),
+                    append.log,
+                    append.span,
+                    index -> {
+                      cancellation.run();
+                      return replica.entry(index);
+                    },
+                    keys);
+            return new Appended(bytes, "");
+          } catch (ShardLog.GapException e) {
+            return new Appended(0, String.valueOf(e.getMessage()));
+          }
+        });
+  }
+
+  /// Archives the logs up to a cut. After any other failure than a gap, a later call can succeed.
+  ///
+  /// @param time a time at which all entries of the cut were committed
+  /// @throws ShardLog.GapException if the archive has ended
+  void advance(WholeShards.Cut cut, long time, Runnable cancellation) {
+    if (!cut.indexes().keySet().equals(indexes.keySet())) {
+      throw new ShardLog.GapException("a shard was added or removed");
+    }
+    List<ShardLog.Span> spans = new ArrayList<>();
+    cut.indexes()
+        .forEach(
+            (shard, last) ->
+                spans.add(new ShardLog.Span(shard, requireNonNull(indexes.get(shard)), last)));
+    spans.removeIf(span -> span.last() == span.after());
+    if (spans.isEmpty()) {
+      return;
+    }
+    // After a failure, an abandoned job may still be writing, so its file is not used again.
+    Map<Integer, Tail> before = Map.copyOf(tails);
+    spans.forEach(span -> tails.remove(span.shard()));
+    List<Tail> written =
+        jobs.forAll(
+            spans, cancellation, (span, stop) -> append(span, before.get(span.shard()), stop));
+    cancellation.run();
+    List<LayoutStatus.Range> owners = BackupRun.ranges(cut.slots());
+    Point point =
+        new Point(
+            Point.FORMAT,
+            backup.made(),
+            Math.max(time, made + 1),
+            owners.equals(slots) ? List.of() : owners,
+            written.stream().map(tail -> end(tail, before.get(tail.shard), cut)).toList());
+    pointsBytes = point.appendTo(volumes.local(backup.series()), points, pointsBytes);
+    written.forEach(tail -> tails.put(tail.shard, tail));
+    indexes = cut.indexes();
+    slots = owners;
+    made = point.made();
+  }
+
+  private Tail append(ShardLog.Span span, @Nullable Tail tail, Runnable cancellation) {
+    Member node = BackupRun.leader(peers, span.shard());
+    Manifest.Log log =
+        tail != null && tail.node == node.id()
+            ? tail.log
+            : new Manifest.Log(FileNames.log(span.shard(), backup.number()), 0);
+    Appended result = jobs.call(node, APPEND, new Append(backup.series(), log, span), cancellation);
+    if (!result.gap.isEmpty()) {
+      throw new ShardLog.GapException(result.gap);
+    }
+    return new Tail(span.shard(), node.id(), new Manifest.Log(log.file(), result.bytes));
+  }
+
+  private static Point.End end(Tail tail, @Nullable Tail before, WholeShards.Cut cut) {
+    String file = tail.log.file();
+    return new Point.End(
+        tail.shard,
+        requireNonNull(cut.indexes().get(tail.shard)),
+        before != null && before.log.file().equals(file) ? "" : file,
+        tail.log.bytes());
+  }
+}
