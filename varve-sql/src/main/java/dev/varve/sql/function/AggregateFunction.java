@@ -1,5 +1,6 @@
 package dev.varve.sql.function;
 
+import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -77,6 +78,15 @@ public record AggregateFunction(Form form, Method method) implements ScalarFunct
   public interface State {
     /// Takes the arguments of one row.
     void add(@Nullable Object[] row);
+
+    /// Takes one row from the vectors of the arguments. A state may override this to avoid boxing.
+    default void add(ColumnVector[] arguments, int row) {
+      @Nullable Object[] values = new Object[arguments.length];
+      for (int i = 0; i < values.length; i++) {
+        values[i] = arguments[i].get(row);
+      }
+      add(values);
+    }
 
     /// Takes the rows of another state of the same function, which come after its own.
     void merge(State later);

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.function.AggregateFunction.Intrinsic;
 import dev.varve.sql.function.AggregateFunction.State;
+import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.DecimalMath;
 import dev.varve.sql.type.Decimals;
 import java.math.BigDecimal;
@@ -69,6 +70,12 @@ final class Statistics {
     private BigDecimal sum = BigDecimal.ZERO;
     private BigDecimal squares = BigDecimal.ZERO;
 
+    /// The digits of further values of one scale, or -1 if there are none, and of their squares.
+    private int pendingScale = -1;
+
+    private long pendingSum;
+    private long pendingSquares;
+
     /// `lost` is 1 for a sample and 0 for a population.
     ExactSpread(int lost, boolean root) {
       this.lost = lost;
@@ -87,6 +94,35 @@ final class Statistics {
     }
 
     @Override
+    public void add(ColumnVector[] arguments, int row) {
+      ColumnVector column = arguments[0];
+      if (column.unboxedScale < 0
+          || column.mixedScales
+          || column.longs[row] != (int) column.longs[row]) {
+        PartialStates.Storable.super.add(arguments, row);
+        return;
+      }
+      long digits = column.longs[row];
+      // The sum is at most as large as the sum of the squares.
+      if (pendingScale != column.unboxedScale || pendingSquares + digits * digits < 0) {
+        settle();
+        pendingScale = column.unboxedScale;
+      }
+      count++;
+      pendingSum += digits;
+      pendingSquares += digits * digits;
+    }
+
+    private void settle() {
+      if (pendingScale >= 0) {
+        sum = sum.add(BigDecimal.valueOf(pendingSum, pendingScale));
+        squares = squares.add(BigDecimal.valueOf(pendingSquares, 2 * pendingScale));
+        pendingScale = -1;
+        pendingSum = pendingSquares = 0;
+      }
+    }
+
+    @Override
     public boolean isOrderFree() {
       return true;
     }
@@ -94,6 +130,7 @@ final class Statistics {
     @Override
     public void merge(State later) {
       ExactSpread other = (ExactSpread) later;
+      other.settle();
       count += other.count;
       special |= other.special;
       sum = sum.add(other.sum);
@@ -108,6 +145,7 @@ final class Statistics {
       if (special) {
         return Decimals.NAN;
       }
+      settle();
       BigDecimal n = BigDecimal.valueOf(count);
       BigDecimal numerator = n.multiply(squares).subtract(sum.multiply(sum));
       if (numerator.signum() == 0) {
@@ -120,6 +158,7 @@ final class Statistics {
 
     @Override
     public List<Object> save() {
+      settle();
       return List.of(count, special, sum, squares);
     }
 
@@ -133,7 +172,7 @@ final class Statistics {
 
     @Override
     public long bytes() {
-      return 160;
+      return 184;
     }
   }
 
@@ -154,9 +193,19 @@ final class Statistics {
 
     @Override
     public void add(@Nullable Object[] row) {
-      if (!(row[0] instanceof Double y) || !(row[1] instanceof Double x)) {
-        return;
+      if (row[0] instanceof Double y && row[1] instanceof Double x) {
+        add(y, x);
       }
+    }
+
+    @Override
+    public void add(ColumnVector[] arguments, int row) {
+      if (!arguments[0].nulls[row] && !arguments[1].nulls[row]) {
+        add(arguments[0].doubles[row], arguments[1].doubles[row]);
+      }
+    }
+
+    private void add(double y, double x) {
       n++;
       sumX += x;
       sumY += y;

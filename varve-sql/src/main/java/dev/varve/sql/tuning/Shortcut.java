@@ -28,6 +28,8 @@ public enum Shortcut {
   KEY_RUNS,
   /// A common function or cast runs as a loop over unboxed values.
   BATCH_FUNCTIONS,
+  /// A percentile selects its ranks among unboxed values, instead of sorting rows.
+  RANK_SELECTION,
   /// `min` and `max` read one end of an index.
   INDEXED_EXTREMES,
   /// A window of which only the first rows are wanted skips the others.

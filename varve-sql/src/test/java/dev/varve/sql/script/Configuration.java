@@ -96,9 +96,11 @@ enum Configuration {
   Set<Shortcut> disabled() {
     return switch (this) {
       case NO_INDEX_SCANS -> EnumSet.of(Shortcut.INDEX_SCAN);
-      // Intents need shards; ShardFailureTest turns that shortcut off.
+      // Intents need shards; ShardFailureTest turns that shortcut off. Likewise for
+      // BorrowedTablesTest.
       case NO_SHORTCUTS ->
-          EnumSet.complementOf(EnumSet.of(Shortcut.INDEX_SCAN, Shortcut.KEYED_INTENTS));
+          EnumSet.complementOf(
+              EnumSet.of(Shortcut.INDEX_SCAN, Shortcut.KEYED_INTENTS, Shortcut.BORROWED_TABLES));
       default -> Set.of();
     };
   }

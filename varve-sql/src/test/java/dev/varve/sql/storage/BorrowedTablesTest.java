@@ -25,6 +25,7 @@ import dev.varve.sql.session.Scripts;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.storage.borrow.Borrowing;
 import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
 import java.nio.file.Path;
@@ -170,6 +171,20 @@ class BorrowedTablesTest {
     assertTrue(logged.get() - before < 5000, () -> logged.get() - before + " bytes");
     run(session, "DROP DATABASE a");
     assertEquals(0, storedEntries(store));
+  }
+
+  @Test
+  void without_the_shortcut_a_copy_has_its_own_entries() {
+    Tuning off = new Tuning(Map.of(), Set.of(Shortcut.BORROWED_TABLES));
+    try (Store other = Varve.inMemory();
+        Database copying = Database.through(new Counted(other, off, new AtomicLong()))) {
+      create(copying.session(), "btree", 50);
+      long entries = storedEntries(other);
+      run(copying.session(), "CREATE DATABASE a TEMPLATE varve");
+      assertTrue(off.marks.wasHit(Shortcut.BORROWED_TABLES));
+      assertEquals(2 * entries, storedEntries(other));
+      assertEquals(in(copying, "varve", STATE), in(copying, "a", STATE));
+    }
   }
 
   /// The reference has `rbtree` tables, whose rows are copied at once.

@@ -188,3 +188,6 @@ SELECT count(*), count(n), min(n), max(n) FROM t => @varve 9|8|1|8
 CREATE TABLE t (n integer PRIMARY KEY, s text) => ok
 INSERT INTO t SELECT i, repeat('x', 1000) FROM generate_series(1, 3) i => ok 3
 SELECT sum(length(s)) FROM t => 3000
+
+## A percentile selects its rank
+SELECT percentile_disc(0.3) WITHIN GROUP (ORDER BY i * 37 % 101) FROM generate_series(1, 100) i => 30

@@ -7,12 +7,14 @@ import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Dictionary;
 import dev.varve.sql.type.SqlType;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Numbers keys through a [KeyTable], without hashing where it can. If each key column has
-/// dictionary codes or integers of a narrow range, they combine into the position of a *cell* that
-/// remembers the key's number. Integers that come in long runs, such as the buckets of a time
+/// dictionary codes or whole numbers of a narrow range, they combine into the position of a *cell*
+/// that remembers the key's number. Integers that come in long runs, such as the buckets of a time
 /// series, get a new position for each run.
 public final class GroupFinder {
   private static final int CELLS_MAX = 1 << 16;
@@ -44,6 +46,7 @@ public final class GroupFinder {
   private long credit;
 
   private @Nullable Batch missing;
+  private @Nullable Batch integers;
   private int[] positions = {};
   private int[] missingRows = {};
   private int[] missingNumbers = {};
@@ -63,7 +66,9 @@ public final class GroupFinder {
   /// Stores each row's key number in `numbers`, and adds the unknown keys.
   public void find(Batch batch, int[] numbers) {
     credit = Math.min(credit + batch.size, CELLS_MAX);
-    ready = (ready && locate(batch)) || (credit > 0 && setUp(batch) && locate(batch));
+    Batch keys = ready || credit > 0 ? withoutFloats(batch) : null;
+    ready =
+        keys != null && ((ready && locate(keys)) || (credit > 0 && setUp(keys) && locate(keys)));
     if (!ready) {
       findByRuns(batch, numbers);
     } else if (!lookUp(batch.size, numbers)) {
@@ -71,6 +76,39 @@ public final class GroupFinder {
       learn(batch);
       var _ = lookUp(batch.size, numbers);
     }
+  }
+
+  /// Returns the keys with integers in place of floats, or null unless those are whole numbers.
+  private @Nullable Batch withoutFloats(Batch batch) {
+    Batch keys = batch;
+    for (int c = 0; c < types.size(); c++) {
+      if (batch.columns[c].layout == SqlType.Layout.DOUBLE) {
+        integers =
+            integers != null
+                ? integers
+                : new Batch(Collections.nCopies(types.size(), SqlType.BIGINT));
+        integers.reserve(batch.size);
+        if (!toIntegers(batch.columns[c], batch.size, integers.columns[c])) {
+          return null;
+        }
+        keys = keys != batch ? keys : batch.view(IntStream.range(0, types.size()).toArray());
+        keys.columns[c] = integers.columns[c];
+      }
+    }
+    return keys;
+  }
+
+  private static boolean toIntegers(ColumnVector from, int size, ColumnVector to) {
+    for (int row = 0; row < size; row++) {
+      int whole = (int) from.doubles[row];
+      if (whole != from.doubles[row] && !from.nulls[row]) {
+        return false;
+      }
+      to.longs[row] = whole;
+    }
+    System.arraycopy(from.nulls, 0, to.nulls, 0, size);
+    to.hasNulls = from.hasNulls;
+    return true;
   }
 
   /// Looks up only the first of adjacent rows with identical keys, if that halves the lookups. A

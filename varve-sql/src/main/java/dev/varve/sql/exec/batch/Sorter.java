@@ -1,5 +1,6 @@
 package dev.varve.sql.exec.batch;
 
+import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 public final class Sorter {
   private static final int SORT_BYTES_PER_ROW = 24;
   private static final int MAX_MERGE_WIDTH = 256;
+
+  /// After this many consecutive rows from one run, a merge searches for the end of the streak.
+  private static final int STREAK_ROWS = 4;
 
   private final Workspace workspace;
   private final Workspace.Account memory;
@@ -63,6 +67,9 @@ public final class Sorter {
 
   private void count(int from) {
     bytes += rows.bytes(from, rows.size) + (long) SORT_BYTES_PER_ROW * (rows.size - from);
+    for (ColumnVector column : rows.columns) {
+      bytes -= Vectors.sharedBytes(column, from, rows.size);
+    }
   }
 
   private void spill() {
@@ -189,16 +196,48 @@ public final class Sorter {
               : b;
     }
 
+    /// Returns how many rows of the winner's block precede the rows of all other runs.
+    private int streakLength(int run, Batch block) {
+      int start = positions[run];
+      int end = Math.min(block.size, start + Batch.MAX_ROWS - out.size);
+      for (int node = blocks.length + run; node > 1; node /= 2) {
+        int rival = winners[node ^ 1];
+        Batch other = blocks[rival];
+        // The last row comes first, since most rivals do not shorten the streak.
+        for (int low = start + 1, row = end - 1;
+            other != null && low < end;
+            row = (low + end) >>> 1) {
+          int sign = order.compare(block, row, other, positions[rival]);
+          if (sign < 0 || (sign == 0 && run < rival)) {
+            low = row + 1;
+          } else {
+            end = row;
+          }
+        }
+      }
+      return end - start;
+    }
+
     @Override
     public @Nullable Batch next() {
       out.clear();
+      int previous = -1;
+      int streak = 0;
       for (long loaded = 0; out.size < Batch.MAX_ROWS && loaded < Batch.TARGET_BYTES; ) {
         int run = winners[1];
         Batch block = blocks[run];
         if (block == null) {
           break;
         }
-        out.appendRow(block, positions[run]++);
+        streak = run == previous ? streak + 1 : 0;
+        previous = run;
+        if (streak < STREAK_ROWS) {
+          out.appendRow(block, positions[run]++);
+        } else {
+          int count = streakLength(run, block);
+          out.append(block, positions[run], count);
+          positions[run] += count;
+        }
         if (positions[run] == block.size) {
           blocks[run] = sources.get(run).next();
           positions[run] = 0;

@@ -16,6 +16,9 @@ public final class Vectors {
   /// The first batches of a stream can be too short to be unboxed.
   private static final int LEADING_ROWS = 256;
 
+  private static final int SHARED_TEXTS = 64;
+  private static final int SHARED_CHARS_MAX = 64;
+
   private Vectors() {}
 
   /// Returns a vector with another capacity and the same first values.
@@ -210,6 +213,29 @@ public final class Vectors {
     for (int row = start; column.layout == SqlType.Layout.OBJECT && row < end; row++) {
       Object value = column.get(row);
       bytes += value instanceof String text ? 40 + 2L * text.length() : Values.memoryBytes(value);
+    }
+    return bytes;
+  }
+
+  /// Returns how much of [#bytes] is for short texts that an earlier row refers to as well, as rows
+  /// from a dictionary do. It may miss some.
+  static long sharedBytes(ColumnVector column, int start, int end) {
+    if (column.type.kind() != SqlType.Kind.TEXT
+        || column.isEncoded()
+        || end - start < SHARED_TEXTS) {
+      return 0;
+    }
+    @Nullable String[] seen = new String[SHARED_TEXTS];
+    long bytes = 0;
+    for (int row = start; row < end && (bytes > 0 || row - start < SHARED_TEXTS); row++) {
+      if (column.get(row) instanceof String text && text.length() <= SHARED_CHARS_MAX) {
+        int slot = text.hashCode() & (SHARED_TEXTS - 1);
+        if (seen[slot] == text) {
+          bytes += 40 + 2L * text.length();
+        } else {
+          seen[slot] = text;
+        }
+      }
     }
     return bytes;
   }

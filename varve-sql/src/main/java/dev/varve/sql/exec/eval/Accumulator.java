@@ -32,6 +32,9 @@ public abstract class Accumulator {
     if (args.length > call.inputs().size() && Endpoints.computes(call)) {
       return new Endpoints(call, args);
     }
+    if (RankingAccumulator.computes(call, workspace.tuning)) {
+      return new RankingAccumulator(call, args, workspace);
+    }
     return call.distinct()
             || !call.order().isEmpty()
             || call.function().method() instanceof AggregateFunction.Reduction

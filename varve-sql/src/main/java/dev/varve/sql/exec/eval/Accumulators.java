@@ -306,12 +306,14 @@ final class Accumulators {
   static final class Folding extends Accumulator {
     private final int first;
     private final AggregateFunction.Fold fold;
+    private final ColumnVector[] passed;
     private AggregateFunction.@Nullable State[] states = {};
 
     Folding(int[] args, int first, AggregateFunction.Fold fold) {
       super(args);
       this.first = first;
       this.fold = fold;
+      passed = new ColumnVector[args.length - first];
     }
 
     @Override
@@ -320,9 +322,34 @@ final class Accumulators {
     }
 
     @Override
+    public void addAll(Batch batch, int[] groups) {
+      if (args.length == 0) {
+        super.addAll(batch, groups);
+        return;
+      }
+      select(batch);
+      int count = findPresent(batch.columns[args[0]], batch.size);
+      for (int i = 0; i < count; i++) {
+        fold(present[i], groups[present[i]]);
+        counts[groups[present[i]]]++;
+      }
+    }
+
+    @Override
     void accept(Batch batch, int row, int group) {
+      select(batch);
+      fold(row, group);
+    }
+
+    private void select(Batch batch) {
+      for (int i = 0; i < passed.length; i++) {
+        passed[i] = batch.columns[args[first + i]];
+      }
+    }
+
+    private void fold(int row, int group) {
       AggregateFunction.State state = take(group);
-      state.add(Reductions.arguments(batch, row, args, first));
+      state.add(passed, row);
       valueBytes += state.bytes();
     }
 
