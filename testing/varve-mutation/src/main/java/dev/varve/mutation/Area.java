@@ -34,11 +34,17 @@ record Area(String name, String module, List<String> prefixes, List<String> serv
           ofSql("expressions", "exec.eval."),
           ofSql("optimizer", "plan.optimize."),
           new Area(
-              "sync", "varve-sync", List.of("dev.varve.sync.", "dev.varve.sql.storage.outbox."), List.of("dev.varve.cli.SubscriptionTest", "dev.varve.cli.server.SyncCommandTest")));
+              "sync",
+              "varve-sync",
+              List.of("dev.varve.sync.", "dev.varve.sql.storage.outbox."),
+              List.of("dev.varve.cli.SubscriptionTest", "dev.varve.cli.server.SyncCommandTest")));
 
   private static Area ofSql(String name, String... prefixes) {
     return new Area(
-        name, "varve-sql", Arrays.stream(prefixes).map("dev.varve.sql."::concat).toList(), List.of());
+        name,
+        "varve-sql",
+        Arrays.stream(prefixes).map("dev.varve.sql."::concat).toList(),
+        List.of());
   }
 
   boolean contains(String className) {

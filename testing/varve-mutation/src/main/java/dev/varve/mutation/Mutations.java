@@ -49,16 +49,28 @@ public final class Mutations {
     }
   }
 
-  private static String classPath(Path module) throws IOException { Path target = module.resolve("target");
-return target.resolve("test-classes") + "," + target.resolve("classes") + "," + Files.readString(target.resolve("test.classpath")).replace(File.pathSeparator, ","); }
+  private static String classPath(Path module) throws IOException {
+    Path target = module.resolve("target");
+    return target.resolve("test-classes")
+        + ","
+        + target.resolve("classes")
+        + ","
+        + Files.readString(target.resolve("test.classpath")).replace(File.pathSeparator, ",");
+  }
 
-private static List<Mutant> run(Path root, Path module, List<Area> areas)
+  private static List<Mutant> run(Path root, Path module, List<Area> areas)
       throws IOException, InterruptedException {
     Path target = module.resolve("target");
     Path report = target.resolve("mutations");
     String mutable = root.resolve("varve-sql/target/classes") + "," + target.resolve("classes");
-    String serverTests = areas.stream().flatMap(area -> area.serverTests().stream()).map(","::concat).collect(joining());
-String libraries = classPath(module) + (serverTests.isEmpty() ? "" : "," + classPath(root.resolve("varve-cli")));
+    String serverTests =
+        areas.stream()
+            .flatMap(area -> area.serverTests().stream())
+            .map(","::concat)
+            .collect(joining());
+    String libraries =
+        classPath(module)
+            + (serverTests.isEmpty() ? "" : "," + classPath(root.resolve("varve-cli")));
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     for (String name :
@@ -78,7 +90,8 @@ String libraries = classPath(module) + (serverTests.isEmpty() ? "" : "," + class
             "--targetTests=dev."
                 + module.getFileName().toString().replace('-', '.')
                 + "."
-                + System.getProperty("varve.tests") + serverTests,
+                + System.getProperty("varve.tests")
+                + serverTests,
             "--excludedTestClasses=" + BLIND_TESTS,
             "--excludedGroups=soak,acceptance",
             "--jvmArgs=-ea,-Xmx1g,-Dvarve.invariants=true,-Duser.timezone=UTC,"
