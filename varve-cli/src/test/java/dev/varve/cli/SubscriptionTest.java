@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.varve.Varve;
 import dev.varve.fs.CrashImage;
+import dev.varve.fs.FaultFileSystem;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.StoreOptions;
@@ -16,7 +17,10 @@ import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.type.SqlException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.NullMarked;
@@ -35,12 +39,17 @@ final class SubscriptionTest {
           published.store(),
           ServerConfig.defaults().with("port", "0").with("http-port", "off").with("pg-port", "0"));
   private MemoryFileSystem disk = new MemoryFileSystem();
+  private volatile Runnable onFileOperation = () -> {};
   private Database database = open();
   private Session target = database.session();
 
   private Database open() {
     return Database.owning(
-        Varve.open(disk, Path.of("/store"), StoreOptions.defaults(), ProgressListener.NONE));
+        Varve.open(
+            new FaultFileSystem(disk, _ -> onFileOperation.run()),
+            Path.of("/store"),
+            StoreOptions.defaults(),
+            ProgressListener.NONE));
   }
 
   @AfterEach
@@ -227,6 +236,29 @@ final class SubscriptionTest {
     run(source, "TRUNCATE t");
     await("[]", "TABLE t");
     assertEquals("[[null]]", run(target, "TABLE notes"));
+  }
+
+  @Test
+  void a_kill_keeps_the_copy_of_a_table_only_with_its_position() {
+    both("CREATE TABLE t (n int)");
+    run(source, "INSERT INTO t VALUES (1)");
+    List<MemoryFileSystem> images = new CopyOnWriteArrayList<>(List.of(disk.kill()));
+    onFileOperation = () -> images.add(disk.kill());
+    subscribe();
+    await("[[1]]", "TABLE t");
+    onFileOperation = () -> {};
+    images.add(disk.kill());
+    server.close();
+    Set<String> states = new HashSet<>();
+    for (MemoryFileSystem image : images) {
+      restartFrom(image);
+      states.add(
+          run(
+              target,
+              "SELECT count(*), (SELECT count(*) FROM t) FROM pg_subscription_rel WHERE srsubstate"
+                  + " = 'r'"));
+    }
+    assertEquals(Set.of("[[0, 0]]", "[[1, 1]]"), states);
   }
 
   @Test

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tables that flow from the base to devices.
 class PublicationTest {
@@ -102,6 +104,28 @@ class PublicationTest {
     assertEquals(List.of("robot-1|volume|3"), device.rows("SELECT * FROM settings"));
     assertEquals(2, device.number("SELECT count(complete_at) FROM varve_received.status"));
     assertEquals(2, base.number("SELECT count(lag) FROM varve_sync.deliveries"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4})
+  void a_table_that_is_altered_before_any_request_arrives_in_its_new_form(int request) {
+    numbers(20);
+    receive("t");
+    base.run("UPDATE t SET v = 'new' WHERE id = 7");
+    requests.clear();
+    Node.Direct altering =
+        message -> {
+          assertTrue(requests.size() < 100);
+          if (requests.size() + 1 == request) {
+            base.run("ALTER TABLE t ADD w int DEFAULT 3");
+          }
+          return link.call(message);
+        };
+    try (Sync sync = device.open(Node.builder("r1").receive("t"), altering)) {
+      sync.once();
+      sync.once();
+    }
+    assertSame("SELECT id, v, w FROM t ORDER BY id");
   }
 
   @Test

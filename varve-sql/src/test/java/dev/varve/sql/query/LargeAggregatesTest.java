@@ -3,18 +3,12 @@ package dev.varve.sql.query;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.varve.Varve;
-import dev.varve.kv.Store;
-import dev.varve.sql.session.Database;
-import dev.varve.sql.storage.Storage;
 import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,18 +27,8 @@ final class LargeAggregatesTest {
       FROM generate_series(1, 6000) id
       """;
 
-  private record Tuned(Store store, Tuning tuning) implements Storage {}
-
-  private final List<Store> stores = new ArrayList<>();
-
-  @AfterEach
-  void close() {
-    stores.forEach(Store::close);
-  }
-
-  private TestDatabase filled(Tuning tuning) {
-    stores.add(Varve.inMemory());
-    TestDatabase db = new TestDatabase(Database.through(new Tuned(stores.getLast(), tuning)));
+  private static TestDatabase filled(Tuning tuning) {
+    TestDatabase db = TestDatabase.tuned(tuning);
     db.run(DATA);
     return db;
   }

@@ -46,8 +46,11 @@ final class TestDatabase implements AutoCloseable {
 
   /// Opens a database in memory with the given thresholds, and without the given shortcuts.
   static TestDatabase tuned(Map<Threshold, Integer> forced, Set<Shortcut> off) {
+    return tuned(new Tuning(forced, off));
+  }
+
+  static TestDatabase tuned(Tuning tuning) {
     Store store = Varve.inMemory();
-    Tuning tuning = new Tuning(forced, off);
     TestDatabase db =
         new TestDatabase(
             Database.through(
