@@ -24,7 +24,8 @@ public enum Op {
   /// Text, pattern and escape character.
   LIKE("LIKE"),
   ILIKE("ILIKE"),
-  /// The text with which every match of a pattern and an escape character starts.
+  /// The text with which every match of a pattern and an escape character starts. A single operand
+  /// is plain text.
   PREFIX("PREFIX"),
   /// The least text above all that start with the operand, or null if the operand is empty.
   PREFIX_END("PREFIX_END"),

@@ -363,13 +363,17 @@ public final class Compiler {
       case COALESCE -> new Coalesce(type, args);
       case IN -> Evaluator.of(type, (batch, row) -> contains(args, batch, row));
       case PREFIX ->
-          Evaluator.of(
-              type,
-              (_, _) ->
-                  first.value() instanceof String pattern
-                          && args[1].value() instanceof String escape
-                      ? LikePattern.prefix(pattern, escape)
-                      : null);
+          args.length == 1
+              ? Evaluator.of(
+                  type,
+                  (_, _) -> first.value() instanceof String text ? LikePattern.prefix(text) : null)
+              : Evaluator.of(
+                  type,
+                  (_, _) ->
+                      first.value() instanceof String pattern
+                              && args[1].value() instanceof String escape
+                          ? LikePattern.prefix(pattern, escape)
+                          : null);
       case PREFIX_END ->
           Evaluator.of(
               type,

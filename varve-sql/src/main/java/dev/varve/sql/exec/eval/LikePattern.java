@@ -73,13 +73,26 @@ final class LikePattern {
   /// Returns the literal start of a pattern, up to a character whose successor is not simple.
   static String prefix(String pattern, String escape) {
     String special = "%_" + escape;
+    StringBuilder literal = new StringBuilder();
+    for (int at = 0; at < pattern.length(); at++) {
+      int kind = special.indexOf(pattern.charAt(at));
+      if (kind == 2 && escape.length() == 1 && at + 1 < pattern.length()) {
+        at++;
+      } else if (kind >= 0) {
+        break;
+      }
+      literal.append(pattern.charAt(at));
+    }
+    return prefix(literal.toString());
+  }
+
+  /// Returns the start of a text, up to the first character that [#prefixEnd] cannot increment.
+  static String prefix(String text) {
     int end = 0;
-    while (end < pattern.length()
-        && special.indexOf(pattern.charAt(end)) < 0
-        && pattern.charAt(end) < Character.MIN_SURROGATE - 1) {
+    while (end < text.length() && text.charAt(end) < Character.MIN_SURROGATE - 1) {
       end++;
     }
-    return pattern.substring(0, end);
+    return text.substring(0, end);
   }
 
   static @Nullable String prefixEnd(String prefix) {

@@ -37,7 +37,8 @@ final class SessionTime {
     if (op == Op.NE
         || !isConvertedColumn(converted)
         || !Scalars.columns(instants).isEmpty()
-        || !Scalars.subqueries(instants).isEmpty()
+        // An equality repeats its operands.
+        || ((op == Op.EQ || op == Op.IN) && !Scalars.subqueries(instants).isEmpty())
         || instants.stream().anyMatch(Scalars::isVolatile)) {
       return condition;
     }

@@ -133,7 +133,21 @@ final class Conditions {
     if (condition.is(Op.NOT) && condition.arg(0).is(Op.IS_NULL)) {
       return columns.contains(condition.arg(0).arg(0));
     }
-    if (condition.is(Op.IN) || condition.is(Op.LIKE)) {
+    if (condition instanceof Var) {
+      return columns.contains(condition);
+    }
+    if (condition.is(Op.OR)) {
+      return Scalars.cannotFail(condition)
+          && condition.args().stream().allMatch(branch -> rejectsNulls(branch, columns));
+    }
+    if (condition.is(Op.AND)) {
+      return condition.args().stream().anyMatch(term -> rejectsNulls(term, columns));
+    }
+    if (condition.is(Op.IN)
+        || condition.is(Op.LIKE)
+        || condition.is(Op.ILIKE)
+        || condition.is(Op.NOT)
+        || Scalars.isMembership(condition)) {
       return columns.contains(condition.arg(0));
     }
     return condition instanceof Scalar.Apply apply

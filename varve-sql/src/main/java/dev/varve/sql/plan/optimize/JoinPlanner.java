@@ -37,10 +37,16 @@ final class JoinPlanner {
     estimates.gatherBelow(join);
     JoinType type = join.type();
     Set<Var> rightColumns = Rels.columns(join.right());
+    if (type == JoinType.FULL && rejectNulls(filters, Rels.columns(join.left()))) {
+      return plan(
+          new Rel.Join(JoinType.LEFT, join.left(), join.right(), join.conditions()), filters, goal);
+    }
+    if (type == JoinType.FULL && rejectNulls(filters, rightColumns)) {
+      return plan(
+          new Rel.Join(JoinType.LEFT, join.right(), join.left(), join.conditions()), filters, goal);
+    }
     List<Scalar> on = optimizer.simplify(join.conditions());
-    if (type == JoinType.INNER
-        || (type == JoinType.LEFT
-            && filters.stream().anyMatch(f -> Conditions.rejectsNulls(f, rightColumns)))) {
+    if (type == JoinType.INNER || (type == JoinType.LEFT && rejectNulls(filters, rightColumns))) {
       return new JoinOrder(optimizer, this, estimates)
           .plan(join.left(), join.right(), Rels.concat(on, filters), goal);
     }
@@ -84,6 +90,10 @@ final class JoinPlanner {
               : goal.cheaper(best, loop);
     }
     return estimates.filter(best, after);
+  }
+
+  private static boolean rejectNulls(List<Scalar> filters, Set<Var> columns) {
+    return filters.stream().anyMatch(filter -> Conditions.rejectsNulls(filter, columns));
   }
 
   /// Turns the conditions on one side alone into a key that is null if they fail. They are then

@@ -21,6 +21,9 @@ record Restriction(Var column, Op op, List<Scalar> values, @Nullable Scalar sour
     if (condition instanceof Var flag && columns.contains(flag)) {
       return List.of(new Restriction(flag, Op.EQ, List.of(Scalars.TRUE), condition));
     }
+    if (condition instanceof Scalar.Call call) {
+      return prefix(call, columns);
+    }
     if (!(condition instanceof Scalar.Apply apply)) {
       return List.of();
     }
@@ -52,7 +55,12 @@ record Restriction(Var column, Op op, List<Scalar> values, @Nullable Scalar sour
               ? List.of(new Restriction(column, Op.EQ, elementsOf(values.getFirst()), condition))
               : List.of();
       case IN -> List.of(new Restriction(column, Op.EQ, values, condition));
-      case LIKE -> prefix(column, values);
+      case LIKE -> hasLeadingWildcard(values.getFirst()) ? List.of() : prefix(column, values);
+      case NOT -> List.of(new Restriction(column, Op.EQ, List.of(Scalars.FALSE), condition));
+      case SAME ->
+          values.getFirst() instanceof Scalar.Constant(Boolean _, SqlType _)
+              ? List.of(new Restriction(column, Op.EQ, values, condition))
+              : List.of();
       default -> List.of();
     };
   }
@@ -87,14 +95,39 @@ record Restriction(Var column, Op op, List<Scalar> values, @Nullable Scalar sour
     return !Scalars.reads(value, columns) && !Scalars.isVolatile(value);
   }
 
-  private static List<Restriction> prefix(Var column, List<Scalar> patternAndEscape) {
-    Scalar start = patternAndEscape.getFirst();
-    if (!Scalars.columns(patternAndEscape).isEmpty()
-        || (start instanceof Scalar.Constant(String text, SqlType _)
-            && (text.startsWith("%") || text.startsWith("_")))) {
+  private static boolean hasLeadingWildcard(Scalar pattern) {
+    return pattern instanceof Scalar.Constant(String text, SqlType _)
+        && (text.startsWith("%") || text.startsWith("_"));
+  }
+
+  private static List<Restriction> prefix(Scalar.Call call, List<Var> columns) {
+    if (!List.of("starts_with", "^@", "~").contains(call.name())
+        || !call.function().isBuiltIn(call.name())
+        || !(call.arg(0) instanceof Var column)
+        || !columns.contains(column)
+        || !column.type().isSame(SqlType.TEXT)
+        || !isKnown(call.arg(1), columns)) {
       return List.of();
     }
-    Scalar prefix = new Scalar.Apply(Op.PREFIX, patternAndEscape, SqlType.TEXT);
+    if (!call.name().equals("~")) {
+      return prefix(column, List.of(call.arg(1)));
+    }
+    // Most patterns have no prefix, so an unknown one must not lead to an index scan.
+    String start =
+        call.arg(1) instanceof Scalar.Constant(String pattern, SqlType _)
+            ? RegexPrefix.of(pattern)
+            : "";
+    return start.isEmpty()
+        ? List.of()
+        : prefix(column, List.of(new Scalar.Constant(start, SqlType.TEXT)));
+  }
+
+  /// @param operands those of [Op#PREFIX]
+  private static List<Restriction> prefix(Var column, List<Scalar> operands) {
+    if (!Scalars.columns(operands).isEmpty()) {
+      return List.of();
+    }
+    Scalar prefix = new Scalar.Apply(Op.PREFIX, operands, SqlType.TEXT);
     return List.of(
         new Restriction(column, Op.GE, List.of(prefix), null),
         new Restriction(
