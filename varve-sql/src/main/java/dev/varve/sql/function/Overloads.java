@@ -3,6 +3,7 @@ package dev.varve.sql.function;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.EnumType;
 import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.PseudoType;
@@ -11,6 +12,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.SqlType.Kind;
+import dev.varve.sql.type.hstore.HstoreType;
 import dev.varve.sql.type.ltree.LtreeType;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +31,9 @@ final class Overloads {
   private static final long NARROWING = 20;
   private static final long PARSING = 30;
   private static final long PARSING_AS_ARRAY = 40;
+
+  /// The cost of an operator of `hstore` or `ltree` without an operand of those types.
+  private static final long UNRELATED = 100;
 
   private Overloads() {}
 
@@ -53,12 +58,27 @@ final class Overloads {
         }
       }
       long cost = cost(signature, arguments);
+      if (operator && hasExtensionType(signature.parameters()) && !hasExtensionType(arguments)) {
+        cost += UNRELATED;
+      }
       if (cost < least) {
         best = i;
         least = cost;
       }
     }
     return best;
+  }
+
+  private static boolean hasExtensionType(List<SqlType> types) {
+    for (SqlType type : types) {
+      if (type.kind() == Kind.OTHER) {
+        DataType definition = (type.isArray() ? type.element() : type).definition();
+        if (definition instanceof HstoreType || definition instanceof LtreeType) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private static boolean isUnknown(SqlType type) {
