@@ -73,6 +73,10 @@ final class Archives {
     if (current.isEmpty()) {
       return false;
     }
+    // A cut that waits for a lost shard would hold up the others.
+    for (int shard : sharding.shards()) {
+      var _ = BackupRun.leader(status.peers(), shard);
+    }
     WholeShards.Cut cut = sharding.wholeShards().cutWithSlots();
     long time = System.currentTimeMillis() + 1; // Rounds up, as a restore's time is rounded down.
     boolean restorable = false;

@@ -145,6 +145,10 @@ public final class Series implements Backups {
   }
 
   private List<Volume> holdersOf(String file) {
+    if (!holders.containsKey(file) && FileNames.isLog(file)) {
+      // A growing file of points can name a log that is newer than this object.
+      return List.copyOf(volumes.stream().filter(volume -> volume.list().contains(file)).toList());
+    }
     return holders.getOrDefault(file, List.of());
   }
 

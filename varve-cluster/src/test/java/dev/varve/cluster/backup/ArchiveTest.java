@@ -173,6 +173,16 @@ final class ArchiveTest {
   }
 
   @Test
+  void a_log_that_began_after_the_listing_is_found() throws IOException {
+    archive(5, 20);
+    Path aside = Files.move(root.resolve(log.file()), root.resolve("aside"));
+    Series listed = Series.at(root);
+    assertFalse(listed.check(ProgressListener.NONE).isSound());
+    Files.move(aside, root.resolve(log.file()));
+    assertEquals(List.of(), listed.check(ProgressListener.NONE).problems());
+  }
+
+  @Test
   void corruption_is_reported_by_checks_and_restores() throws IOException {
     archive(4, 20);
     for (String file : List.of(log.file(), points)) {
