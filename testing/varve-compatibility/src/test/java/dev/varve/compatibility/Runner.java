@@ -1,5 +1,7 @@
 package dev.varve.compatibility;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.varve.compatibility.Script.Step;
 import dev.varve.server.reply.Reply;
 import java.io.IOException;
@@ -74,6 +76,9 @@ final class Runner implements AutoCloseable {
 
   /// Runs a section of each script, and fails with all replies that differ from the recorded ones.
   void check(List<Script> scripts, String section) throws Exception {
+    if (section.equals(Script.CHANGE)) {
+      acceptClock();
+    }
     List<String> differences = new ArrayList<>();
     for (Script script : scripts) {
       for (Step step : script.steps(section)) {
@@ -99,6 +104,26 @@ final class Runner implements AutoCloseable {
     if (!differences.isEmpty()) {
       throw new AssertionError(String.join("\n\n", differences));
     }
+  }
+
+  /// To a table with a TTL, the age of its fixture is a clock jump, which pauses expiry. Checks
+  /// that the stored clock still expires older rows, and ends the pause by setting each stored TTL
+  /// again.
+  private void acceptClock() throws Exception {
+    execute("INSERT INTO kept VALUES ('2020-01-01', -1, 'expired when written')");
+    assertEquals(List.of("no rows"), execute("SELECT note FROM kept WHERE id < 0"));
+    for (String statement :
+        execute(
+            """
+            SELECT format('ALTER TABLE %s SET (ttl = %L)', c.oid::regclass, substr(o, 5))
+            FROM pg_class c, unnest(c.reloptions) o WHERE o LIKE 'ttl=%'
+            """)) {
+      execute(statement);
+    }
+  }
+
+  private List<String> execute(String statement) throws Exception {
+    return sql.execute(statement, ResultSet::getString);
   }
 
   private boolean mayBePartial(Step step, List<String> reply) {
