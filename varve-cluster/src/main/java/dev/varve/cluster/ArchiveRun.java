@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// The archive of one backup, as the leader of shard 0 directs it. Each shard's leader appends to a
@@ -33,15 +35,19 @@ final class ArchiveRun {
   private static final Jobs.Kind<Append, Appended> APPEND =
       new Jobs.Kind<>("append-log", Append.class, Appended.class);
 
-  /// The file that a node is appending to.
-  private record Tail(int shard, int node, Manifest.Log log) {}
+  /// The file that a node is appending to, and the index of its last entry.
+  private record Tail(int node, Manifest.Log log, long last) {}
 
   private final Jobs jobs;
   private final Peers peers;
   private final Volumes volumes;
   private final BackupRun.Start backup;
   private final String points;
-  private final Map<Integer, Tail> tails = new HashMap<>();
+
+  /// A tail is ahead of the last point while another shard cannot be archived.
+  private final Map<Integer, Tail> tails = new ConcurrentHashMap<>();
+
+  private final Map<Integer, String> recordedFiles = new HashMap<>();
   private Map<Integer, Long> indexes;
   private List<LayoutStatus.Range> slots = List.of();
   private long made;
@@ -102,12 +108,7 @@ final class ArchiveRun {
     if (spans.isEmpty()) {
       return;
     }
-    // After a failure, an abandoned job may still be writing, so its file is not used again.
-    Map<Integer, Tail> before = Map.copyOf(tails);
-    spans.forEach(span -> tails.remove(span.shard()));
-    List<Tail> written =
-        jobs.forAll(
-            spans, cancellation, (span, stop) -> append(span, before.get(span.shard()), stop));
+    appendAll(spans, cancellation);
     cancellation.run();
     List<LayoutStatus.Range> owners = BackupRun.ranges(cut.slots());
     Point point =
@@ -116,33 +117,62 @@ final class ArchiveRun {
             backup.made(),
             Math.max(time, made + 1),
             owners.equals(slots) ? List.of() : owners,
-            written.stream().map(tail -> end(tail, before.get(tail.shard), cut)).toList());
+            spans.stream().map(span -> end(span.shard())).toList());
     pointsBytes = point.appendTo(volumes.local(backup.series()), points, pointsBytes);
-    written.forEach(tail -> tails.put(tail.shard, tail));
+    tails.forEach((shard, tail) -> recordedFiles.put(shard, tail.log.file()));
     indexes = cut.indexes();
     slots = owners;
     made = point.made();
   }
 
-  private Tail append(ShardLog.Span span, @Nullable Tail tail, Runnable cancellation) {
-    Member node = BackupRun.leader(peers, span.shard());
-    Manifest.Log log =
-        tail != null && tail.node == node.id()
-            ? tail.log
-            : new Manifest.Log(FileNames.log(span.shard(), backup.number()), 0);
-    Appended result = jobs.call(node, APPEND, new Append(backup.series(), log, span), cancellation);
-    if (!result.gap.isEmpty()) {
-      throw new ShardLog.GapException(result.gap);
+  /// One shard's failure does not cancel the others, which would then need new files.
+  private void appendAll(List<ShardLog.Span> spans, Runnable cancellation) {
+    List<Optional<RuntimeException>> failures =
+        jobs.forAll(
+            spans,
+            cancellation,
+            (span, stop) -> {
+              try {
+                append(span, stop);
+                return Optional.empty();
+              } catch (RuntimeException e) {
+                return Optional.of(e);
+              }
+            });
+    for (Optional<RuntimeException> failure : failures) {
+      if (failure.isPresent()) {
+        throw failure.get();
+      }
     }
-    return new Tail(span.shard(), node.id(), new Manifest.Log(log.file(), result.bytes));
   }
 
-  private static Point.End end(Tail tail, @Nullable Tail before, WholeShards.Cut cut) {
+  /// @param span the entries since the last point
+  private void append(ShardLog.Span span, Runnable cancellation) {
+    int shard = span.shard();
+    Member node = BackupRun.leader(peers, shard);
+    // After a failure, an abandoned job may still be writing, so its file is not used again.
+    Tail tail = tails.remove(shard);
+    if (tail == null || tail.node != node.id()) {
+      tail =
+          new Tail(
+              node.id(), new Manifest.Log(FileNames.log(shard, backup.number()), 0), span.after());
+    }
+    if (tail.last < span.last()) {
+      Append rest =
+          new Append(backup.series(), tail.log, new ShardLog.Span(shard, tail.last, span.last()));
+      Appended result = jobs.call(node, APPEND, rest, cancellation);
+      if (!result.gap.isEmpty()) {
+        throw new ShardLog.GapException(result.gap);
+      }
+      tail = new Tail(tail.node, new Manifest.Log(tail.log.file(), result.bytes), span.last());
+    }
+    tails.put(shard, tail);
+  }
+
+  private Point.End end(int shard) {
+    Tail tail = requireNonNull(tails.get(shard));
     String file = tail.log.file();
     return new Point.End(
-        tail.shard,
-        requireNonNull(cut.indexes().get(tail.shard)),
-        before != null && before.log.file().equals(file) ? "" : file,
-        tail.log.bytes());
+        shard, tail.last, file.equals(recordedFiles.get(shard)) ? "" : file, tail.log.bytes());
   }
 }

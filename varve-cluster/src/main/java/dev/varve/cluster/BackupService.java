@@ -189,8 +189,8 @@ final class BackupService implements ShardBackups, AutoCloseable {
 
   @Override
   public List<String> recover(int shard, @Nullable String name, long number) {
-    archives.end(); // The shard's log indexes start again.
-    return direct(stop -> restorer.recover(shard, name, number, stop));
+    // The shard's log indexes start again, which ends the archives.
+    return direct(stop -> restorer.recover(shard, name, number, archives::end, stop));
   }
 
   /// Does the periodic work, except for [#restore].

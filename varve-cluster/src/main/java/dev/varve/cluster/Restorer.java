@@ -55,7 +55,10 @@ final class Restorer {
   }
 
   /// See [ShardBackups#recover].
-  List<String> recover(int shard, @Nullable String series, long number, Runnable cancellation) {
+  ///
+  /// @param accepted runs once the shard is known to be lost, before it is replaced
+  List<String> recover(
+      int shard, @Nullable String series, long number, Runnable accepted, Runnable cancellation) {
     if (controller.layout().shard(shard).isEmpty()) {
       throw new UsageException("there is no data shard " + shard + "; see 'varve cluster status'");
     }
@@ -66,11 +69,13 @@ final class Restorer {
     List<String> lines = new ArrayList<>();
     if (series == null) {
       awaitLoss(shard);
+      accepted.run();
       force(shard, cancellation, lines);
     } else {
       Manifest manifest = volumes.series(series, cancellation).findWithLog(number);
       requireOwn(series, manifest);
       awaitLoss(shard);
+      accepted.run();
       Member node = leastUsed(shard);
       List<String> losses =
           replace(order(shard, series, manifest, true), List.of(node), cancellation);

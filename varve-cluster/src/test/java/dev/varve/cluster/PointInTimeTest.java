@@ -4,6 +4,7 @@ import static dev.varve.cluster.TableBackupTest.sql;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.cluster.backup.Directory;
 import dev.varve.cluster.backup.Series;
 import dev.varve.cluster.group.Tuning;
 import dev.varve.cluster.net.Address;
@@ -13,11 +14,16 @@ import dev.varve.kv.ByteSize;
 import dev.varve.kv.EncryptionKey;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -96,13 +102,43 @@ final class PointInTimeTest {
     assertEquals("(1,2),(0,0)", sql(cluster, "SELECT b FROM shapes"));
   }
 
+  /// Makes the points unwritable while the logs take further entries. Neither that nor a rejected
+  /// recovery may begin a new log or backup.
+  private void disturb(TestCluster cluster) throws IOException {
+    cluster.call(0, "MSET a 1 b 2 c 3 d 4");
+    awaitArchive(cluster);
+    Path directory = root.resolve("shared").resolve(series);
+    List<String> files = new Directory(directory).list().stream().sorted().toList();
+    Path points =
+        directory.resolve(
+            files.stream().filter(file -> file.endsWith(".points")).toList().getLast());
+    Path aside = Files.createLink(root.resolve("aside"), points);
+    Files.move(
+        Files.createSymbolicLink(root.resolve("link"), root),
+        points,
+        StandardCopyOption.ATOMIC_MOVE);
+    LongSupplier bytes =
+        () -> Stream.of(directory.toFile().listFiles()).mapToLong(File::length).sum();
+    for (int round = 0; round < 3; round++) {
+      long before = bytes.getAsLong();
+      cluster.call(0, "INCR disturbed");
+      Nodes.await(() -> "no log grows", () -> bytes.getAsLong() > before);
+    }
+    Files.move(aside, points, StandardCopyOption.ATOMIC_MOVE);
+    String reply = cluster.call(0, "CLUSTER RECOVER 99 ACCEPT-DATA-LOSS");
+    assertTrue(reply.contains("no data shard 99"), reply);
+    awaitArchive(cluster);
+    assertEquals(files, new Directory(directory).list().stream().sorted().toList());
+  }
+
   @Test
-  void a_restore_stops_before_a_mistake_with_the_slots_of_that_time() {
+  void a_restore_stops_before_a_mistake_with_the_slots_of_that_time() throws IOException {
     Instant before;
     List<LayoutStatus.Range> slots;
     try (TestCluster old = create("old")) {
       form(old, 1);
       fill(old);
+      disturb(old);
       old.call(0, "CLUSTER MIGRATE 3000 3999 " + old.node(0).layout().slots().getLast().shard());
       Nodes.await(() -> "no migration", () -> old.node(0).layout().slots().size() > 2);
       old.awaitBalanced();
@@ -131,6 +167,7 @@ final class PointInTimeTest {
       assertEquals(before, restored.made());
       next.start(0);
       assertFilled(next);
+      assertEquals("3", next.call(0, "GET disturbed"));
       assertEquals(slots, next.node(0).layout().slots());
     }
   }

@@ -98,23 +98,34 @@ public final class Series implements Backups {
     return number == 0 ? archive(find(0), Long.MAX_VALUE).manifest() : find(number);
   }
 
-  /// Returns the latest state up to a time.
+  /// Returns the latest state up to a time. A corrupt manifest is an error only if that state could
+  /// be in its backup.
   public Manifest findUpTo(Instant time) {
     requireAny();
+    CorruptionException next = null;
     for (String file : manifestFiles().reversed()) {
-      Manifest backup = read(file);
-      if (!backup.info().made().isAfter(time)) {
-        return archive(
-                backup,
-                time.isAfter(Instant.ofEpochMilli(Long.MAX_VALUE))
-                    ? Long.MAX_VALUE
-                    : time.toEpochMilli())
-            .manifest();
+      Manifest backup;
+      try {
+        backup = read(file);
+      } catch (CorruptionException e) {
+        next = e;
+        continue;
       }
+      if (!backup.info().made().isAfter(time)) {
+        long until =
+            time.isAfter(Instant.ofEpochMilli(Long.MAX_VALUE))
+                ? Long.MAX_VALUE
+                : time.toEpochMilli();
+        if (next != null && archive(backup, Long.MAX_VALUE).manifest().made() < until) {
+          throw next;
+        }
+        return archive(backup, until).manifest();
+      }
+      next = null;
     }
     throw new UsageException(
         "there is no backup up to %s in %s; the oldest is of %s"
-            .formatted(time, name, list().getFirst().made()));
+            .formatted(time, name, read(manifestFiles().getFirst()).info().made()));
   }
 
   /// Returns exactly the state that another node has chosen.

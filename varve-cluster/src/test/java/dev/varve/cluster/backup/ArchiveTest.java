@@ -11,6 +11,7 @@ import dev.varve.cluster.storage.ShardStore;
 import dev.varve.kv.BackupRetention;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.Change;
+import dev.varve.kv.CorruptionException;
 import dev.varve.kv.EncryptionKey;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyProvider;
@@ -199,6 +200,21 @@ final class ArchiveTest {
       }
       Files.write(root.resolve(file), valid);
     }
+  }
+
+  @Test
+  void a_corrupt_manifest_blocks_only_the_times_that_it_may_cover() throws IOException {
+    archive(3, 20);
+    backUp(2, 2 * MADE);
+    for (String file : new Directory(root).list()) {
+      if (FileNames.isManifest(file) && FileNames.number(file) == 2) {
+        Files.writeString(root.resolve(file), "damaged");
+      }
+    }
+    Series series = Series.at(root);
+    assertEquals(states.get(MADE + 20L), load(series.findUpTo(Instant.ofEpochMilli(MADE + 25))));
+    assertThrows(CorruptionException.class, () -> series.findUpTo(Instant.ofEpochMilli(MADE + 31)));
+    assertThrows(UsageException.class, () -> series.findUpTo(Instant.EPOCH));
   }
 
   @Test
