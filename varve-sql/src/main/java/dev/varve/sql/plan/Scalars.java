@@ -218,4 +218,31 @@ public final class Scalars {
       default -> scalar;
     };
   }
+
+  /// Returns whether a condition cannot be true when all the columns are null.
+  public static boolean rejectsNulls(Scalar condition, Set<Var> columns) {
+    if (condition.is(Op.NOT) && condition.arg(0).is(Op.IS_NULL)) {
+      return columns.contains(condition.arg(0).arg(0));
+    }
+    if (condition instanceof Var) {
+      return columns.contains(condition);
+    }
+    if (condition.is(Op.OR)) {
+      return cannotFail(condition)
+          && condition.args().stream().allMatch(branch -> rejectsNulls(branch, columns));
+    }
+    if (condition.is(Op.AND)) {
+      return condition.args().stream().anyMatch(term -> rejectsNulls(term, columns));
+    }
+    if (condition.is(Op.IN)
+        || condition.is(Op.LIKE)
+        || condition.is(Op.ILIKE)
+        || condition.is(Op.NOT)
+        || isMembership(condition)) {
+      return columns.contains(condition.arg(0));
+    }
+    return condition instanceof Scalar.Apply apply
+        && apply.op().isComparison()
+        && (columns.contains(apply.arg(0)) || columns.contains(apply.arg(1)));
+  }
 }

@@ -26,6 +26,15 @@ public enum Shortcut {
   FINEST_GROUPING,
   /// A grouping looks up only the first of adjacent rows with identical keys.
   KEY_RUNS,
+
+  /// `DISTINCT` of one column looks up each code of a dictionary once.
+  SEEN_CODES,
+
+  /// A lower and an upper bound on a column are tested in one pass.
+  PAIRED_BOUNDS,
+
+  /// A full join becomes a left join if a condition rejects the nulls of one side.
+  NARROWED_JOINS,
   /// A common function or cast runs as a loop over unboxed values.
   BATCH_FUNCTIONS,
   /// A percentile selects its ranks among unboxed values, instead of sorting rows.
@@ -42,7 +51,8 @@ public enum Shortcut {
   ORDERED_WINDOW,
   /// A sort below a limit drops rows early.
   TOP_ROWS,
-  /// A scan of the column store reads some columns only for the rows that pass.
+  /// A scan of the column store reads some columns, and a grouping computes averages, only for the
+  /// rows that pass.
   DEFERRED_COLUMNS,
   /// `count`, `min`, `max` and a top-k sort read the headers of segments.
   SEGMENT_HEADERS,

@@ -83,6 +83,8 @@ final class ParallelTest {
         "SELECT s, count(*), sum(n), round(stddev(n), 6) FROM t GROUP BY s ORDER BY s",
         "SELECT k, count(DISTINCT s), count(DISTINCT k), count(k), count(*), max(s) FROM t"
             + " GROUP BY k ORDER BY k",
+        "SELECT s, count(*), avg(k), avg(n), sum(n) FROM t GROUP BY s ORDER BY 5 DESC, 1 LIMIT 9",
+        "SELECT s, avg(k), avg(n) FROM t GROUP BY s HAVING avg(n) > 90 ORDER BY 1",
         "SELECT string_agg(s, ''), array_agg(id) FROM t WHERE k = 5",
         "SELECT id, s FROM t ORDER BY k LIMIT 150 OFFSET 3",
         "SELECT id, s FROM t WHERE s LIKE '%1%' ORDER BY k DESC LIMIT 200",

@@ -191,3 +191,11 @@ SELECT sum(length(s)) FROM t => 3000
 
 ## A percentile selects its rank
 SELECT percentile_disc(0.3) WITHIN GROUP (ORDER BY i * 37 % 101) FROM generate_series(1, 100) i => 30
+
+## Two bounds are tested together, and DISTINCT skips repeated labels
+SELECT sum(i) FROM generate_series(1, 300) i WHERE i > 10 AND i <= 200 => 20045
+SELECT count(DISTINCT CASE WHEN i % 3 = 0 THEN 'a' WHEN i > 290 THEN 'b' END) FROM generate_series(1, 300) i => 2
+
+## A condition narrows a full join
+SELECT sum(a) + count(b) FROM generate_series(1, 5) a FULL JOIN generate_series(4, 8) b ON a = b WHERE a > 2 => 14
+SELECT sum(b) + count(a) FROM generate_series(1, 5) a FULL JOIN generate_series(4, 8) b ON a = b WHERE b < 7 => 17

@@ -258,6 +258,10 @@ public final class Vectors {
     if ((a.hasNulls && a.nulls[i]) || (b.hasNulls && b.nulls[j])) {
       return a.nulls[i] == b.nulls[j];
     }
+    // Rows from a join share their objects, which are then not loaded from memory.
+    if (holdsObjects(a) && holdsObjects(b) && a.object(i) == b.object(j)) {
+      return true;
+    }
     if (b.layout == SqlType.Layout.OBJECT
         && b.unboxedScale < 0
         && b.object(j) instanceof String text) {
@@ -266,6 +270,12 @@ public final class Vectors {
           : text.equals(a.object(i));
     }
     return compare(a, i, b, j) == 0;
+  }
+
+  private static boolean holdsObjects(ColumnVector column) {
+    return column.layout == SqlType.Layout.OBJECT
+        && column.unboxedScale < 0
+        && (column.dictionary == null || column.dictionary.stored() == null);
   }
 
   /// Hashes the first `width` columns of each row. Different seeds give independent hashes.

@@ -2,7 +2,9 @@ package dev.varve.sql.exec.eval;
 
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.plan.Op;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,38 @@ final class Comparison extends Condition {
     Object a = left.value(batch, row);
     Object b = a == null ? null : right.value(batch, row);
     return (a == null || b == null) ? null : op.holds(Values.compare(a, b));
+  }
+
+  /// Selects in one pass the rows that satisfy this lower bound on a column and an upper bound on
+  /// it. Returns -1 if the two have another form.
+  int selectUpTo(Comparison upper, Batch batch, int[] rows, int count, int[] selected) {
+    if ((op != Op.GE && op != Op.GT)
+        || (upper.op != Op.LE && upper.op != Op.LT)
+        || left.column() < 0
+        || left.column() != upper.left.column()
+        || !isMany(count)) {
+      return -1;
+    }
+    ColumnVector column = batch.columns[left.column()];
+    Long from = bound(column);
+    Long to = from == null ? null : upper.bound(column);
+    if (from == null
+        || to == null
+        || from >= to
+        || to - from < 0
+        || !tuning().allows(Shortcut.PAIRED_BOUNDS)) {
+      return -1;
+    }
+    long low = op == Op.GT ? from + 1 : from;
+    long high = upper.op == Op.LT ? to - 1 : to;
+    return selections.within(column, low, high - low, rows, count, selected);
+  }
+
+  /// A bound that fails yields null, since it may be that no row reaches its comparison.
+  private @Nullable Long bound(ColumnVector column) {
+    boolean unboxed = column.layout == SqlType.Layout.LONG || column.unboxedScale >= 0;
+    Object value = pure && right.invariant && unboxed ? right.orNull().value() : null;
+    return value == null ? null : selections.exact(column, value);
   }
 
   @Override

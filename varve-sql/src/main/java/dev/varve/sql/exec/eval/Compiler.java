@@ -77,6 +77,10 @@ public final class Compiler {
     return all;
   }
 
+  Var input(int position) {
+    return layout.get(position);
+  }
+
   boolean reads(Scalar scalar, int position) {
     return Scalars.reads(scalar, List.of(layout.get(position)));
   }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Vectors;
+import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.tuning.Threshold;
@@ -100,6 +101,18 @@ public abstract class Evaluator {
   /// Returns whether the expression reads the input column at a position.
   public boolean reads(int position) {
     return requireNonNull(compiler).reads(requireNonNull(source), position);
+  }
+
+  /// Returns whether this condition is never true if the input column at a position is null.
+  public final boolean rejectsNulls(int position) {
+    return Scalars.rejectsNulls(
+        requireNonNull(source), Set.of(requireNonNull(compiler).input(position)));
+  }
+
+  /// Returns whether this is `IS NOT NULL` of the input column at a position.
+  public final boolean rejectsOnlyNulls(int position) {
+    Scalar test = requireNonNull(source);
+    return test.is(Op.NOT) && test.arg(0).is(Op.IS_NULL) && rejectsNulls(position);
   }
 
   /// Returns whether no row can make the expression fail or have an effect.

@@ -38,7 +38,16 @@ final class Junction extends Condition {
     int left = count;
     if (or != wanted) {
       for (int i = 0; i < operands.length && left > 0; i++) {
-        left = operands[i].select(wanted, batch, i == 0 ? rows : selected, left, selected);
+        int[] open = i == 0 ? rows : selected;
+        int both =
+            wanted
+                    && i + 1 < operands.length
+                    && operands[i] instanceof Comparison lower
+                    && operands[i + 1] instanceof Comparison upper
+                ? lower.selectUpTo(upper, batch, open, left, selected)
+                : -1;
+        left = both >= 0 ? both : operands[i].select(wanted, batch, open, left, selected);
+        i += both >= 0 ? 1 : 0;
       }
       return left;
     }

@@ -3,7 +3,6 @@ package dev.varve.sql.exec.eval;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.RowOrder;
 import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.plan.Op;
@@ -35,8 +34,7 @@ public final class Selections {
 
   private byte @Nullable [] utf8;
 
-  /// Whether the last batch passed or failed as a whole, or nearly failed.
-  private boolean uniform;
+  private byte[] marks = {};
 
   /// Selects the rows for which `value op constant` is true.
   public int compare(
@@ -65,6 +63,18 @@ public final class Selections {
       return texts(column, column.dictionary, op, utf8, from, present, selected);
     }
     return objects(column, op, value, from, present, selected);
+  }
+
+  /// Returns a constant as a column's `longs` would hold it, or null if it has no such form.
+  @Nullable Long exact(ColumnVector column, Object value) {
+    prepare(column, value);
+    return unboxed;
+  }
+
+  /// Selects the rows whose `longs` lie from `low` to `low + span`. A span of -1 selects none.
+  int within(ColumnVector column, long low, long span, int[] rows, int count, int[] selected) {
+    int found = longs(column.longs, new Range(low, span, 1), rows, count, selected);
+    return byNull(column, false, selected, found, selected);
   }
 
   /// Like [#compare], and also selects the nulls.
@@ -157,7 +167,7 @@ public final class Selections {
     long span = range.span;
     int inside = range.inside;
     int found = 0;
-    if (rows[count - 1] != count - 1) {
+    if (count < Long.SIZE || rows[count - 1] != count - 1) {
       for (int i = 0; i < count; i++) {
         int row = rows[i];
         selected[found] = row;
@@ -165,31 +175,16 @@ public final class Selections {
       }
       return found;
     }
-    if (uniform) {
-      int outside = countOutside(values, low, span, count);
-      if (outside == (inside == 1 ? count : 0)) {
-        return 0;
-      }
-      if (outside == (inside == 1 ? 0 : count)) {
-        System.arraycopy(Batch.allRows(), 0, selected, 0, count);
-        return count;
-      }
-    }
-    for (int row = 0; row < count; row++) {
-      selected[found] = row;
-      found += (int) outside(values[row] - low, span) ^ inside;
-    }
-    uniform = found <= 1 || found == count;
-    return found;
+    marks = RowMarks.fit(marks, count);
+    mark(values, low, span, inside, count, marks);
+    return RowMarks.list(marks, count, selected);
   }
 
   /// Unlike a selection, this loop is compiled to vector instructions.
-  private static int countOutside(long[] values, long low, long span, int count) {
-    long outside = 0;
+  private static void mark(long[] values, long low, long span, long inside, int count, byte[] out) {
     for (int row = 0; row < count; row++) {
-      outside += outside(values[row] - low, span);
+      out[row] = (byte) (outside(values[row] - low, span) ^ inside);
     }
-    return (int) outside;
   }
 
   private static int doubles(double[] values, Range range, int[] rows, int count, int[] selected) {
@@ -260,13 +255,13 @@ public final class Selections {
   static int pairs(ColumnVector a, Op op, ColumnVector b, int[] rows, int count, int[] selected) {
     int accepted = accepted(op);
     int found = 0;
-    if (a.layout == SqlType.Layout.LONG && !a.hasNulls && !b.hasNulls) {
+    if (a.layout == SqlType.Layout.LONG) {
       for (int i = 0; i < count; i++) {
         int row = rows[i];
         selected[found] = row;
         found += (accepted >> (compareWithoutBranch(a.longs[row], b.longs[row]) + 1)) & 1;
       }
-      return found;
+      return byNull(b, false, selected, byNull(a, false, selected, found, selected), selected);
     }
     for (int i = 0; i < count; i++) {
       int row = rows[i];

@@ -242,7 +242,11 @@ final class TextSlices {
 
   /// Returns a dictionary with an entry for each row, or null if the texts are too large.
   @Nullable Dictionary pack() {
-    if (!append(null)) {
+    boolean adjacent =
+        starts[0] == 0
+            && ends[count - 1] == bytes.length
+            && Arrays.equals(starts, 1, count, ends, 0, count - 1);
+    if (!adjacent && !append(null)) {
       return null;
     }
     int[] offsets = new int[count + 1];

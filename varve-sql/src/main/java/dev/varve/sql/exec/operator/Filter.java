@@ -69,8 +69,16 @@ final class Filter extends Operator.Pipe {
   @Override
   void narrow(int column, RowBound bound) {
     if (condition.cannotFail()) {
-      input.narrow(kept[column], bound);
+      boolean nulls = bound.nulls() && !condition.rejectsNulls(kept[column]);
+      input.narrow(kept[column], new RowBound(bound.upper(), bound.value(), nulls));
     }
+  }
+
+  @Override
+  @Nullable Object reached(int column, boolean greatest, int count) {
+    return condition.rejectsOnlyNulls(kept[column])
+        ? input.reached(kept[column], greatest, count)
+        : null;
   }
 
   @Override

@@ -3,7 +3,7 @@ package dev.varve.sql.exec.operator;
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.GroupFinder;
 import dev.varve.sql.exec.batch.KeyTable;
-import dev.varve.sql.exec.batch.Source;
+import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.exec.eval.Accumulator;
 import dev.varve.sql.tuning.Threshold;
@@ -155,12 +155,18 @@ final class GroupTable {
   }
 
   /// Replaces the rows of `out` by the keys and results of some groups from `first` on.
-  void read(int first, Batch out) {
+  ///
+  /// @param unwanted the columns of results that may be left null
+  void read(int first, Batch out, IntPredicate unwanted) {
     int count = readKeys(first, out);
     int keyCount = shape.keyCount();
     if (hasSmallResults(out)) {
       for (int i = 0; i < accumulators.length; i++) {
-        accumulators[i].results(first, count, out.columns[keyCount + i]);
+        if (unwanted.test(keyCount + i)) {
+          Vectors.fillNulls(out.columns[keyCount + i], 0, count);
+        } else {
+          accumulators[i].results(first, count, out.columns[keyCount + i]);
+        }
       }
       out.size = count;
     }
@@ -172,23 +178,9 @@ final class GroupTable {
     }
   }
 
-  /// Returns the groups up to a multiple of [Batch#MAX_ROWS], or to the last. Threads may read
-  /// different ranges if no aggregate sorts.
-  Source range(int from, int to) {
-    Batch out = new Batch(shape.output());
-    return new Source() {
-      private int at = from;
-
-      @Override
-      public @Nullable Batch next() {
-        if (at == to) {
-          return null;
-        }
-        read(at, out);
-        at += out.size;
-        return out;
-      }
-    };
+  /// Returns a group's result for a column of the output.
+  @Nullable Object result(int column, int group) {
+    return accumulators[column - shape.keyCount()].result(group);
   }
 
   private boolean hasSmallResults(Batch out) {

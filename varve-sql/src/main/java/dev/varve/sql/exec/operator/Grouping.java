@@ -9,6 +9,7 @@ import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.SetCall;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayDeque;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntPredicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Aggregates the rows that some lanes add, and then returns the groups.
@@ -80,8 +80,12 @@ final class Grouping implements Source {
   }
 
   /// Adds rows. Different lanes may do so at the same time.
-  void add(int lane, Batch batch) {
+  void add(int lane, Batch rows) {
     Feeder feeder = feeders[lane];
+    Batch batch = feeder.withoutRepeats(rows);
+    if (batch.size == 0) {
+      return;
+    }
     if (feeders.length == 1) {
       GroupTable table = requireNonNull(feeder.own);
       if (full) {
@@ -162,6 +166,19 @@ final class Grouping implements Source {
     private int[][] rows = {};
     private int[] counts = {};
     private @Nullable Batch part;
+    private @Nullable SeenCodes seen;
+
+    /// Without aggregates, only the first row of each key matters.
+    Batch withoutRepeats(Batch batch) {
+      if (shape.keyCount != 1
+          || !shape.calls.isEmpty()
+          || batch.columns[0].dictionary == null
+          || !workspace.tuning.allows(Shortcut.SEEN_CODES)) {
+        return batch;
+      }
+      seen = seen != null ? seen : new SeenCodes(shape.input);
+      return seen.unseen(batch);
+    }
 
     synchronized boolean addToOwn(Batch batch) {
       if (own == null) {
@@ -262,7 +279,7 @@ final class Grouping implements Source {
       if (results.isEmpty()) {
         aggregateSpilled();
       } else if (returned < results.getFirst().size()) {
-        results.getFirst().read(returned, out);
+        results.getFirst().read(returned, out, _ -> false);
         returned += out.size;
         return out;
       } else {
@@ -274,9 +291,9 @@ final class Grouping implements Source {
     return null;
   }
 
-  /// Returns the groups in pieces for several threads, or none if they are few or some are on disk.
-  List<Supplier<Source>> pieces() {
-    List<Supplier<Source>> pieces = new ArrayList<>();
+  /// Divides the groups among threads, or returns null if they are few or some are on disk.
+  @Nullable Division divide() {
+    List<GroupScan.Piece> pieces = new ArrayList<>();
     long groups = 0;
     for (GroupTable table : results) {
       groups += table.size();
@@ -287,11 +304,12 @@ final class Grouping implements Source {
             : 0;
     for (GroupTable table : results) {
       for (int at = 0; step > 0 && at < table.size(); at += step) {
-        int from = at;
-        pieces.add(() -> table.range(from, Math.min(table.size(), from + step)));
+        pieces.add(new GroupScan.Piece(table, at, Math.min(table.size(), at + step)));
       }
     }
-    return pieces;
+    return pieces.size() < 2
+        ? null
+        : new Division(pieces.size(), lane -> new GroupScan(shape, pieces, lane));
   }
 
   private void aggregateSpilled() {

@@ -203,7 +203,7 @@ final class HashAggregate extends Operator.Pipe {
 
   @Override
   @Nullable Division divide() {
-    return orderFree ? Division.of(types, groups.pieces()) : null;
+    return orderFree ? groups.divide() : null;
   }
 
   @Override

@@ -128,33 +128,6 @@ final class Conditions {
         && !Scalars.any(value, part -> part instanceof Var || part instanceof Subquery);
   }
 
-  /// Returns whether a condition cannot be true when all the columns are null.
-  static boolean rejectsNulls(Scalar condition, Set<Var> columns) {
-    if (condition.is(Op.NOT) && condition.arg(0).is(Op.IS_NULL)) {
-      return columns.contains(condition.arg(0).arg(0));
-    }
-    if (condition instanceof Var) {
-      return columns.contains(condition);
-    }
-    if (condition.is(Op.OR)) {
-      return Scalars.cannotFail(condition)
-          && condition.args().stream().allMatch(branch -> rejectsNulls(branch, columns));
-    }
-    if (condition.is(Op.AND)) {
-      return condition.args().stream().anyMatch(term -> rejectsNulls(term, columns));
-    }
-    if (condition.is(Op.IN)
-        || condition.is(Op.LIKE)
-        || condition.is(Op.ILIKE)
-        || condition.is(Op.NOT)
-        || Scalars.isMembership(condition)) {
-      return columns.contains(condition.arg(0));
-    }
-    return condition instanceof Scalar.Apply apply
-        && apply.op().isComparison()
-        && (columns.contains(apply.arg(0)) || columns.contains(apply.arg(1)));
-  }
-
   static Keys keys(List<Scalar> conditions, Set<Var> left, Set<Var> right) {
     Keys keys = new Keys(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     for (Scalar condition : conditions) {

@@ -37,11 +37,15 @@ final class JoinPlanner {
     estimates.gatherBelow(join);
     JoinType type = join.type();
     Set<Var> rightColumns = Rels.columns(join.right());
-    if (type == JoinType.FULL && rejectNulls(filters, Rels.columns(join.left()))) {
+    if (type == JoinType.FULL
+        && rejectNulls(filters, Rels.columns(join.left()))
+        && estimates.tuning.allows(Shortcut.NARROWED_JOINS)) {
       return plan(
           new Rel.Join(JoinType.LEFT, join.left(), join.right(), join.conditions()), filters, goal);
     }
-    if (type == JoinType.FULL && rejectNulls(filters, rightColumns)) {
+    if (type == JoinType.FULL
+        && rejectNulls(filters, rightColumns)
+        && estimates.tuning.allows(Shortcut.NARROWED_JOINS)) {
       return plan(
           new Rel.Join(JoinType.LEFT, join.right(), join.left(), join.conditions()), filters, goal);
     }
@@ -93,7 +97,7 @@ final class JoinPlanner {
   }
 
   private static boolean rejectNulls(List<Scalar> filters, Set<Var> columns) {
-    return filters.stream().anyMatch(filter -> Conditions.rejectsNulls(filter, columns));
+    return filters.stream().anyMatch(filter -> Scalars.rejectsNulls(filter, columns));
   }
 
   /// Turns the conditions on one side alone into a key that is null if they fail. They are then

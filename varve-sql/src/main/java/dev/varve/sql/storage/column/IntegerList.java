@@ -124,37 +124,37 @@ public final class IntegerList {
       case PLAIN -> unpack(starts[block], width(head), size, first, out, at);
       case DELTAS -> {
         unpack(starts[block], width(head), size - 1, factor * mins[block], out, at + 1);
-        long value = base + factor * extras[block];
-        out[at] = value;
-        for (int i = at + 1; i < at + size; i++) {
-          value += out[i];
-          out[i] = value;
-        }
+        out[at] = base + factor * extras[block];
+        accumulate(out, at, at + size);
       }
       default -> {
-        int runs = (int) extras[block];
-        int ends = starts[block] - runs + 1;
-        for (int run = 0, from = 0; run < runs; run++) {
-          int to = run == runs - 1 ? size : bytes[ends + run];
-          long value = first + factor * item(starts[block], width(head), run);
-          fillRun(out, at + from, at + to, at + size, value);
-          from = to;
-        }
+        // A loop for each run would have its end mispredicted.
+        Arrays.fill(out, at, at + size, 0);
+        storeSteps(block, first, out, at);
+        accumulate(out, at, at + size);
       }
     }
   }
 
-  /// Writes eight values at a time, because the end of a short loop is mispredicted. The next run
-  /// overwrites those after `to`.
-  private static void fillRun(long[] out, int from, int to, int limit, long value) {
-    int at = from;
-    for (; at < to && at + 8 <= limit; at += 8) {
-      for (int i = 0; i < 8; i++) {
-        out[at + i] = value;
-      }
+  /// Stores a block's first value, and the difference at the start of each further run.
+  private void storeSteps(int block, long first, long[] out, int at) {
+    int runs = (int) extras[block];
+    int start = starts[block];
+    int width = width(heads[block]);
+    long previous = item(start, width, 0);
+    out[at] = first + factor * previous;
+    for (int run = 1; run < runs; run++) {
+      long item = item(start, width, run);
+      out[at + bytes[start - runs + run]] = factor * (item - previous);
+      previous = item;
     }
-    for (; at < to; at++) {
-      out[at] = value;
+  }
+
+  private static void accumulate(long[] values, int from, int to) {
+    long sum = 0;
+    for (int i = from; i < to; i++) {
+      sum += values[i];
+      values[i] = sum;
     }
   }
 
