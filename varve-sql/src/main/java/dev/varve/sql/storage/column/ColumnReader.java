@@ -172,27 +172,20 @@ final class ColumnReader {
       }
       return;
     }
-    if (rows.listed != null) {
-      divideListed(numbers, rows, divisors, out);
-    } else {
-      for (int from = 0, to; from < rows.count; from = to) {
-        int row = rows.from + from;
-        to = Math.min(rows.count, from + IntegerList.BLOCK - (row & (IntegerList.BLOCK - 1)));
-        divide(numbers, from, to, divisors[row >>> IntegerList.BLOCK_BITS], out);
-      }
+    for (int from = 0; from < rows.count; ) {
+      int row = rows.row(from);
+      int to =
+          rows.listed != null
+              ? from + 1
+              : Math.min(rows.count, from + IntegerList.BLOCK - (row & (IntegerList.BLOCK - 1)));
+      divide(numbers, from, to, divisors[row >>> IntegerList.BLOCK_BITS], out);
+      from = to;
     }
     if (corrections != null) {
       long[] more = rows.decode(corrections);
       for (int i = 0; i < rows.count; i++) {
         out[i] = Double.longBitsToDouble(Double.doubleToRawLongBits(out[i]) + more[i]);
       }
-    }
-  }
-
-  private static void divideListed(
-      long[] digits, RowSelection rows, double[] divisors, double[] out) {
-    for (int i = 0; i < rows.count; i++) {
-      out[i] = digits[i] / divisors[rows.row(i) >>> IntegerList.BLOCK_BITS];
     }
   }
 

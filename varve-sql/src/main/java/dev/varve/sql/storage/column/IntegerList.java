@@ -357,11 +357,7 @@ public final class IntegerList {
         for (int i = 0; i < rows.count; ) {
           int block = (rows.from + listed[i]) >>> BLOCK_BITS;
           int offset = rows.from - (block << BLOCK_BITS);
-          int stretch = rows.stretchAt(i);
-          if (stretch > 0) {
-            read(rows.from + listed[i], stretch, out, i);
-            i += stretch;
-          } else if (heads.length == 0) {
+          if (heads.length == 0) {
             out[i] = get(rows.from + listed[i]);
             i++;
           } else if ((heads[block] & MODE) == PLAIN) {
