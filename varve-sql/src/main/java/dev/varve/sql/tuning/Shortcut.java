@@ -39,6 +39,15 @@ public enum Shortcut {
   BATCH_FUNCTIONS,
   /// A percentile selects its ranks among unboxed values, instead of sorting rows.
   RANK_SELECTION,
+
+  /// The state of an aggregate, such as an exact variance, reads its arguments from vectors.
+  UNBOXED_FOLDS,
+
+  /// A merge of sorted runs copies consecutive rows of one run at once.
+  MERGED_STREAKS,
+
+  /// A sort counts the memory of a text once if several rows refer to it.
+  SHARED_TEXTS,
   /// `min` and `max` read one end of an index.
   INDEXED_EXTREMES,
   /// A window of which only the first rows are wanted skips the others.

@@ -54,9 +54,29 @@ final class LargeAggregatesTest {
     }
   }
 
-  @Test
-  void merged_runs_keep_the_order_of_equal_rows() {
-    Tuning tuning = new Tuning(Map.of(Threshold.SPILL_BYTES, 30_000), Set.of());
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void only_a_sort_that_counts_shared_texts_once_fits_in_memory(boolean once) {
+    Tuning tuning =
+        new Tuning(
+            Map.of(Threshold.SPILL_BYTES, 300_000),
+            once ? Set.of() : Set.of(Shortcut.SHARED_TEXTS));
+    try (TestDatabase db = TestDatabase.tuned(tuning)) {
+      String sql =
+          "SELECT CASE WHEN i % 2 = 0 THEN repeat('a', 60) ELSE repeat('b', 59) END FROM"
+              + " generate_series(1, 4000) i ORDER BY 1";
+      assertEquals(4000, db.rows(sql).size());
+      assertEquals(!once, tuning.marks.wasHit(Threshold.SPILL_BYTES));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void merged_runs_keep_the_order_of_equal_rows(boolean streaks) {
+    Tuning tuning =
+        new Tuning(
+            Map.of(Threshold.SPILL_BYTES, 30_000),
+            streaks ? Set.of() : Set.of(Shortcut.MERGED_STREAKS));
     try (TestDatabase merging = filled(tuning);
         TestDatabase plain = filled(Tuning.STANDARD)) {
       for (String keys :
@@ -64,6 +84,7 @@ final class LargeAggregatesTest {
         String sql = "SELECT id, n, s FROM t ORDER BY " + keys;
         assertEquals(plain.rows(sql + ", id"), merging.rows(sql), keys);
       }
+      assertTrue(tuning.marks.wasHit(Shortcut.MERGED_STREAKS));
       assertTrue(tuning.marks.wasHit(Threshold.SPILL_BYTES));
     }
   }

@@ -96,11 +96,14 @@ enum Configuration {
   Set<Shortcut> disabled() {
     return switch (this) {
       case NO_INDEX_SCANS -> EnumSet.of(Shortcut.INDEX_SCAN);
-      // Intents need shards; ShardFailureTest turns that shortcut off. Likewise for
-      // BorrowedTablesTest.
+      // The last three need shards, a template and a spill, so their own tests turn them off.
       case NO_SHORTCUTS ->
           EnumSet.complementOf(
-              EnumSet.of(Shortcut.INDEX_SCAN, Shortcut.KEYED_INTENTS, Shortcut.BORROWED_TABLES));
+              EnumSet.of(
+                  Shortcut.INDEX_SCAN,
+                  Shortcut.KEYED_INTENTS,
+                  Shortcut.BORROWED_TABLES,
+                  Shortcut.MERGED_STREAKS));
       default -> Set.of();
     };
   }

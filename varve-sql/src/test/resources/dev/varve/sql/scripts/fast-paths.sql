@@ -199,3 +199,7 @@ SELECT count(DISTINCT CASE WHEN i % 3 = 0 THEN 'a' WHEN i > 290 THEN 'b' END) FR
 ## A condition narrows a full join
 SELECT sum(a) + count(b) FROM generate_series(1, 5) a FULL JOIN generate_series(4, 8) b ON a = b WHERE a > 2 => 14
 SELECT sum(b) + count(a) FROM generate_series(1, 5) a FULL JOIN generate_series(4, 8) b ON a = b WHERE b < 7 => 17
+
+## A variance reads vectors, and a sort holds repeated texts
+SELECT var_pop(i)::integer FROM generate_series(1, 7) i => 4
+SELECT CASE WHEN i % 2 = 0 THEN 'a' ELSE 'b' END FROM generate_series(1, 600) i ORDER BY 1 OFFSET 599 => b

@@ -1,5 +1,6 @@
 package dev.varve.sql.exec.batch;
 
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
@@ -68,7 +69,8 @@ public final class Sorter {
   private void count(int from) {
     bytes += rows.bytes(from, rows.size) + (long) SORT_BYTES_PER_ROW * (rows.size - from);
     for (ColumnVector column : rows.columns) {
-      bytes -= Vectors.sharedBytes(column, from, rows.size);
+      long shared = Vectors.sharedBytes(column, from, rows.size);
+      bytes -= shared > 0 && workspace.tuning.allows(Shortcut.SHARED_TEXTS) ? shared : 0;
     }
   }
 
@@ -231,7 +233,7 @@ public final class Sorter {
         }
         streak = run == previous ? streak + 1 : 0;
         previous = run;
-        if (streak < STREAK_ROWS) {
+        if (streak < STREAK_ROWS || !workspace.tuning.allows(Shortcut.MERGED_STREAKS)) {
           out.appendRow(block, positions[run]++);
         } else {
           int count = streakLength(run, block);

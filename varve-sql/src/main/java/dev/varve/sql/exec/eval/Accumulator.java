@@ -5,6 +5,8 @@ import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.function.AggregateFunction.Intrinsic;
 import dev.varve.sql.plan.SetCall;
+import dev.varve.sql.tuning.Shortcut;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.ColumnVector;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -40,13 +42,14 @@ public abstract class Accumulator {
             || call.function().method() instanceof AggregateFunction.Reduction
             || (call.function().method() instanceof AggregateFunction.Fold fold && fold.grows())
         ? new SortingAccumulator(call, args, workspace)
-        : streaming(call, args);
+        : streaming(call, args, workspace.tuning);
   }
 
   /// Creates an accumulator that keeps its groups in memory and can merge them.
-  public static Accumulator streaming(SetCall call, int[] args) {
+  public static Accumulator streaming(SetCall call, int[] args, Tuning tuning) {
     if (call.function().method() instanceof AggregateFunction.Fold fold) {
-      return new Accumulators.Folding(args, call.firstPassed(), fold);
+      return new Accumulators.Folding(
+          args, call.firstPassed(), fold, tuning.allows(Shortcut.UNBOXED_FOLDS));
     }
     Intrinsic function = (Intrinsic) call.function().method();
     return switch (function) {

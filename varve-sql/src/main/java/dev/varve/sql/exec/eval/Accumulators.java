@@ -306,13 +306,15 @@ final class Accumulators {
   static final class Folding extends Accumulator {
     private final int first;
     private final AggregateFunction.Fold fold;
+    private final boolean unboxed;
     private final ColumnVector[] passed;
     private AggregateFunction.@Nullable State[] states = {};
 
-    Folding(int[] args, int first, AggregateFunction.Fold fold) {
+    Folding(int[] args, int first, AggregateFunction.Fold fold, boolean unboxed) {
       super(args);
       this.first = first;
       this.fold = fold;
+      this.unboxed = unboxed;
       passed = new ColumnVector[args.length - first];
     }
 
@@ -349,7 +351,11 @@ final class Accumulators {
 
     private void fold(int row, int group) {
       AggregateFunction.State state = take(group);
-      state.add(passed, row);
+      if (unboxed) {
+        state.add(passed, row);
+      } else {
+        state.add(Arrays.stream(passed).map(column -> column.get(row)).toArray());
+      }
       valueBytes += state.bytes();
     }
 

@@ -73,7 +73,7 @@ final class SortingAccumulator extends Accumulator {
     function =
         call.function().method() instanceof AggregateFunction.Reduction
             ? null
-            : streaming(call, positions);
+            : streaming(call, positions, workspace.tuning);
     reductions = new Reductions(call, workspace, memory);
   }
 

@@ -48,7 +48,8 @@ final class WindowFunction {
     aggregate =
         function != null || call.function().method() instanceof AggregateFunction.Reduction
             ? null
-            : new SlidingAggregate(Accumulator.streaming(call, args), frame, memory);
+            : new SlidingAggregate(
+                Accumulator.streaming(call, args, workspace.tuning), frame, memory);
     reductions = new Reductions(call, workspace, memory);
   }
 
