@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.parquet.example.data.Group;
 import org.apache.parquet.schema.Type;
 import org.jspecify.annotations.Nullable;
@@ -127,7 +128,7 @@ public final class ParquetImport {
       Input input = new Input(rows, readers);
       input.rewind();
       ResumableRows resumable = new ResumableRows(store, input, resume, listener::note);
-      List<String> keyColumns = key.stream().map(name -> keyColumn(name, columns)).toList();
+      List<String> keyColumns = key.stream().map(name -> keyColumn(name, columns, loader)).toList();
       long loaded = loader.load(columns, keyColumns, engine, resumable, listener::note);
       return new Report(
           loader.table(),
@@ -137,10 +138,11 @@ public final class ParquetImport {
     }
   }
 
-  private static String keyColumn(String name, List<Column> columns) {
-    return columns.stream().anyMatch(column -> column.name().equals(name))
-        ? name
-        : TableLoader.sqlName(name);
+  private static String keyColumn(String name, List<Column> columns, TableLoader loader) {
+    return Stream.of(name, TableLoader.sqlName(name))
+        .filter(each -> columns.stream().anyMatch(column -> column.name().equals(each)))
+        .findFirst()
+        .orElse(loader.columnName(name));
   }
 
   private Column column(Type field, ParquetRows rows, TableLoader loader) throws IOException {

@@ -146,6 +146,13 @@ class DuckDbExchangeTest {
   }
 
   @Test
+  void a_reserved_word_becomes_a_name_that_needs_no_quotes() throws Exception {
+    duck("COPY (SELECT 7 AS \"Order\") TO FILE (FORMAT parquet)");
+    ParquetImport.of(file).key("Order").into(db.database, "t");
+    assertEquals(List.of("7"), db.sql("SELECT order_ FROM t"));
+  }
+
+  @Test
   void values_that_varve_cannot_hold_reject_only_their_rows() throws Exception {
     load(
         """

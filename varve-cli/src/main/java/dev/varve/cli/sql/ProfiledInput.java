@@ -51,7 +51,7 @@ final class ProfiledInput {
   /// Returns the SQL name for a column that the user named.
   String columnName(String heading) {
     int position = RecordReader.indexOf(List.copyOf(positions.keySet()), heading);
-    return position < 0 ? TableLoader.sqlName(heading) : columns.get(position).name;
+    return position < 0 ? loader.columnName(heading) : columns.get(position).name;
   }
 
   SpooledRow observe(InputRecord.Values record, long position) {

@@ -174,7 +174,8 @@ public final class SqliteImport {
     }
     Name name = session.schema().typedName(target);
     boolean isNew = session.schema().findTable(name) == null;
-    TableLoader loader = new TableLoader(session, target).limit(settings.limit());
+    TableLoader loader =
+        new TableLoader(session, target).keepReservedWords().limit(settings.limit());
     try (SqliteRows rows = new SqliteRows(file, source, columns, listener, rejections)) {
       rows.profile(columns);
       rows.targets = columns.stream().map(column -> target(source, column, loader)).toList();

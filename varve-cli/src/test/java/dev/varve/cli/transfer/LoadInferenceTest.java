@@ -35,6 +35,21 @@ final class LoadInferenceTest {
   }
 
   @Test
+  void reserved_words_become_names_that_need_no_quotes() {
+    expect(0, "order_ text", db.csv("Order,from,From\n1,2,3\n", "--key=order", "--text=order_"));
+    expect(0, "loaded 1", db.csv("order,from,From\n4,5,6\n"));
+    assertEquals(
+        "{'order_':'1','from_':2,'from_2':3} {'order_':'4','from_':5,'from_2':6}",
+        db.sql("SELECT order_, from_, from_2 FROM t ORDER BY 1"));
+  }
+
+  @Test
+  void an_existing_column_named_by_a_reserved_word_takes_its_values() {
+    var _ = db.sql("CREATE TABLE t (\"order\" int, order_ int)");
+    loads("Order,order_\n1,2\n", "", "{'order':1,'order_':2}");
+  }
+
+  @Test
   void evident_thousands_are_read_and_reported() {
     loads("n\n123.456.789\n", "read '123.456.789' as", "{'n':123456789}", "--decimal=comma");
     loads("n\n\"1,234,567\"\n\"2,000\"\n", "read '1,234,567' as", "{'n':1234567} {'n':2000}");

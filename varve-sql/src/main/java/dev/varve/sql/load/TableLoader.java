@@ -57,6 +57,7 @@ public final class TableLoader {
   private final Set<String> used = new HashSet<>();
   private long loaded;
   private long committed;
+  private boolean keepsReservedWords;
 
   /// Starts again at 1 after a rejected row, which costs the work on the rest of its batch.
   private int batchRows = BATCH_ROWS;
@@ -72,7 +73,7 @@ public final class TableLoader {
     existing = session.schema().findTable(destination);
   }
 
-  /// Turns a heading into a name that needs no quotes: `Unit Price` becomes `unit_price`.
+  /// Turns a heading into one lower-case word: `Unit Price` becomes `unit_price`.
   public static String sqlName(String heading) {
     String name =
         heading
@@ -86,6 +87,24 @@ public final class TableLoader {
   public TableLoader limit(long rows) {
     limit = rows;
     return this;
+  }
+
+  /// Lets columns be named by reserved words, for a source whose own SQL refers to them.
+  public TableLoader keepReservedWords() {
+    keepsReservedWords = true;
+    return this;
+  }
+
+  /// Returns the [#sqlName] of a heading. A reserved word gets a trailing `_`, unless the table
+  /// exists without such a column or with one of the word's own name.
+  public String columnName(String heading) {
+    String name = sqlName(heading);
+    boolean renames =
+        !keepsReservedWords
+            && Parser.isReserved(name)
+            && (existing == null
+                || (existing.columnIndex(name) < 0 && existing.columnIndex(name + "_") >= 0));
+    return renames ? name + "_" : name;
   }
 
   /// Returns the table's name.
@@ -103,7 +122,7 @@ public final class TableLoader {
     }
     boolean keep = existing == null ? verbatim : existing.columnIndex(heading) >= 0;
     String base = keep ? heading : sqlName(heading);
-    String name = base;
+    String name = keep ? heading : columnName(heading);
     for (int n = 2; !used.add(name); n++) {
       name = base + "_" + n;
     }

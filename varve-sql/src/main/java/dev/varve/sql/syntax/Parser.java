@@ -140,9 +140,14 @@ public final class Parser {
     return KEYWORDS;
   }
 
+  /// Returns whether a lower-case word is a name only in double quotes.
+  public static boolean isReserved(String word) {
+    return Tokens.RESERVED.contains(word);
+  }
+
   /// Returns a name as SQL text, in double quotes if it needs them.
   public static String quote(String name) {
-    return name.matches("[a-z_][a-z0-9_]*") && !Tokens.RESERVED.contains(name)
+    return name.matches("[a-z_][a-z0-9_]*") && !isReserved(name)
         ? name
         : '"' + name.replace("\"", "\"\"") + '"';
   }
