@@ -25,7 +25,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /// Compares spatial indexes and time series with SQLite through JDBC.
-/// `docs/benchmarks/space-time.md` describes the method.
+/// `docs/internals/benchmarks.md` describes the method.
 public final class SpaceTimeBenchmark {
   private static final Path DATA = Path.of(System.getProperty("varve.shared", "../shared"), "data");
   private static final int ROUNDS = Integer.getInteger("rounds", 5);

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Compares loading, disk use and analytical queries with DuckDB, and time series with SQLite.
-/// `docs/benchmarks/analytics.md` describes the method and the options.
+/// `docs/benchmarks/analytics.md` describes the method.
 public final class AnalyticsBenchmark {
   private static final double SCALE = Double.parseDouble(System.getProperty("scale", "1"));
   private static final int ROUNDS = Integer.getInteger("rounds", 5);
