@@ -84,6 +84,7 @@
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <mapdb.version>3.1.0</mapdb.version>
     <mvstore.version>2.4.240</mvstore.version>
+    <lz4.version>1.14.1</lz4.version>
     <nullaway.version>0.14.3</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -451,6 +452,25 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.4</version>
+          <executions>
+            <execution>
+              <!-- A module adds the goal, and appends the steps that build/FinishJar.java lists. -->
+              <id>finish-jar</id>
+              <phase>package</phase>
+              <configuration>
+                <skip>false</skip>
+                <executable>java</executable>
+                <classpathScope>compile</classpathScope>
+                <arguments>
+                  <argument>-XX:TieredStopAtLevel=1</argument>
+                  <argument>-XX:+UseSerialGC</argument>
+                  <argument>${maven.multiModuleProjectDirectory}/build/FinishJar.java</argument>
+                  <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
+                  <argument>${project.build.outputTimestamp}</argument>
+                </arguments>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>

@@ -113,19 +113,11 @@
         <executions>
           <execution>
             <id>finish-jar</id>
-            <phase>package</phase>
             <goals>
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>false</skip>
-              <executable>java</executable>
-              <arguments>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-XX:+UseSerialGC</argument>
-                <argument>../build/FinishJar.java</argument>
-                <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
-                <argument>${project.build.outputTimestamp}</argument>
+              <arguments combine.children="append">
                 <argument>--link</argument>
               </arguments>
             </configuration>

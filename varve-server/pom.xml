@@ -172,19 +172,11 @@
         <executions>
           <execution>
             <id>finish-jar</id>
-            <phase>package</phase>
             <goals>
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>false</skip>
-              <executable>java</executable>
-              <arguments>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-XX:+UseSerialGC</argument>
-                <argument>../build/FinishJar.java</argument>
-                <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
-                <argument>${project.build.outputTimestamp}</argument>
+              <arguments combine.children="append">
                 <argument>--module</argument>
                 <argument>dev.varve.server</argument>
                 <argument>dev.varve.sql,dev.varve.lua,java.management,io.netty.common,io.netty.buffer,io.netty.transport,io.netty.codec,io.netty.codec.http,io.netty.handler,micrometer.core,micrometer.registry.prometheus,io.prometheus.metrics.model,tools.jackson.databind,org.apache.arrow.format,typesafe.config</argument>

@@ -30,7 +30,7 @@
     <dependency>
       <groupId>at.yawk.lz4</groupId>
       <artifactId>lz4-java</artifactId>
-      <version>1.14.1</version>
+      <version>${lz4.version}</version>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
@@ -103,19 +103,11 @@
         <executions>
           <execution>
             <id>finish-jar</id>
-            <phase>package</phase>
             <goals>
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>false</skip>
-              <executable>java</executable>
-              <arguments>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-XX:+UseSerialGC</argument>
-                <argument>../../build/FinishJar.java</argument>
-                <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
-                <argument>${project.build.outputTimestamp}</argument>
+              <arguments combine.children="append">
                 <argument>--module</argument>
                 <argument>dev.varve.mcap</argument>
                 <argument>dev.varve.sql,dev.varve.zstd,com.google.protobuf,org.apache.commons.compress,org.lz4.java,org.xerial.sqlitejdbc</argument>

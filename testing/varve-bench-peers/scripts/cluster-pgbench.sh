@@ -3,7 +3,7 @@
 # in alternating rounds, and prints a Markdown table of the medians.
 #
 # Variables: SCALE, WARMUP, SECONDS_EACH, ROUNDS, PORT (the first of three for the nodes), CASES
-# (SCRIPT:NODE:CLIENTS), and those of postgresql-servers.sh.
+# (SCRIPT:NODE:CLIENTS, or none for only the loads), and those of postgresql-servers.sh.
 first_port=${PORT:-7400}
 start_varve() {
   # The launcher would build its start-up cache during the measurement.
@@ -47,9 +47,15 @@ tps() {
   bench "$1" -n -b "$script" -c "$clients" -T "${2:-$seconds}" | awk '$1 == "tps" {print $3}'
 }
 
-for server in leader postgres; do
-  echo "$server: $(bench $server -i -q -I dtpg -s "$scale" 2>&1 | tail -1)" >&2
+# load SERVER: prints the seconds that it takes.
+load() { bench "$1" -i -q -I dtpg -s "$scale" 2>&1 | awk '$1 == "done" {print $3}'; }
+
+echo "Load on new servers: Varve $(load leader) s, PostgreSQL $(load postgres) s"
+for _ in $(seq "$rounds"); do
+  for server in leader postgres; do load $server >> $server.seconds; done
 done
+echo "Later loads: Varve $(median leader.seconds) s, PostgreSQL $(median postgres.seconds) s"
+[ "$cases" != none ] || exit 0
 sql postgres -c 'VACUUM ANALYZE'
 find_roles
 script=tpcb-like clients=16

@@ -91,6 +91,9 @@ final class PointInTimeTest {
     sql(cluster, "INSERT INTO accounts SELECT generate_series(1, 200), '08:00:2b:01:02:03'");
     sql(cluster, "CREATE TABLE shapes (b box); CREATE TABLE notes (x xml) INHERITS (shapes)");
     sql(cluster, "INSERT INTO notes VALUES ('(0,0),(1,2)', '<a/>')");
+    sql(
+        cluster,
+        "CREATE TABLE loaded AS SELECT g, repeat('x', 1000) FROM generate_series(1, 3000) g");
     assertEquals("OK", cluster.call(0, "MSET a 1 b 2 c 3 d 4"));
   }
 
@@ -99,6 +102,7 @@ final class PointInTimeTest {
     assertEquals(
         "20100",
         sql(cluster, "SELECT sum(id) FROM accounts WHERE mac = '08:00:2b:ff:fe:01:02:03'"));
+    assertEquals("4501500", sql(cluster, "SELECT sum(g) FROM loaded"));
     assertEquals("(1,2),(0,0)", sql(cluster, "SELECT b FROM shapes"));
   }
 

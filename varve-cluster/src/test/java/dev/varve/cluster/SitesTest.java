@@ -94,10 +94,12 @@ final class SitesTest {
     assertEquals("standby", east.await(status -> status.standby().lagMillis() >= 0).otherRole());
     assertContains("detach", east.call("SITE FOLLOW " + west.peer() + " DISCARD"));
 
+    sql(east, "CREATE TABLE loaded AS SELECT g, repeat('x', 1000) FROM generate_series(1, 3000) g");
     east.call("SET last 1");
     long sent = link.bytes.get();
     assertEquals("primary", west.site("SWITCHOVER").role());
     assertEquals("1", west.call("GET last"));
+    assertContains("4501500", sql(west, "SELECT sum(g) FROM loaded"));
     assertContains("READONLY", east.call("SET k v"));
     assertEquals("OK", west.call("SET last 2"));
     assertContains("first", sql(west, "INSERT INTO t VALUES (2, 'second')", "SELECT * FROM t"));

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.Store;
 import dev.varve.server.client.RemoteCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,7 +85,7 @@ final class SqlClusterTest {
   }
 
   @Test
-  void a_new_table_that_is_filled_ahead_of_its_commit_follows_the_leader() throws Exception {
+  void loads_into_new_and_filled_tables_reach_every_node_as_sorted_runs() throws Exception {
     SqlNodes nodes = new SqlNodes(root);
     List<ClusterNode> running = new ArrayList<>();
     try {
@@ -94,6 +96,23 @@ final class SqlClusterTest {
           "TRUNCATE t; INSERT INTO t SELECT g, repeat('x', 2000) FROM generate_series(1, 6000) g");
       lead(nodes, (nodes.awaitLeader(ALL) + 1) % ALL.size());
       assertEquals("12000000", nodes.onLeader("SELECT sum(length(s)) FROM t"));
+      String more =
+          "INSERT INTO t SELECT g, repeat('x', 2000) FROM generate_series(6001, 12000) g WHERE"
+              + " (SELECT max(id) FROM t) = 6000";
+      nodes.onLeader("CREATE INDEX IF NOT EXISTS down ON t ((-id))");
+      nodes.onLeader("BEGIN; " + more + "; ROLLBACK");
+      nodes.onLeader(more + "; DELETE FROM t WHERE id = 7000");
+      ALL.forEach(
+          node ->
+              assertEquals("23998000", on(nodes, node, "varve", "SELECT sum(length(s)) FROM t")));
+      assertEquals(1, Nodes.distinctChecksums(nodes.redisPort(0)));
+      for (ClusterNode node : running) {
+        Store store = node.replicas.first().data().store();
+        Keyspace chunks = store.findLayerKeyspace("runs", "chunks").orElseThrow();
+        Nodes.await(() -> "the chunks of the rollback remain", chunks::isEmpty);
+        assertEquals(
+            Set.of("btree", "catalog"), store.layerKeyspaces("sql").keySet(), "nothing was staged");
+      }
     } finally {
       running.parallelStream().forEach(ClusterNode::close);
     }
@@ -124,6 +143,10 @@ final class SqlClusterTest {
   }
 
   private static String inCopy(SqlNodes nodes, int node, String sql) {
+    return on(nodes, node, "a", sql);
+  }
+
+  private static String on(SqlNodes nodes, int node, String database, String sql) {
     AtomicReference<String> outcome = new AtomicReference<>("");
     Nodes.await(
         outcome::get,
@@ -132,7 +155,7 @@ final class SqlClusterTest {
               nodes.connect(
                   List.of(node),
                   "any",
-                  "a?user=default&options=-c%20follower_reads=linearizable")) {
+                  database + "?user=default&options=-c%20follower_reads=linearizable")) {
             outcome.set(SqlNodes.run(copy, sql));
             return true;
           } catch (SQLException e) {

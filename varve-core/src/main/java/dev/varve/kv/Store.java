@@ -308,6 +308,16 @@ public interface Store extends AutoCloseable {
     return retainsHistory();
   }
 
+  /// Checks, without writing, that the [runs][WriteBatch#adopt] of a batch are valid and need at
+  /// most half of the memory that a commit allows them. This is for a caller that cannot take a
+  /// rejection later, such as one that replicates the batch first.
+  ///
+  /// @throws LimitException if they need more memory
+  /// @throws UsageException if they overlap each other or the batch's other changes
+  default void checkRuns(WriteBatch batch) {
+    throw new UsageException("this store has no sorted runs");
+  }
+
   /// Unregisters a consumer and releases the log retained for it.
   ///
   /// @throws UsageException if it does not exist or has an open feed

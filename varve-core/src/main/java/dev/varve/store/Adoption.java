@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.ToLongFunction;
 
 /// Commits a batch together with its sorted runs, in one log record that starts with their ingests.
 ///
@@ -97,25 +96,30 @@ final class Adoption {
   }
 
   /// Commits, and returns the sequence number. The caller holds all lanes.
-  long commit(Durability durability) {
+  long commit(Durability durability, boolean freesSpace) {
     parts.forEach(part -> part.run.requireAdoptable());
-    boolean logged =
-        store
-                .log()
-                .history()
-                .isRetained(
-                    parts.stream().allMatch(part -> OwnKeyspaces.isOwn(part.run.keyspace().name())))
-            || parts.stream().anyMatch(part -> part.run.isSwitching());
     long sequence =
-        logged ? store.pipeline().commit(0, asPuts(), durability, false) : ingest(durability);
+        isLogged()
+            ? store.pipeline().commit(0, asPuts(), durability, freesSpace)
+            : ingest(durability, freesSpace);
     parts.forEach(part -> part.run.markAdopted());
     return sequence;
   }
 
+  /// Throws if the runs need more than half of their limit. The caller holds all lanes.
+  void checkWithMargin() {
+    requireMemory(isLogged(), memoryLimit() / 2);
+  }
+
+  private boolean isLogged() {
+    boolean ofLayers =
+        parts.stream().allMatch(part -> OwnKeyspaces.isOwn(part.run.keyspace().name()));
+    return store.log().history().isRetained(ofLayers)
+        || parts.stream().anyMatch(part -> part.run.isSwitching());
+  }
+
   private MutationWriter asPuts() {
-    requireMemory(
-        part -> 2 * part.run.bytes() + ENTRY_BYTES * part.run.entries(),
-        "must be logged, for the store's history or a switch of engines");
+    requireMemory(true, memoryLimit());
     MutationWriter record = new MutationWriter(others.byteSize());
     for (Part part : parts) {
       try (SortedRun.Scan scan = part.run.scan(KeyRange.all(), false)) {
@@ -129,11 +133,8 @@ final class Adoption {
   }
 
   /// Commits without logging the entries.
-  long ingest(Durability durability) {
-    Set<Object> counted = new HashSet<>();
-    requireMemory(
-        part -> part.run.data.ingestBytes(part.changed, counted, memoryLimit()),
-        "must be merged with existing keys");
+  long ingest(Durability durability, boolean freesSpace) {
+    requireMemory(false, memoryLimit());
     MutationWriter record = new MutationWriter(0);
     keyspaces.forEach(
         (keyspace, known) -> {
@@ -146,7 +147,7 @@ final class Adoption {
     record.addAll(others);
     parts.forEach(part -> part.run.data.handOver());
     try {
-      return store.pipeline().commit(0, record, durability, false);
+      return store.pipeline().commit(0, record, durability, freesSpace);
     } catch (RuntimeException e) {
       // A commit that fails after it has reached the log fails the store.
       if (!store.failure().isFailed()) {
@@ -160,16 +161,22 @@ final class Adoption {
     return store.budget().bytesMax() / MEMORY_SHARE;
   }
 
-  private void requireMemory(ToLongFunction<Part> size, String reason) {
+  private void requireMemory(boolean logged, long limit) {
+    Set<Object> counted = new HashSet<>();
     long bytes = 0;
     for (Part part : parts) {
-      bytes += size.applyAsLong(part);
-      if (bytes > memoryLimit()) {
+      bytes +=
+          logged
+              ? 2 * part.run.bytes() + ENTRY_BYTES * part.run.entries()
+              : part.run.data.ingestBytes(part.changed, counted, limit);
+      if (bytes > limit) {
         throw new LimitException(
             "the sorted runs of this batch "
-                + reason
+                + (logged
+                    ? "must be logged, for the store's history or a switch of engines"
+                    : "must be merged with existing keys")
                 + ", which needs more than "
-                + ByteSize.ofBytes(memoryLimit()).rounded()
+                + ByteSize.ofBytes(limit).rounded()
                 + " of memory; nothing was written. Write their entries in several batches");
       }
     }

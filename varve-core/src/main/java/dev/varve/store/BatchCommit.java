@@ -63,7 +63,19 @@ final class BatchCommit {
     try {
       requireOpen(store, batch);
       boolean _ = validate(store, batch, encoded);
-      return adoption.commit(durability);
+      return adoption.commit(durability, batch.freesSpace());
+    } finally {
+      store.pipeline().unlockAll();
+    }
+  }
+
+  @SuppressWarnings("deprecation")
+  static void checkRuns(StoreCore store, WriteBatch batch) {
+    Adoption adoption = new Adoption(store, batch.runs(), batch.encoded());
+    store.pipeline().lockAll();
+    try {
+      requireOpen(store, batch);
+      adoption.checkWithMargin();
     } finally {
       store.pipeline().unlockAll();
     }

@@ -495,6 +495,11 @@ public final class OpenStore implements ImportJournal.Host {
   }
 
   @Override
+  public void checkRuns(WriteBatch batch) {
+    BatchCommit.checkRuns(core, batch);
+  }
+
+  @Override
   public void forgetConsumer(String name) {
     core.pipeline().requireUsable();
     core.consumers().forget(name);

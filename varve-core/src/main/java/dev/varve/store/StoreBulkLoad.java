@@ -176,7 +176,7 @@ final class StoreBulkLoad implements BulkLoad {
       if (state.isSucceeded() || (next != null && next.isBound())) {
         throw switched();
       }
-      sequence = adoption.ingest(durability);
+      sequence = adoption.ingest(durability, false);
     } finally {
       store.pipeline().unlockAll();
     }

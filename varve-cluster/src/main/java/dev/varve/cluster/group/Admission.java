@@ -98,7 +98,7 @@ final class Admission {
   }
 
   private boolean areTreesFull(WriteBatch batch, Store store) {
-    if (unmeasuredLeft.addAndGet(-batch.size()) > 0) {
+    if (unmeasuredLeft.addAndGet(-batch.size()) > 0 && batch.runs().isEmpty()) {
       return false;
     }
     boolean full = TreeMemory.innerBytes(store) > memoryBytes / 4;

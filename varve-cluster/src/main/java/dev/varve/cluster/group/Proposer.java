@@ -2,7 +2,11 @@ package dev.varve.cluster.group;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
+import dev.varve.cluster.storage.OutgoingRun;
+import dev.varve.cluster.storage.ShardStore;
 import dev.varve.kv.Change;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.SortedRun;
 import dev.varve.kv.WriteBatch;
 import dev.varve.server.shard.ClientLatency;
 import dev.varve.server.shard.Committer;
@@ -16,6 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +69,7 @@ final class Proposer implements Committer {
   }
 
   private final Consensus consensus;
+  private final Supplier<ShardStore> data;
 
   /// Throws to reject a batch, and otherwise returns the share of a replica's memory that it needs.
   private final ToDoubleFunction<WriteBatch> admission;
@@ -89,9 +96,14 @@ final class Proposer implements Committer {
   private boolean awaitsForeign;
 
   /// @param delay how long a round may [wait for more batches][Gathering]
-  Proposer(Consensus consensus, ToDoubleFunction<WriteBatch> admission, Duration delay) {
+  Proposer(
+      Consensus consensus,
+      Supplier<ShardStore> data,
+      ToDoubleFunction<WriteBatch> admission,
+      Duration delay) {
     gathering = new Gathering(delay);
     this.consensus = consensus;
+    this.data = data;
     this.admission = admission;
   }
 
@@ -108,12 +120,17 @@ final class Proposer implements Committer {
   public CompletableFuture<?> commit(long term, WriteBatch batch) {
     // A committed entry must fit every replica as a whole, so memory limits merging too.
     long weight = (long) Math.ceil(admission.applyAsDouble(batch) * MERGED_BYTES_MAX);
-    return propose(term, batch.changes(), Math.max(batch.byteSize(), weight));
+    return propose(term, OutgoingRun.entryOf(batch), Math.max(batch.byteSize(), weight));
+  }
+
+  @Override
+  public SortedRun newRun(Keyspace keyspace, Function<WriteBatch, CompletableFuture<?>> submit) {
+    return new OutgoingRun(data.get(), keyspace, submit);
   }
 
   @Override
   public CompletableFuture<?> commitChecked(long term, WriteBatch batch) {
-    return propose(term, batch.changes(), MERGED_BYTES_MAX);
+    return propose(term, OutgoingRun.entryOf(batch), MERGED_BYTES_MAX);
   }
 
   @Override

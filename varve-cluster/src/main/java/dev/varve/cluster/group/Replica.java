@@ -15,6 +15,7 @@ import dev.varve.cluster.net.RaftRpc;
 import dev.varve.cluster.storage.Disk;
 import dev.varve.cluster.storage.EntryCodec;
 import dev.varve.cluster.storage.Member;
+import dev.varve.cluster.storage.OutgoingRun;
 import dev.varve.cluster.storage.Quota;
 import dev.varve.cluster.storage.RaftLog;
 import dev.varve.cluster.storage.RaftStore;
@@ -23,7 +24,10 @@ import dev.varve.cluster.storage.Snapshots;
 import dev.varve.cluster.storage.Votes;
 import dev.varve.kv.Change;
 import dev.varve.kv.CorruptionException;
+import dev.varve.kv.SortedRun;
 import dev.varve.kv.StoreClosedException;
+import dev.varve.kv.WriteBatch;
+import dev.varve.server.reply.CommandException;
 import dev.varve.server.shard.Committer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,6 +61,7 @@ public final class Replica implements AutoCloseable {
   private volatile boolean handingOver;
   private final Freshness freshness;
   private CompletableFuture<?> compaction = CompletableFuture.completedFuture(true);
+  private CompletableFuture<?> runDeletion = compaction;
   private long compactedBelow;
   private final ReclaimPace reclaims = new ReclaimPace(System.nanoTime());
 
@@ -80,8 +85,7 @@ public final class Replica implements AutoCloseable {
     votes = new Votes(raft, shard);
     snapshots = new Snapshots(disk, directory);
     admission = new Admission(disk.resources().memory().bytes(), space);
-    proposer =
-        new Proposer(new Raft(), batch -> admission.check(batch, data().store()), Gathering.DELAY);
+    proposer = new Proposer(new Raft(), this::data, this::admit, Gathering.DELAY);
     node = new NodeImpl("shard-" + shard, self.peerId());
     machine =
         new ShardMachine(
@@ -92,6 +96,17 @@ public final class Replica implements AutoCloseable {
             listener,
             node::getLastAppliedLogIndex);
     copies = new SnapshotCopies(snapshots, machine, self.peerId().getEndpoint());
+  }
+
+  /// A batch with runs shares its entry with no other, whose keys might overlap them.
+  private double admit(WriteBatch batch) {
+    double share = admission.check(batch, data().store());
+    if (batch.runs().isEmpty()) {
+      return share;
+    }
+    batch.runs().forEach(SortedRun::sync);
+    data().checkRuns(OutgoingRun.entryOf(batch));
+    return 1;
   }
 
   /// Reports the store to the listener and joins the group.
@@ -172,12 +187,27 @@ public final class Replica implements AutoCloseable {
     probeFreshness();
     boolean reclaiming = measureSpace(quotas);
     copies.sweep(false);
+    deleteAbandonedRuns();
     if (isSnapshotDue(peerIsCatchingUp) || (reclaiming && !peerIsCatchingUp)) {
       node.snapshot(_ -> {});
     }
     if (compaction.isDone() && compactedBelow != log.getFirstLogIndex()) {
       compactedBelow = log.getFirstLogIndex();
       compaction = CompletableFuture.runAsync(log::compact, machine.workers);
+    }
+  }
+
+  private void deleteAbandonedRuns() {
+    long term = proposer.term();
+    if (proposer.leads(term) && runDeletion.isDone()) {
+      try {
+        List<Change> deletions = data().runs().abandoned();
+        if (!deletions.isEmpty()) {
+          runDeletion = propose(term, deletions);
+        }
+      } catch (CommandException | StoreClosedException _) {
+        // The runs of a standby belong to its primary, or a snapshot is replacing the store.
+      }
     }
   }
 

@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import dev.varve.cluster.net.Address;
 import dev.varve.cluster.storage.Disk;
 import dev.varve.cluster.storage.EntryCodec;
+import dev.varve.cluster.storage.ReplicatedRuns;
 import dev.varve.cluster.storage.ShardStore;
 import dev.varve.cluster.storage.Snapshots;
 import dev.varve.kv.Change;
@@ -116,6 +117,8 @@ final class ShardMachine extends StateMachineAdapter {
     for (Change change : changes) {
       if (change.keyspace().equals(ShardStore.CHECKSUM)) {
         checksum = new Checksum(index, data.checksum(workers));
+      } else if (change instanceof Change.Put put && put.keyspace().equals(ReplicatedRuns.CHUNKS)) {
+        data.runs().received(put);
       } else if (!local
           && change instanceof Change.Put put
           && put.keyspace().equals(ShardStore.MESSAGES)) {

@@ -1,5 +1,6 @@
 package dev.varve.cluster.group;
 
+import dev.varve.cluster.storage.OutgoingRun;
 import dev.varve.kv.BtreeStats;
 import dev.varve.kv.Change;
 import dev.varve.kv.EngineKind;
@@ -47,8 +48,11 @@ final class TreeMemory {
   static boolean growsTree(WriteBatch batch) {
     List<String> trees =
         batch.keyspaces().stream().filter(TreeMemory::isTree).map(Keyspace::name).toList();
-    return batch.changes().stream()
-        .anyMatch(change -> change instanceof Change.Put && trees.contains(change.keyspace()));
+    return OutgoingRun.entryOf(batch).stream()
+        .anyMatch(
+            change ->
+                (change instanceof Change.Put || change instanceof Change.Load)
+                    && trees.contains(change.keyspace()));
   }
 
   /// Returns the memory that a batch needs if each change is in another leaf of the largest size.
@@ -70,7 +74,7 @@ final class TreeMemory {
 
   /// A range deletion holds only the leaves at its ends, and is left out.
   private static List<byte[]> keys(WriteBatch batch, Keyspace keyspace) {
-    return batch.changes().stream()
+    return OutgoingRun.entryOf(batch).stream()
         .filter(change -> change.keyspace().equals(keyspace.name()))
         .<byte[]>mapMulti(
             (change, keys) -> {

@@ -111,7 +111,7 @@ final class Mirror {
   }
 
   /// Stages chunks for a limited time. It holds no lock while it waits for the primary.
-  Marker fetch(Shard replica, Fetch fetch, Calls calls) {
+  Marker fetch(Shard replica, Fetch fetch, Calls calls, boolean adoptsRuns) {
     long began = tasks.nanoTime();
     long source = fetch.primary.id();
     int bytesMax = (int) Math.min(CHUNK_BYTES_MAX, replica.data().memoryBytes() / 64);
@@ -126,7 +126,7 @@ final class Mirror {
             || current.at().copying()
             || current.at().index() < fetch.upTo)) {
       replica.requireDiskSpace();
-      Source.Read read = new Source.Read(source, current.at(), fetch.upTo, bytesMax);
+      Source.Read read = new Source.Read(source, current.at(), fetch.upTo, bytesMax, adoptsRuns);
       stage(replica, fetch, current, calls.remote(fetch.primary, Source.READ, replica.id(), read));
       current = marker(replica);
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A [Shard] on a real Raft group and store.
 public record RaftShard(Replica replica) implements Shard {
-  private record StoredData(ShardStore data) implements Data {
+  record StoredData(ShardStore data) implements Data {
     @Override
     public long applied() {
       return data.applied();

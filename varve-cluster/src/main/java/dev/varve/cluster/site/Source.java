@@ -25,7 +25,10 @@ final class Source {
   private static final int CHANGE_OVERHEAD = 64;
 
   /// Asks for the changes after `from`, with log entries up to `upTo`.
-  record Read(long source, Position from, long upTo, int bytesMax) {}
+  ///
+  /// @param adoptsRuns whether the reader applies entries with sorted runs; null from an earlier
+  ///   release
+  record Read(long source, Position from, long upTo, int bytesMax, @Nullable Boolean adoptsRuns) {}
 
   /// Compressed changes.
   ///
@@ -73,7 +76,7 @@ final class Source {
       Position start = beginCopy();
       return new Chunk(start, true, Wire.compress(changes));
     }
-    if (next.copying() && next.index() >= read.upTo && !drops(changes)) {
+    if (next.copying() && next.index() >= read.upTo && !travelsAlone(changes)) {
       next = addPages(next);
     }
     return new Chunk(next, false, Wire.compress(changes));
@@ -101,29 +104,37 @@ final class Source {
     add(new Change.Put(Keyspaces.own(Stored.KEYSPACE), Keyspaces.LAYOUT, layout));
   }
 
-  /// Adds whole entries. Returns null if the log no longer has the first of them.
+  /// Adds whole entries. Returns null if the log no longer has the first of them, or the reader
+  /// cannot apply it.
   private @Nullable Position addEntries(Position from) {
     long index = from.index();
     while (index < read.upTo && !isFull()) {
       List<Change> entry = replica.entry(index + 1);
+      if (entry != null && adopts(entry) && !Boolean.TRUE.equals(read.adoptsRuns)) {
+        entry = null;
+      }
       if (entry == null && index == from.index()) {
         return null;
       }
-      // A batch cannot write to a keyspace that it drops, so such an entry travels alone.
-      if (entry == null || (drops(entry) && !changes.isEmpty())) {
+      if (entry == null || (travelsAlone(entry) && !changes.isEmpty())) {
         break;
       }
       entry.forEach(this::addShared);
       index++;
-      if (drops(entry)) {
+      if (travelsAlone(entry)) {
         break;
       }
     }
     return from.withIndex(index);
   }
 
-  private static boolean drops(List<Change> entry) {
-    return entry.stream().anyMatch(Change.DropKeyspace.class::isInstance);
+  /// A batch cannot write to a keyspace that it drops, or change a key of a run that it adopts.
+  private static boolean travelsAlone(List<Change> entry) {
+    return adopts(entry) || entry.stream().anyMatch(Change.DropKeyspace.class::isInstance);
+  }
+
+  private static boolean adopts(List<Change> entry) {
+    return entry.stream().anyMatch(Change.Load.class::isInstance);
   }
 
   private void addShared(Change change) {

@@ -26,6 +26,7 @@ public final class EntryCodec {
   private static final int DELETE_RANGE = 4;
   private static final int CREATE = 5;
   private static final int DROP = 6;
+  private static final int ADOPT = 7;
   private static final byte[] UNBOUNDED = {};
   private static final int BUFFER_BYTES = 512;
 
@@ -64,7 +65,7 @@ public final class EntryCodec {
       case Change.CreateKeyspace create ->
           write(out, CREATE, create.options().toText().getBytes(UTF_8));
       case Change.DropKeyspace _ -> write(out, DROP);
-      default -> throw new IllegalArgumentException("cannot replicate " + change);
+      case Change.Load(String _, long run) -> write(out, ADOPT, Disk.bytes(run));
     }
   }
 
@@ -95,6 +96,7 @@ public final class EntryCodec {
               changes.add(
                   new Change.CreateKeyspace(keyspace, KeyspaceOptions.parse(in.readString())));
           case DROP -> changes.add(new Change.DropKeyspace(keyspace));
+          case ADOPT -> changes.add(new Change.Load(keyspace, Disk.number(in.readByteArray(), 0)));
           default -> throw newer();
         }
       }

@@ -20,14 +20,15 @@ import dev.varve.sql.storage.Storage;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +66,8 @@ public final class ShardStore implements AutoCloseable {
   private final Keyspace memberTable;
   private final Keyspace layoutTable;
   private final Keyspace charterTable;
-  private final Map<String, Keyspace> keyspaces = new HashMap<>();
+  private final Map<String, Keyspace> keyspaces = new ConcurrentHashMap<>();
+  private final ReplicatedRuns runs;
 
   /// Starts at one, since earlier runs may have left deleted data.
   private final AtomicLong deletions = new AtomicLong(1);
@@ -85,6 +87,7 @@ public final class ShardStore implements AutoCloseable {
   /// Uses an open store, which [#close] closes.
   public ShardStore(Store store) {
     this.store = store;
+    runs = new ReplicatedRuns(store, this::keyspace);
     position = store.layerKeyspace(LAYER, "position", KeyspaceOptions.of(EngineKind.ARRAY));
     memberTable = store.layerKeyspace(LAYER, "members", KeyspaceOptions.of(EngineKind.RBTREE));
     layoutTable = store.layerKeyspace(LAYER, "layout", KeyspaceOptions.of(EngineKind.RBTREE));
@@ -102,6 +105,10 @@ public final class ShardStore implements AutoCloseable {
 
   public Store store() {
     return store;
+  }
+
+  public ReplicatedRuns runs() {
+    return runs;
   }
 
   public long applied() {
@@ -212,12 +219,17 @@ public final class ShardStore implements AutoCloseable {
   /// Applies a log entry atomically. Keyspaces are created first, which is safe to repeat.
   public void apply(long index, List<Change> changes) {
     WriteBatch batch = new WriteBatch().put(position, APPLIED, Disk.bytes(index));
+    fill(batch, changes, () -> write(batch));
     for (Change change : changes) {
-      if (!change.keyspace().equals(MESSAGES) && !change.keyspace().equals(CHECKSUM)) {
-        add(batch, change);
+      if (change instanceof Change.DeleteRange(String name, KeyRange range)) {
+        deletions.addAndGet(RANGE_DELETIONS);
+        if (name.equals(ReplicatedRuns.CHUNKS)) {
+          runs.drop(range);
+        }
+      } else if (change instanceof Change.Delete) {
+        deletions.incrementAndGet();
       }
     }
-    write(batch);
     if (batch.keyspaces().stream().anyMatch(each -> each.id() == memberTable.id())) {
       members = readMembers();
     }
@@ -229,6 +241,25 @@ public final class ShardStore implements AutoCloseable {
       charter = readCharter();
     }
     applied = index;
+  }
+
+  /// Throws if this replica might be unable to adopt the runs of an entry in one commit.
+  public void checkRuns(List<Change> changes) {
+    WriteBatch batch = new WriteBatch();
+    fill(batch, changes, () -> store.checkRuns(batch));
+  }
+
+  /// Adds an entry to a batch, which is valid while `use` runs.
+  private void fill(WriteBatch batch, List<Change> changes, Runnable use) {
+    List<Change.Load> loads = new ArrayList<>();
+    for (Change change : changes) {
+      if (change instanceof Change.Load load) {
+        loads.add(load);
+      } else if (!change.keyspace().equals(MESSAGES) && !change.keyspace().equals(CHECKSUM)) {
+        add(batch, change);
+      }
+    }
+    runs.adopting(loads, batch, use);
   }
 
   /// A committed entry cannot be rejected, so it may use the store's reserve.
@@ -272,24 +303,33 @@ public final class ShardStore implements AutoCloseable {
   /// Applies an entry that is too large for one commit, such as one that changes many B+Tree
   /// leaves. Only the last piece advances the index, so a restart repeats the whole entry.
   public void applyInPieces(long index, List<Change> changes) {
-    int first = 0;
-    for (; changes.size() - first > PIECE_CHANGES; first += PIECE_CHANGES) {
-      apply(applied, changes.subList(first, first + PIECE_CHANGES));
+    List<Change> piece = new ArrayList<>();
+    Consumer<Change> add =
+        change -> {
+          if (piece.size() == PIECE_CHANGES) {
+            apply(applied, piece);
+            piece.clear();
+          }
+          piece.add(change);
+        };
+    for (Change change : changes) {
+      if (change instanceof Change.Load(String name, long run)) {
+        runs.drop(RunChunk.keys(run));
+        runs.forEachEntry(
+            run, (key, value) -> add.accept(new Change.Put(name, key.toArray(), value.toArray())));
+      } else {
+        add.accept(change);
+      }
     }
-    apply(index, changes.subList(first, changes.size()));
+    apply(index, piece);
   }
 
   private void add(WriteBatch batch, Change change) {
     switch (change) {
-      case Change.Put put -> batch.put(keyspace(put), put.key(), put.value());
-      case Change.Delete delete -> {
-        batch.delete(keyspace(delete), delete.key());
-        deletions.incrementAndGet();
-      }
-      case Change.DeleteRange delete -> {
-        batch.deleteRange(keyspace(delete), delete.range());
-        deletions.addAndGet(RANGE_DELETIONS);
-      }
+      case Change.Put put -> batch.put(keyspace(put.keyspace()), put.key(), put.value());
+      case Change.Delete delete -> batch.delete(keyspace(delete.keyspace()), delete.key());
+      case Change.DeleteRange delete ->
+          batch.deleteRange(keyspace(delete.keyspace()), delete.range());
       case Change.CreateKeyspace(String name, KeyspaceOptions options) -> {
         if (store.findKeyspace(name).isEmpty()) {
           keyspaces.put(name, store.keyspace(name, options));
@@ -303,8 +343,8 @@ public final class ShardStore implements AutoCloseable {
     }
   }
 
-  private Keyspace keyspace(Change change) {
-    return keyspaces.computeIfAbsent(change.keyspace(), this::find);
+  private Keyspace keyspace(String name) {
+    return keyspaces.computeIfAbsent(name, this::find);
   }
 
   private Keyspace find(String name) {
@@ -365,6 +405,7 @@ public final class ShardStore implements AutoCloseable {
 
   @Override
   public void close() {
+    runs.drop(KeyRange.all());
     store.close();
   }
 }

@@ -87,6 +87,7 @@ final class AdmissionTest {
               @Override
               public void confirm(long raftTerm, Consumer<Boolean> result) {}
             },
+            () -> null,
             batch -> admission.check(batch, store),
             Duration.ZERO);
     proposer.leaderStarted(2);

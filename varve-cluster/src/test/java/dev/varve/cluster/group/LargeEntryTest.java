@@ -101,7 +101,7 @@ final class LargeEntryTest {
       List<Change> scattered = puts(LongStream.range(0, ENTRIES / 20).map(key -> 40 * key + 1));
       assertThrows(LimitException.class, () -> data.apply(2, scattered));
 
-      Proposer proposer = new Proposer(new Appends(), _ -> 0, Gathering.DELAY);
+      Proposer proposer = new Proposer(new Appends(), () -> null, _ -> 0, Gathering.DELAY);
       ShardMachine machine = new ShardMachine(0, () -> data, null, proposer, null, () -> 0);
       proposer.leaderStarted(1);
       proposer.apply(APPENDED.getLast(), 1, () -> {});

@@ -26,7 +26,7 @@ final class ProposerTest implements Proposer.Consensus {
 
   private final BlockingQueue<Proposer.Round> appended = new LinkedBlockingQueue<>();
   private final Deque<Consumer<Boolean>> checks = new ArrayDeque<>();
-  private Proposer proposer = new Proposer(this, _ -> 0, Duration.ofDays(1));
+  private Proposer proposer = new Proposer(this, () -> null, _ -> 0, Duration.ofDays(1));
   private long term;
 
   @Override
@@ -114,7 +114,7 @@ final class ProposerTest implements Proposer.Consensus {
   @Test
   @Timeout(60)
   void a_round_starts_without_the_clients_that_do_not_return() throws InterruptedException {
-    proposer = new Proposer(this, _ -> 0, Duration.ofMillis(20));
+    proposer = new Proposer(this, () -> null, _ -> 0, Duration.ofMillis(20));
     lead();
     startRoundOf(8);
     write(1);

@@ -1,7 +1,10 @@
 package dev.varve.server.shard;
 
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.SortedRun;
 import dev.varve.kv.WriteBatch;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Makes a shard's batches durable and confirms its reads. This is all that differs between a
@@ -25,6 +28,13 @@ public interface Committer {
   /// Like [#commit], for a batch that has passed [#check] earlier and must not be rejected now.
   default CompletableFuture<?> commitChecked(long term, WriteBatch batch) {
     return commit(term, batch);
+  }
+
+  /// Starts a sorted run that [#commit] can adopt. Any thread may call it.
+  ///
+  /// @param submit commits the batches that carry the run to the replicas
+  default SortedRun newRun(Keyspace keyspace, Function<WriteBatch, CompletableFuture<?>> submit) {
+    return keyspace.newRun();
   }
 
   /// Throws if [#commit] would reject a batch now. Any thread may call it.

@@ -3,6 +3,7 @@ package dev.varve.server.sql;
 import dev.varve.kv.Change;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.LimitException;
+import dev.varve.kv.SortedRun;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.server.cluster.Cluster;
@@ -15,6 +16,8 @@ import dev.varve.sql.storage.SqlMemory;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -79,6 +82,16 @@ final class ReplicatedStorage implements Storage, ShardLink {
   }
 
   @Override
+  public boolean adoptsRuns() {
+    return hasLatestVersion();
+  }
+
+  @Override
+  public SortedRun newRun(Keyspace keyspace) {
+    return committer.newRun(keyspace, this::submit);
+  }
+
+  @Override
   public CompletableFuture<Void> submit(WriteBatch batch) {
     requireCurrent();
     checkMemory(batch);
@@ -124,15 +137,20 @@ final class ReplicatedStorage implements Storage, ShardLink {
     for (Keyspace keyspace : batch.keyspaces()) {
       if (keyspace.name().endsWith(":rbtree")
           && keyspace.stats().memoryBytes() > store.options().memory().bytes() / 8
-          && batch.changes().stream()
-              .anyMatch(
-                  change ->
-                      change instanceof Change.Put && change.keyspace().equals(keyspace.name()))) {
+          && hasPut(batch, keyspace)) {
         throw new LimitException(
             "rbtree tables may use an eighth of a node's memory budget; delete rows or use another"
                 + " engine");
       }
     }
+  }
+
+  private static boolean hasPut(WriteBatch batch, Keyspace keyspace) {
+    List<Change> changes = new ArrayList<>();
+    batch.forEachLogged(changes::add);
+    return changes.stream()
+        .anyMatch(
+            change -> change instanceof Change.Put && change.keyspace().equals(keyspace.name()));
   }
 
   @Override

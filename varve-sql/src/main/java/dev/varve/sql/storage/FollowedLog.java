@@ -69,6 +69,11 @@ public final class FollowedLog {
     if (!change.keyspace().startsWith(PREFIX) || change.keyspace().equals(STAGING)) {
       return;
     }
+    if (change instanceof Change.Load) {
+      // The entry does not name the space of a sorted run.
+      spaces.values().forEach(state -> written(state, number));
+      return;
+    }
     boolean catalog = change.keyspace().equals(CATALOG);
     byte[] key =
         switch (change) {

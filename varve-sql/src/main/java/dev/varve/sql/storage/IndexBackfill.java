@@ -171,7 +171,7 @@ public final class IndexBackfill implements AutoCloseable {
   private void writeLockedChunk(StatementContext context, TableRows rows, Index current) {
     WriteSet entries = rows.writes(current);
     context.transaction.expectWrites(context.rowCount(rows.table));
-    long bytes = Math.min(LOCKED_CHUNK_BYTES, budget / (store.staged.mayBypassLog() ? 24 : 96));
+    long bytes = Math.min(LOCKED_CHUNK_BYTES, budget / (store.staged.mayAdoptRuns() ? 24 : 96));
     for (int i = 0;
         next != null
             && bytes > 0

@@ -1,6 +1,7 @@
 package dev.varve.sql.storage;
 
 import dev.varve.kv.Keyspace;
+import dev.varve.kv.SortedRun;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.shard.ShardRole;
@@ -18,12 +19,18 @@ record SinkHost(SqlTransaction transaction, SqlStore store) implements BulkSink.
     return store.staged.keyspace();
   }
 
+  @Override
+  public SortedRun newRun(Keyspace keyspace) {
+    return store.storage.newRun(keyspace);
+  }
+
   /// A vote stores its batch as puts, a staged commit's deletes would hide the new keys, and a run
   /// cannot use the reserve of a full disk.
   @Override
   public boolean mayAdopt(Space space) {
     return !space.engine().isResident()
-        && store.staged.mayBypassLog()
+        && store.staged.mayAdoptRuns()
+        && (store.storage.isLocal() || !keepsOthersWaiting())
         && transaction.intent() == CommitGate.Intent.NONE
         && store.staged.of(space) == null
         && store.borrowed.current.from(space.id()).isEmpty()

@@ -751,7 +751,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     return store.staged.decide(this, keptForReaders(spill), batch, addWrites(batch));
   }
 
-  private boolean adoptsRuns() {
+  boolean adoptsRuns() {
     return sink != null && sink.adopts();
   }
 

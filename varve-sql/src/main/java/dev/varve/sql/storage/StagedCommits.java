@@ -129,10 +129,15 @@ public final class StagedCommits {
         this::mayBypassLog);
   }
 
-  /// Replicas and feeds get only batches, and a backup of every commit cannot restore a bulk load
-  /// whose files are gone.
+  /// Feeds get only batches, and a backup of every commit cannot restore a run whose files are
+  /// gone.
+  boolean mayAdoptRuns() {
+    return store.storage.adoptsRuns() && !store.storage.store().retainsLayerHistory();
+  }
+
+  /// Returns whether files that only this store has may take the place of a batch.
   boolean mayBypassLog() {
-    return store.storage.isLocal() && !store.storage.store().retainsLayerHistory();
+    return store.storage.isLocal() && mayAdoptRuns();
   }
 
   private void commitAside(WriteBatch batch) {

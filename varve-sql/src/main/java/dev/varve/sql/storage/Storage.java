@@ -3,6 +3,7 @@ package dev.varve.sql.storage;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.SortedRun;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.shard.ShardAccess;
@@ -51,6 +52,16 @@ public interface Storage {
   /// Returns whether every node that applies the commits reads what was added after release 0.2.0.
   default boolean hasLatestVersion() {
     return true;
+  }
+
+  /// Returns whether a batch may adopt the results of [#newRun].
+  default boolean adoptsRuns() {
+    return isLocal();
+  }
+
+  /// Starts a sorted run that a later batch can adopt on every node.
+  default SortedRun newRun(Keyspace keyspace) {
+    return keyspace.newRun();
   }
 
   /// Returns whether this is a clone, whose subscriptions would take the changes of its original.

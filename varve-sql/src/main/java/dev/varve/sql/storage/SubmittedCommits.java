@@ -44,6 +44,7 @@ final class SubmittedCommits {
   static boolean followsFromKeys(SqlTransaction transaction) {
     if (transaction.changedSchema != null
         || transaction.isLarge()
+        || transaction.adoptsRuns()
         || !transaction.store.staged.pending.isEmpty()
         || !transaction.interrupts.zoneLags.isEmpty()
         || !transaction.tables.seriesChanges().isEmpty()) {

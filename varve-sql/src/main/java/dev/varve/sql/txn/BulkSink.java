@@ -4,6 +4,7 @@ import dev.varve.kv.Cursor;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
+import dev.varve.kv.SortedRun;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.tuning.Threshold;
@@ -15,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// Takes the new rows and index entries of a transaction that inserts many. They collect in memory,
 /// leave it as sorted runs, and reach their tables in one of three ways: the commit adopts the
@@ -29,6 +31,9 @@ public final class BulkSink {
 
     /// Returns the keyspace for scratch runs.
     Keyspace scratch();
+
+    /// Starts a run that the commit may adopt. Any thread may call it.
+    SortedRun newRun(Keyspace keyspace);
 
     /// Returns whether the commit could now adopt runs into a space.
     boolean mayAdopt(Space space);
@@ -143,13 +148,17 @@ public final class BulkSink {
     if (mayBeFinal(bulk)) {
       boolean concurrently =
           tuning.reaches(Threshold.CONCURRENT_RUN_BYTES, bulk.entries.packed.bytes());
-      freeing(bulk, entries -> entries.startFinal(bulk.set.space.keyspace, concurrently));
+      freeing(bulk, entries -> entries.startFinal(runsOf(bulk), concurrently));
       if (!concurrently) {
         freeing(bulk, SortedInserts::settle);
       }
     }
     long step = Math.max(tuning.get(Threshold.RUN_BYTES), Math.min(RUN_BYTES_MAX, bulk.bytes / 16));
     bulk.nextRunBytes = 2 * bulk.entries.packed.bytes() + step;
+  }
+
+  private Supplier<SortedRun> runsOf(BulkWrites bulk) {
+    return () -> host.newRun(bulk.set.space.keyspace);
   }
 
   private boolean mayBeFinal(BulkWrites bulk) {
@@ -207,7 +216,7 @@ public final class BulkSink {
       BulkWrites largest =
           Collections.max(spaces, Comparator.comparingLong(each -> each.entries.memoryBytes()));
       if (mayBeFinal(largest)) {
-        largest.entries.startFinal(largest.set.space.keyspace, false);
+        largest.entries.startFinal(runsOf(largest), false);
         freeing(largest, SortedInserts::settle);
       } else {
         freeing(largest, entries -> entries.flush(host.scratch()));
@@ -277,7 +286,7 @@ public final class BulkSink {
       } else if (host.mayAdopt(space.space)
           && (bulk.entries.isOrdered() || !isCrowded(space, bulk.edge(false), bulk.edge(true)))) {
         freeing(bulk, SortedInserts::settle);
-        bulk.adopted = FinalRuns.of(bulk);
+        bulk.adopted = FinalRuns.of(bulk, runsOf(bulk));
       } else {
         stages |= bulk.entries.hasRuns();
       }

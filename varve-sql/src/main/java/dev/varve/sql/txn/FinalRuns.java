@@ -5,29 +5,33 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.SortedRun;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Turns a space's bulk inserts into disjoint runs that a commit can adopt. It keeps each final run
 /// that no rollback, later write or other insert has touched, and merges the rest into new runs.
 final class FinalRuns {
   private final WriteSet set;
+  private final Supplier<SortedRun> newRun;
   private final InsertMerge rest;
   private final Overrides overrides;
   private final List<SortedRun> all = new ArrayList<>();
   private final List<SortedRun> written = new ArrayList<>();
   private @Nullable SortedRun open;
 
-  private FinalRuns(WriteSet set, InsertMerge rest, Overrides overrides) {
+  private FinalRuns(
+      WriteSet set, Supplier<SortedRun> newRun, InsertMerge rest, Overrides overrides) {
     this.set = set;
+    this.newRun = newRun;
     this.rest = rest;
     this.overrides = overrides;
   }
 
   /// Returns durable runs, which the caller closes. The inserts stay readable.
-  static List<SortedRun> of(BulkWrites bulk) {
+  static List<SortedRun> of(BulkWrites bulk, Supplier<SortedRun> newRun) {
     try (InsertMerge rest = bulk.entries.merge(KeyRange.all(), false, false);
         Overrides overrides = new Overrides(bulk.set)) {
-      FinalRuns runs = new FinalRuns(bulk.set, rest, overrides);
+      FinalRuns runs = new FinalRuns(bulk.set, newRun, rest, overrides);
       try {
         bulk.entries.finals.values().forEach(runs::add);
         runs.copyBefore(null);
@@ -70,7 +74,7 @@ final class FinalRuns {
         key = rest.peek()) {
       if (rest.next() && !overrides.has(key)) {
         if (open == null) {
-          open = set.space.keyspace.newRun();
+          open = newRun.get();
           written.add(open);
           all.add(open);
         }

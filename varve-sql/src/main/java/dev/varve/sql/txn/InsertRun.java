@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Consecutive inserts that have left memory.
@@ -29,7 +30,7 @@ final class InsertRun implements AutoCloseable {
   /// A statement, and a number relative to the first.
   private static final int TAG_BYTES = 2 * Integer.BYTES;
 
-  private final Keyspace keyspace;
+  private final Supplier<SortedRun> newRun;
   final long firstNumber;
 
   /// The number of merges that the entries have been through.
@@ -54,8 +55,8 @@ final class InsertRun implements AutoCloseable {
 
   private @Nullable CompletableFuture<SortedRun> flight;
 
-  private InsertRun(Keyspace keyspace, boolean isFinal, long firstNumber, int tier) {
-    this.keyspace = keyspace;
+  private InsertRun(Supplier<SortedRun> newRun, boolean isFinal, long firstNumber, int tier) {
+    this.newRun = newRun;
     statements = isFinal ? new TreeMap<>(Arrays::compareUnsigned) : null;
     this.firstNumber = firstNumber;
     this.tier = tier;
@@ -64,7 +65,7 @@ final class InsertRun implements AutoCloseable {
   /// Writes a scan that is not empty as a scratch run.
   static InsertRun scratch(
       Keyspace keyspace, InsertScan entries, long firstNumber, int tier, LockOwner session) {
-    InsertRun run = new InsertRun(keyspace, false, firstNumber, tier);
+    InsertRun run = new InsertRun(keyspace::newRun, false, firstNumber, tier);
     run.stored = run.write(entries, session::check);
     try {
       run.count = (int) run.stored().entries();
@@ -79,8 +80,8 @@ final class InsertRun implements AutoCloseable {
 
   /// Creates a final run of entries that no longer change.
   static InsertRun ofAscending(
-      Keyspace keyspace, PackedWrites entries, long firstNumber, boolean concurrently) {
-    InsertRun run = new InsertRun(keyspace, true, firstNumber, 0);
+      Supplier<SortedRun> newRun, PackedWrites entries, long firstNumber, boolean concurrently) {
+    InsertRun run = new InsertRun(newRun, true, firstNumber, 0);
     run.source = entries;
     run.count = entries.count();
     run.least = entries.key(0);
@@ -130,7 +131,7 @@ final class InsertRun implements AutoCloseable {
   }
 
   private SortedRun write(InsertScan entries, Runnable check) {
-    SortedRun run = keyspace.newRun();
+    SortedRun run = newRun.get();
     try {
       fill(run, entries, check);
       run.finish();

@@ -3,6 +3,7 @@ package dev.varve.sql.txn;
 import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
+import dev.varve.kv.SortedRun;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Sorts any number of entries with distinct keys. They can be found, scanned, and undone from the
@@ -133,11 +135,11 @@ public final class SortedInserts implements AutoCloseable {
 
   /// Makes the entries in memory a final run; see [#mayBeFinal]. They stay there until [#settle].
   ///
-  /// @param keyspace the one that will adopt the run
+  /// @param newRun starts a run of the keyspace that will adopt it
   /// @param concurrently whether another thread starts to write it
-  void startFinal(Keyspace keyspace, boolean concurrently) {
+  void startFinal(Supplier<SortedRun> newRun, boolean concurrently) {
     PackedWrites spare = settle();
-    InsertRun run = InsertRun.ofAscending(keyspace, packed, stored, concurrently);
+    InsertRun run = InsertRun.ofAscending(newRun, packed, stored, concurrently);
     synchronized (monitor) {
       finals.put(run.least, run);
       added(run, concurrently ? spare : null);

@@ -1,0 +1,80 @@
+package dev.varve.cluster.site;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.varve.cluster.site.Marker.Position;
+import dev.varve.cluster.storage.LoadingLeader;
+import dev.varve.cluster.storage.ShardStore;
+import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.Change;
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.WriteBatch;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Copies a shard to a second site while it loads sorted runs.
+final class SourceRunsTest {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_copy_is_exact_whenever_it_begins(boolean adoptsRuns) {
+    try (LoadingLeader leader = new LoadingLeader("btree")) {
+      leader.load();
+      int adopted = 0;
+      for (int start = 1; start <= leader.log.size(); start++) {
+        for (int pace : new int[] {1, 2, 8}) {
+          adopted += copy(leader, start, pace, adoptsRuns);
+        }
+      }
+      assertEquals(adoptsRuns, adopted > 0);
+    }
+  }
+
+  /// Begins after `start` entries, and reads `pace` times for each further one. Returns the number
+  /// of runs that arrived.
+  private static int copy(LoadingLeader leader, int start, int pace, boolean adoptsRuns) {
+    try (ShardStore primary = LoadingLeader.open(new MemoryFileSystem());
+        ShardStore standby = LoadingLeader.open(new MemoryFileSystem())) {
+      Shard shard =
+          (Shard)
+              Proxy.newProxyInstance(
+                  Shard.class.getClassLoader(),
+                  new Class<?>[] {Shard.class},
+                  (_, method, arguments) ->
+                      switch (method.getName()) {
+                        case "data" -> new RaftShard.StoredData(primary);
+                        case "entry" -> leader.log.get(((Long) arguments[0]).intValue() - 1);
+                        default -> 1;
+                      });
+      int runs = 0;
+      Position at = Position.NONE;
+      for (int step = 0; at.copying() || at.index() < leader.log.size(); step++) {
+        long cut = primary.applied();
+        leader.log.stream()
+            .limit((long) start + step / pace)
+            .skip(cut)
+            .forEach(entry -> LoadingLeader.follow(primary, entry));
+        Source.Chunk chunk =
+            Source.read(shard, new Source.Read(7, at, cut, 3000, adoptsRuns ? true : null));
+        if (chunk.reset()) {
+          standby
+              .backedUp()
+              .forEach(
+                  each ->
+                      standby.store().write(new WriteBatch().deleteRange(each, KeyRange.all())));
+        }
+        List<Change> changes = Wire.expand(chunk.changes());
+        runs += (int) changes.stream().filter(Change.Load.class::isInstance).count();
+        LoadingLeader.follow(standby, changes);
+        at = chunk.next();
+      }
+      standby.apply(primary.applied(), List.of());
+      assertEquals(
+          LoadingLeader.checksum(leader.data),
+          LoadingLeader.checksum(standby),
+          start + ", " + pace);
+      return runs;
+    }
+  }
+}
