@@ -118,6 +118,7 @@ public final class ParquetImport {
     try (ParquetRows rows = new ParquetRows(file)) {
       rows.checkSupported();
       TableLoader loader = new TableLoader(session, table).limit(limit);
+      loader.expect(rows.schema().getFields().stream().map(Type::getName).toList());
       List<Column> columns = new ArrayList<>();
       List<ColumnReader> readers = new ArrayList<>();
       for (Type field : rows.schema().getFields()) {

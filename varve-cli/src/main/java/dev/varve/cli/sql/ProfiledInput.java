@@ -38,7 +38,13 @@ final class ProfiledInput {
     this.notes = notes;
   }
 
-  int position(String heading) {
+  /// Adds the columns that are new.
+  void declare(List<String> headings) {
+    loader.expect(headings);
+    headings.forEach(this::position);
+  }
+
+  private int position(String heading) {
     return positions.computeIfAbsent(heading, this::add);
   }
 
@@ -58,7 +64,15 @@ final class ProfiledInput {
     List<Field> fields = new ArrayList<>(record.names().size());
     for (int i = 0; i < record.names().size(); i++) {
       String heading = record.names().get(i);
-      Field field = new Field(position(heading), record.kinds().get(i), record.values().get(i));
+      Integer known = positions.get(heading);
+      if (known == null) {
+        declare(record.names());
+      }
+      Field field =
+          new Field(
+              known != null ? known : position(heading),
+              record.kinds().get(i),
+              record.values().get(i));
       fields.add(field);
       if (field.text() != null) {
         columns.get(field.column()).observe(field.text(), field.kind(), record.line());

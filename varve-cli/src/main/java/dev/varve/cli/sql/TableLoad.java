@@ -115,7 +115,7 @@ public final class TableLoad {
   private boolean profile(LoadSource source, ProfiledInput input, SpillFile spool)
       throws IOException {
     RecordReader reader = source.records();
-    reader.columns().forEach(input::position);
+    input.declare(reader.columns());
     reader.includeEmptyRows();
     long size = source.size();
     long position = 0;

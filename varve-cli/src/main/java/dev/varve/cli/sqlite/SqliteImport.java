@@ -178,6 +178,7 @@ public final class SqliteImport {
         new TableLoader(session, target).keepReservedWords().limit(settings.limit());
     try (SqliteRows rows = new SqliteRows(file, source, columns, listener, rejections)) {
       rows.profile(columns);
+      loader.expect(columns.stream().map(column -> column.source).toList());
       rows.targets = columns.stream().map(column -> target(source, column, loader)).toList();
       List<String> names = rows.targets.stream().map(Column::name).toList();
       ResumableRows resumable =

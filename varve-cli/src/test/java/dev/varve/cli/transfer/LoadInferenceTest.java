@@ -44,6 +44,13 @@ final class LoadInferenceTest {
   }
 
   @Test
+  void a_reserved_word_does_not_take_the_name_of_another_heading() {
+    expect(0, "loaded 1", db.csv("order,order_\n1,2\n"));
+    expect(0, "loaded 1", db.csv("order_,order\n4,3\n"));
+    assertEquals("{'order':1,'order_':2} {'order':3,'order_':4}", db.sql("TABLE t ORDER BY 1"));
+  }
+
+  @Test
   void an_existing_column_named_by_a_reserved_word_takes_its_values() {
     var _ = db.sql("CREATE TABLE t (\"order\" int, order_ int)");
     loads("Order,order_\n1,2\n", "", "{'order':1,'order_':2}");

@@ -140,4 +140,14 @@ final class SqliteImportTest {
       var _ = loads.sql("DROP SCHEMA public CASCADE; CREATE SCHEMA public");
     }
   }
+
+  @Test
+  void a_reserved_word_names_a_new_column_and_matches_a_loaded_one() throws IOException {
+    String tables = "CREATE TABLE s ([order] INT); INSERT INTO s VALUES (2); COMMIT;";
+    expect(0, "loaded 1", dump(tables));
+    assertEquals("{'order':2}", loads.sql("TABLE s"));
+    expect(0, "loaded 1", loads.csv("id,order\n1,1\n"));
+    expect(0, "loaded 1", loads.run("load", directory.resolve("dump").toString(), "--table=t"));
+    assertEquals("{'sum':3}", loads.sql("SELECT sum(order_)::int FROM t"));
+  }
 }

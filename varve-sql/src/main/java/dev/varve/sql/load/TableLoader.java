@@ -55,6 +55,7 @@ public final class TableLoader {
   private final String table;
   private final @Nullable Table existing;
   private final Set<String> used = new HashSet<>();
+  private final Set<String> expected = new HashSet<>();
   private long loaded;
   private long committed;
   private boolean keepsReservedWords;
@@ -95,16 +96,23 @@ public final class TableLoader {
     return this;
   }
 
-  /// Returns the [#sqlName] of a heading. A reserved word gets a trailing `_`, unless the table
-  /// exists without such a column or with one of the word's own name.
+  /// Announces headings before they are added, so that no reserved word takes the name of one.
+  public void expect(List<String> headings) {
+    headings.forEach(heading -> expected.add(sqlName(heading)));
+  }
+
+  /// Returns the [#sqlName] of a heading. A reserved word such as `order` becomes `order_`, unless
+  /// the input has that heading too. An existing table decides by which of the two columns it has.
   public String columnName(String heading) {
     String name = sqlName(heading);
-    boolean renames =
-        !keepsReservedWords
-            && Parser.isReserved(name)
-            && (existing == null
-                || (existing.columnIndex(name) < 0 && existing.columnIndex(name + "_") >= 0));
-    return renames ? name + "_" : name;
+    String plain = name + "_";
+    if (!Parser.isReserved(name) || expected.contains(plain)) {
+      return name;
+    }
+    if (existing == null) {
+      return keepsReservedWords ? name : plain;
+    }
+    return existing.columnIndex(name) < 0 && existing.columnIndex(plain) >= 0 ? plain : name;
   }
 
   /// Returns the table's name.
