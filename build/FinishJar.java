@@ -39,7 +39,7 @@ import link.Linker;
 /// - `--link`, which must be given first, runs the [Linker] after the other steps.
 /// - `--module NAME REQUIRED,...` derives a descriptor from the jar. It exports every package,
 ///   because Varve's other modules use them, and lists the services that the jar loads and
-///   provides.
+///   provides. A required module that ends in `?` is optional.
 /// - `--portable SOURCE CLASS_PATH` compiles a class again for Java 11, so that it can report that
 ///   the JDK is too old.
 public final class FinishJar {
@@ -152,7 +152,10 @@ public final class FinishJar {
               builder.moduleFlags(ClassFile.ACC_OPEN);
               builder.requires(ModuleDesc.of("java.base"), ClassFile.ACC_MANDATED, null);
               for (String other : required.split(",", -1)) {
-                if (!other.equals("java.base")) {
+                if (other.endsWith("?")) {
+                  builder.requires(
+                      ModuleDesc.of(other.replace("?", "")), ClassFile.ACC_STATIC_PHASE, null);
+                } else if (!other.equals("java.base")) {
                   builder.requires(ModuleDesc.of(other), ClassFile.ACC_TRANSITIVE, null);
                 }
               }

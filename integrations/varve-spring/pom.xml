@@ -155,20 +155,14 @@
         <executions>
           <execution>
             <id>finish-jar</id>
-            <phase>package</phase>
             <goals>
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>false</skip>
-              <executable>java</executable>
-              <classpathScope>compile</classpathScope>
-              <arguments>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-XX:+UseSerialGC</argument>
-                <argument>../../build/FinishJar.java</argument>
-                <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
-                <argument>${project.build.outputTimestamp}</argument>
+              <arguments combine.children="append">
+                <argument>--module</argument>
+                <argument>dev.varve.spring</argument>
+                <argument>dev.varve.sql,spring.boot.autoconfigure,spring.boot.jdbc,spring.context,spring.jdbc,org.apache.commons.logging,com.zaxxer.hikari,org.jspecify,micrometer.core?,spring.boot.health?,spring.data.jdbc?</argument>
                 <argument>--portable</argument>
                 <argument>src/main/java/dev/varve/spring/JavaVersionCheck.java</argument>
                 <classpath/>
@@ -176,6 +170,13 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <!-- The descriptor has no source file. -->
+          <legacyMode>true</legacyMode>
+        </configuration>
       </plugin>
     </plugins>
   </build>
