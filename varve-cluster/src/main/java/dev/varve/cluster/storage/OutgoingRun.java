@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads as [SortedRun]
 public final class OutgoingRun implements SortedRun {
-  private static final int CHUNK_BYTES_MAX = 1 << 20;
+  /// From 512 KiB on, each copy of a chunk would start a collection of a small heap.
+  private static final int CHUNK_BYTES_MAX = 448 << 10;
+
   private static final int MEMORY_SHARE = 128;
 
   private final ReplicatedRuns runs;

@@ -1,12 +1,15 @@
 package dev.varve.cluster.storage;
 
+import dev.varve.kv.BlockCompression;
 import dev.varve.kv.ByteSlice;
 import dev.varve.kv.Change;
 import dev.varve.kv.Cursor;
 import dev.varve.kv.DiskFullException;
+import dev.varve.kv.EngineKind;
 import dev.varve.kv.Entry;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.LimitException;
 import dev.varve.kv.SortedRun;
 import dev.varve.kv.Store;
@@ -34,6 +37,10 @@ public final class ReplicatedRuns {
   /// must reach this one before those that adopt runs: a chunk that it misses is then in their
   /// pages.
   public static final String CHUNKS = "varve:layer:runs:chunks";
+
+  /// Chunks are compressed already.
+  static final KeyspaceOptions OPTIONS =
+      KeyspaceOptions.of(EngineKind.LSM).withCompression(BlockCompression.NONE);
 
   private static final System.Logger LOG = System.getLogger(ReplicatedRuns.class.getName());
   private static final int COMPLETE = -1;

@@ -358,7 +358,9 @@ public final class ShardStore implements AutoCloseable {
         parts[1],
         parts[0].equals(Storage.LAYER)
             ? Storage.options(parts[1])
-            : KeyspaceOptions.of(EngineKind.LSM));
+            : name.equals(ReplicatedRuns.CHUNKS)
+                ? ReplicatedRuns.OPTIONS
+                : KeyspaceOptions.of(EngineKind.LSM));
   }
 
   /// Returns the keyspaces that are equal on all replicas, sorted by name.

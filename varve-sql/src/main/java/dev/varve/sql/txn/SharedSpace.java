@@ -2,6 +2,7 @@ package dev.varve.sql.txn;
 
 import dev.varve.kv.ByteSlice;
 import dev.varve.kv.Cursor;
+import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceView;
@@ -210,11 +211,25 @@ public abstract class SharedSpace {
         if (ascending) {
           return false;
         }
+      } else if (i == 0 && ascending && keys.count() > 1 && fitGap(keys)) {
+        return false;
       } else if (committed(keys.get(i)) != null) {
         return true;
       }
     }
     return false;
+  }
+
+  /// Returns whether ascending keys have no stored key among them. On an LSM, that search could
+  /// pass any number of deletions.
+  private boolean fitGap(ByteStrings keys) {
+    if (space.engine() != EngineKind.BTREE || space.columnar() || hasStagedCommit()) {
+      return false;
+    }
+    try (Cursor stored =
+        latest().cursor(KeyRange.closed(keys.get(0), keys.get(keys.count() - 1)))) {
+      return !stored.seekToFirst();
+    }
   }
 
   /// Returns whether committed writes may still be in the staging keyspace.

@@ -427,4 +427,21 @@ class BulkSinkTest {
     assertTrue(logged.get() > 1_000_000);
     assertEquals("2000,2001000", run(session, "SELECT count(*), sum(id) FROM w"));
   }
+
+  @Test
+  void rising_keys_below_the_greatest_find_a_duplicate_at_any_position() {
+    session.execute("CREATE TABLE gaps (id int PRIMARY KEY)").close();
+    session.execute("INSERT INTO gaps VALUES (1000), (9000)").close();
+    String insert = "INSERT INTO gaps SELECT g FROM generate_series(%d, %<d + 299) g";
+    for (int first : new int[] {701, 850, 1000, 8900}) {
+      assertEquals(
+          "23505",
+          assertThrows(SqlException.class, () -> session.execute(insert.formatted(first))).code());
+    }
+    for (int first : new int[] {700, 1001}) {
+      try (SqlResult result = session.execute(insert.formatted(first))) {
+        assertEquals(300, result.updateCount());
+      }
+    }
+  }
 }
