@@ -2,8 +2,9 @@
 
 import os
 from concurrent.futures import ThreadPoolExecutor
+from unittest.mock import patch
 
-from support import STORE, DatabaseTest
+from support import ROOT, STORE, DatabaseTest
 
 import varve
 
@@ -19,7 +20,7 @@ def store_and_read(n: int) -> bool:
 
 
 class FramesTest(DatabaseTest):
-    def test_clients_take_turns_while_small_commits_continue(self) -> None:
+    def test_clients_send_frames_while_small_commits_continue(self) -> None:
         for table in (
             "(n int PRIMARY KEY, image bytea)",
             "(ts timestamptz DEFAULT now(), n int, image bytea) TIMESERIES(ts)",
@@ -36,6 +37,22 @@ class FramesTest(DatabaseTest):
             self.assertTrue(
                 [FRAME] * 2 == list(self.db.numpy("SELECT * FROM t WHERE n > 2")["image"])
             )
+
+    def test_frames_stream_through_a_heap_that_could_not_copy_one(self) -> None:
+        with (
+            patch.dict(os.environ, VARVE_OPTS="-Xmx48m"),
+            varve.connect(ROOT / "tiny", small=True) as db,
+        ):
+            db.execute("CREATE TABLE t (n bigint, image bytea) TIMESERIES(n)")
+            db.execute(INSERT, (1, FRAME))
+            db.append("t", {"n": [2, 3], "image": [FRAME] * 2})
+            db.commit()
+            self.assertTrue([FRAME] * 3 == list(db.numpy("TABLE t")["image"]))
+
+    def test_a_function_borrows_heap_for_a_whole_frame(self) -> None:
+        self.db.execute("CREATE TABLE t (n int, image bytea)")
+        self.db.execute(INSERT, (1, FRAME))
+        self.assertEqual([(FRAME[0] & 1,)], self.rows("SELECT get_bit(image, 0) FROM t"))
 
     def test_binary_copy(self) -> None:
         self.db.execute("CREATE TABLE t (image bytea) WITH (engine = lsm)")

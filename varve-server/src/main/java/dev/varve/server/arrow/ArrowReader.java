@@ -17,6 +17,7 @@ import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,9 @@ public final class ArrowReader implements CopyRows {
   private int[] positions = {};
 
   private final List<ColumnLoader> loaders = new ArrayList<>();
+
+  /// The binary fields that fill a `bytea` column.
+  private final BitSet binary = new BitSet();
 
   /// The columns whose values are converted as objects.
   private int[] boxed = {};
@@ -119,7 +123,7 @@ public final class ArrowReader implements CopyRows {
       rows = body.rows();
       at = 0;
       for (InputField field : fields) {
-        arrays.add(body.array(field, field.codes));
+        arrays.add(body.array(field, field.codes, binary.get(arrays.size())));
         require(arrays.getLast().length() == rows, "the columns differ in length");
       }
     }
@@ -148,6 +152,10 @@ public final class ArrowReader implements CopyRows {
             fields.stream().map(field -> field.name).toList());
     for (int i = 0; i < vectors.length; i++) {
       loaders.add(new ColumnLoader(fields.get(positions[i]), source.columns().get(i), context));
+      binary.set(
+          positions[i],
+          fields.get(positions[i]).type.kind() == SqlType.Kind.BYTES
+              && source.columns().get(i).type().kind() == SqlType.Kind.BYTES);
     }
     boxed = IntStream.range(0, vectors.length).filter(i -> !loaders.get(i).isUnboxed()).toArray();
   }
@@ -181,7 +189,7 @@ public final class ArrowReader implements CopyRows {
       context.charge(-dictionaryBytes.getOrDefault(id, 0L));
       dictionaryBytes.remove(id);
     }
-    InputArray array = new BatchBody(input, batch.data(), dictionaries).array(field, null);
+    InputArray array = new BatchBody(input, batch.data(), dictionaries).array(field, null, false);
     List<@Nullable Object> entries = dictionaries.computeIfAbsent(id, _ -> new ArrayList<>());
     for (int i = 0; i < array.length(); i++) {
       objectBytes = 0;
@@ -238,5 +246,10 @@ public final class ArrowReader implements CopyRows {
     for (ColumnVector vector : vectors) {
       vector.clear();
     }
+  }
+
+  @Override
+  public void close() {
+    input.dropSpooled();
   }
 }

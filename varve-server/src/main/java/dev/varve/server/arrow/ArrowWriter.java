@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Writes a result as an Arrow IPC stream.
 public final class ArrowWriter {
   /// The size at which a record batch ends.
-  private static final int BATCH_BYTES = 256 << 10;
+  static final int BATCH_BYTES = 256 << 10;
 
   /// An estimate of a writer's buffers, for the caller to charge.
   public static final int MEMORY_BYTES = 2 * BATCH_BYTES;
@@ -55,6 +55,7 @@ public final class ArrowWriter {
       SqlResult result, OutputStream out, TypeContext context, CopyProgress progress)
       throws IOException {
     ArrowWriter writer = new ArrowWriter(result, out, context, progress);
+    result.streamValues();
     writer.writeSchema();
     while (writer.add(result.next())) {
       writer.addAll(result.takeComputed());

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class BatchBody {
   private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
+  /// Shorter values would each cost a read of their file.
+  private static final int SPOOLED_VALUE_BYTES = 64 << 10;
+
   private final IpcInput input;
   private final RecordBatch batch;
   private final Map<Long, List<@Nullable Object>> dictionaries;
@@ -49,7 +52,9 @@ final class BatchBody {
   }
 
   /// Reads a column, or with `codes` null the entries of its dictionary.
-  InputArray array(InputField field, InputField.@Nullable Codes codes) {
+  ///
+  /// @param streams whether its values go into a `bytea` column as they are
+  InputArray array(InputField field, InputField.@Nullable Codes codes, boolean streams) {
     require(nodes < batch.nodesLength(), "a record batch has too few columns");
     FieldNode node = batch.nodes(nodes++);
     int length = count(node.length());
@@ -74,13 +79,17 @@ final class BatchBody {
           case Type.Bool -> buffer((length + 7L) / 8);
           default -> buffer((long) length * field.width);
         };
-    List<byte[]> data = new ArrayList<>();
+    List<Object> data = new ArrayList<>();
     for (int left = dataBuffers(field); left > 0; left--) {
-      data.add(buffer(0).array());
+      Buffer entry = nextBuffer();
+      data.add(
+          streams && entry.length() >= (long) length * SPOOLED_VALUE_BYTES
+              ? input.binary(entry.offset(), entry.length())
+              : input.buffer(entry.offset(), entry.length()).array());
     }
     List<InputArray> children = new ArrayList<>();
     for (InputField child : field.children) {
-      children.add(array(child, child.codes));
+      children.add(array(child, child.codes, false));
     }
     return new InputArray(field, length, validity, values, data, children, null);
   }
@@ -93,9 +102,13 @@ final class BatchBody {
     };
   }
 
-  private ByteBuffer buffer(long bytesMin) {
+  private Buffer nextBuffer() {
     require(buffers < batch.buffersLength(), "a record batch has too few buffers");
-    Buffer entry = batch.buffers(buffers++);
+    return batch.buffers(buffers++);
+  }
+
+  private ByteBuffer buffer(long bytesMin) {
+    Buffer entry = nextBuffer();
     require(entry.length() >= bytesMin, "a buffer is too short for its column");
     return input.buffer(entry.offset(), entry.length());
   }

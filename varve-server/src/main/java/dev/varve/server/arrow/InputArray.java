@@ -2,6 +2,7 @@ package dev.varve.server.arrow;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.storage.SpooledBytes;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Interval;
@@ -10,6 +11,7 @@ import dev.varve.sql.type.RowValue;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.StreamedBytes;
 import dev.varve.sql.type.Utf8;
 import dev.varve.sql.type.Values;
 import java.math.BigDecimal;
@@ -30,14 +32,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param validity a bit for each row that has a value, or null if all have one
 /// @param values the values of fixed width, or else their offsets, views or codes
-/// @param data the bytes to which offsets and views refer
+/// @param data the bytes to which offsets and views refer, as arrays or [SpooledBytes]
 /// @param dictionary the values to which codes refer
 record InputArray(
     InputField field,
     int length,
     byte @Nullable [] validity,
     ByteBuffer values,
-    List<byte[]> data,
+    List<Object> data,
     List<InputArray> children,
     @Nullable List<@Nullable Object> dictionary) {
   private static final int OBJECT_BYTES = 48;
@@ -183,8 +185,12 @@ record InputArray(
         : bytes(data.get(values.getInt(at + 8)), values.getInt(at + 12), size, memory);
   }
 
-  private Object bytes(byte[] source, long start, long size, LongConsumer memory) {
-    int from = (int) Objects.checkFromIndexSize(start, size, source.length);
+  private Object bytes(Object buffer, long start, long size, LongConsumer memory) {
+    int from = (int) Objects.checkFromIndexSize(start, size, StreamedBytes.length(buffer));
+    if (buffer instanceof SpooledBytes file) {
+      return file.slice(from, (int) size);
+    }
+    byte[] source = (byte[]) buffer;
     if (field.type.kind() == SqlType.Kind.TEXT) {
       memory.accept(2 * size);
       return Utf8.decode(source, from, (int) size);

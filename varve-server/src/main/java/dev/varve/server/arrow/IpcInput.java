@@ -1,16 +1,20 @@
 package dev.varve.server.arrow;
 
 import dev.varve.sql.copy.CopySource;
+import dev.varve.sql.storage.SpooledBytes;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.arrow.flatbuf.Message;
 import org.apache.arrow.flatbuf.MetadataVersion;
 import org.jspecify.annotations.Nullable;
 
 /// Splits Arrow's IPC format into messages, and the body of each into buffers.
+@SuppressWarnings("ByteBufferBackingArray") // Each buffer wraps an array of its own.
 final class IpcInput {
   static final int CONTINUATION = -1;
   private static final int METADATA_BYTES_MAX = 4 << 20;
@@ -24,6 +28,7 @@ final class IpcInput {
   private final CopySource source;
   private final StatementContext context;
   private final byte[] skipped = new byte[1024];
+  private final List<SpooledBytes> spooled = new ArrayList<>();
   private boolean started;
   private boolean isFile;
   private long charged;
@@ -55,6 +60,7 @@ final class IpcInput {
     skipTo(bodyLength);
     context.charge(-charged);
     charged = 0;
+    dropSpooled();
     int length = metadataLength();
     if (length == 0) {
       while (source.bytes(skipped, 0, skipped.length) >= 0) {
@@ -72,7 +78,6 @@ final class IpcInput {
     bodyPosition = 0;
     bodyLength = message.bodyLength();
     require(bodyLength >= 0 && bodyLength <= BODY_BYTES_MAX, "a record batch exceeds 1 GiB");
-    charge(bodyLength);
     return message;
   }
 
@@ -106,6 +111,29 @@ final class IpcInput {
 
   /// Reads the next buffer of the body into an array of its own, which a large value can take over.
   ByteBuffer buffer(long offset, long length) {
+    enter(offset, length);
+    charge(length);
+    return read((int) length);
+  }
+
+  /// Reads a buffer of binary values into an array, or into a file if it is large.
+  Object binary(long offset, long length) {
+    if (length < SpooledBytes.bytesMin(context.store()) || !context.streamsValues()) {
+      return buffer(offset, length).array();
+    }
+    enter(offset, length);
+    spooled.add(
+        SpooledBytes.receive(context.store(), (int) length, (into, count) -> fill(into, 0, count)));
+    return spooled.getLast();
+  }
+
+  /// Deletes the files of the last message.
+  void dropSpooled() {
+    spooled.forEach(SpooledBytes::close);
+    spooled.clear();
+  }
+
+  private void enter(long offset, long length) {
     if (length != 0) {
       require(
           offset >= bodyPosition && length > 0 && length <= bodyLength - offset,
@@ -113,7 +141,6 @@ final class IpcInput {
       skipTo(offset);
       bodyPosition += length;
     }
-    return read((int) length);
   }
 
   private void skipTo(long offset) {

@@ -142,7 +142,7 @@ final class OutputArray {
       }
       case Type.Decimal -> addDecimal((BigDecimal) value);
       case Type.Interval -> addInterval((Interval) value);
-      case Type.Binary -> data.add((byte[]) value);
+      case Type.Binary -> data.add(value);
       case Type.Utf8 ->
           data.add(
               (value instanceof String text ? text : Values.output(value, field.type(), context))

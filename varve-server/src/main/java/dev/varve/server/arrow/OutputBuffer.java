@@ -1,5 +1,6 @@
 package dev.varve.server.arrow;
 
+import dev.varve.sql.type.StreamedBytes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -13,7 +14,7 @@ final class OutputBuffer {
   private static final int COPIED_BYTES_MAX = 16 << 10;
 
   /// A value that belongs before this position of the copied bytes.
-  private record Large(int position, byte[] value) {}
+  private record Large(int position, Object value) {}
 
   private final List<Large> large = new ArrayList<>();
   private ByteBuffer copied = ByteBuffer.allocate(0);
@@ -30,12 +31,17 @@ final class OutputBuffer {
     return copied;
   }
 
-  void add(byte[] value) {
-    if (value.length <= COPIED_BYTES_MAX) {
-      reserve(value.length).put(value);
+  /// Adds an array or [StreamedBytes]. Only those that end their batch stay on disk.
+  void add(Object value) {
+    int length = StreamedBytes.length(value);
+    if (length <= COPIED_BYTES_MAX) {
+      reserve(length).put(StreamedBytes.whole(value));
     } else {
-      large.add(new Large(copied.position(), value));
-      largeBytes += value.length;
+      large.add(
+          new Large(
+              copied.position(),
+              length < ArrowWriter.BATCH_BYTES ? StreamedBytes.whole(value) : value));
+      largeBytes += length;
     }
   }
 
@@ -48,7 +54,13 @@ final class OutputBuffer {
     int at = 0;
     for (Large each : large) {
       out.write(copied.array(), at, each.position - at);
-      out.write(each.value);
+      if (each.value instanceof byte[] bytes) {
+        out.write(bytes);
+      } else {
+        for (int i = 0; i < StreamedBytes.pieces(each.value); i++) {
+          out.write(StreamedBytes.piece(each.value, i));
+        }
+      }
       at = each.position;
     }
     out.write(copied.array(), at, copied.position() - at);

@@ -12,6 +12,7 @@ import dev.varve.sql.session.Failures;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.storage.LargeValues;
+import dev.varve.sql.storage.SpooledBytes;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Splitter;
 import dev.varve.sql.syntax.Statement;
@@ -79,6 +80,9 @@ final class Backend {
     handover = new Handover(service.sql(), client, in, out);
     memory = new RequestMemory(session, client);
     in.allowLarge(memory);
+    if (service.cluster() == null) {
+      in.streamFrom(SpooledBytes.bytesMin(service.store()));
+    }
     names = new NamedObjects(memory, client, handover);
   }
 
@@ -106,6 +110,7 @@ final class Backend {
     try {
       return serve();
     } finally {
+      names.portals().forEach(Portal::dropFiles);
       if (replication != null) {
         replication.withdrawSnapshot();
       }
@@ -459,12 +464,23 @@ final class Backend {
     requireUsable(query.command());
     names.clearPortal(name);
     findNamed(query.command());
-    Portal portal = new Portal(query.refreshed(client), in, client.settings());
-    if (query.command() != null && query.command().returnsRows()) {
-      portal.checkColumns(client.describe(query.command(), query.declared()));
+    // Only the unnamed portal has files, which bounds their number.
+    Portal portal =
+        new Portal(
+            query.refreshed(client),
+            in,
+            client.settings(),
+            name.isEmpty() ? service.store() : null);
+    try {
+      if (query.command() != null && query.command().returnsRows()) {
+        portal.checkColumns(client.describe(query.command(), query.declared()));
+      }
+      portal.messages = handover.bound(statement);
+      names.add(name, portal);
+    } catch (RuntimeException | Error e) {
+      portal.close();
+      throw e;
     }
-    portal.messages = handover.bound(statement);
-    names.add(name, portal);
     out.begin('2').end();
   }
 

@@ -30,7 +30,7 @@ final class CopyData extends InputStream {
     while (count < length && !ended) {
       int part = Math.min(in.remaining(), length - count);
       if (part > 0) {
-        System.arraycopy(in.array(), in.take(part), target, offset + count, part);
+        part = in.read(target, offset + count, part);
         count += part;
         received += part;
       } else if (count == 0 || in.hasBuffered()) {

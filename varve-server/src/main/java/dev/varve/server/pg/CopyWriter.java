@@ -23,6 +23,9 @@ record CopyWriter(MessageWriter out, CopyOptions options, TypeContext context) {
     List<ResultColumn> columns = result.columns();
     boolean binary = options.format() == CopyOptions.Format.BINARY;
     RowFormat format = RowFormat.of(columns, binary);
+    if (binary && !out.wholeMessages) {
+      result.streamValues();
+    }
     if (options.header()) {
       textRow(columns.stream().map(ResultColumn::name).toArray(), null);
     }

@@ -37,7 +37,7 @@ final class FunctionCalls {
       query = prepare(oid);
     }
     client.activity().startRequest(query.sql());
-    @Nullable Object[] values = Portal.readValues(query, in, client.settings());
+    @Nullable Object[] values = Portal.readValues(query, in, client.settings(), _ -> null);
     int format = in.unsignedShort();
     in.finish();
     if (format > 1) {

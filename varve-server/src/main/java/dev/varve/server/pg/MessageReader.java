@@ -3,8 +3,10 @@ package dev.varve.server.pg;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.kv.Store;
 import dev.varve.sql.copy.CopyOptions;
 import dev.varve.sql.storage.LargeValues;
+import dev.varve.sql.storage.SpooledBytes;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Utf8;
@@ -40,6 +42,10 @@ final class MessageReader {
   private LongConsumer memory = _ -> {};
   private long messageBytesMax = LOGIN_BYTES_MAX;
   private long largeBytesMax;
+
+  /// The size from which parameters and the data of `COPY` are read as their fields are needed.
+  private long longBytesMin = Long.MAX_VALUE;
+
   private ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
 
   /// The offsets of the next field, of the current message's end and of the buffered input's end.
@@ -51,7 +57,7 @@ final class MessageReader {
   /// The client's encoding.
   Charset encoding = UTF_8;
 
-  /// The bytes of a skipped message that have not arrived yet.
+  /// The bytes of a skipped or long message that are not in the buffer yet.
   private int unskipped;
 
   private boolean loggedIn;
@@ -75,10 +81,15 @@ final class MessageReader {
     largeBytesMax = Math.min(LargeValues.BYTES_MAX, BYTES_MAX);
   }
 
+  /// Sets the size from which a message is not buffered whole; see [#read].
+  void streamFrom(long bytes) {
+    longBytesMin = bytes;
+  }
+
   /// Reads a message that has no type, as a connection's first do.
   void nextUntyped() throws IOException {
     at = end;
-    body(0);
+    body(false);
   }
 
   /// Reads a message and returns its type. If the input throws a [SqlException], a later call
@@ -87,7 +98,7 @@ final class MessageReader {
     char type = peek();
     require(1 + Integer.BYTES);
     at++;
-    body(type == 'B' || type == 'd' ? largeBytesMax : 0);
+    body(type == 'B' || type == 'd');
     return type;
   }
 
@@ -145,7 +156,8 @@ final class MessageReader {
     return input;
   }
 
-  private void body(long largeMax) throws IOException {
+  private void body(boolean hasValues) throws IOException {
+    long largeMax = hasValues ? largeBytesMax : 0;
     require(Integer.BYTES);
     int length = buffer.getInt(at);
     if (length < Integer.BYTES) {
@@ -164,10 +176,13 @@ final class MessageReader {
       skip(length, new SqlException(SqlState.PROGRAM_LIMIT_EXCEEDED, reason));
       return;
     }
+    if (hasValues && length >= longBytesMin && length > filled - at) {
+      unskipped = length - (filled - at);
+      end = filled;
+      at += Integer.BYTES;
+      return;
+    }
     try {
-      if (length <= largeMax && length - buffer.capacity() >= LargeValues.BYTES_MIN) {
-        move(length); // Growing in steps would need the memory twice.
-      }
       require(length);
     } catch (SqlException reason) {
       skip(length, reason);
@@ -186,6 +201,11 @@ final class MessageReader {
   }
 
   private void require(int bytes) throws IOException {
+    if (bytes <= largeBytesMax
+        && bytes - buffer.capacity() >= LargeValues.BYTES_MIN
+        && unskipped > 0) {
+      move(bytes); // Growing in steps would need the memory twice.
+    }
     while (filled - at < bytes) {
       if (at > 0 && (at == filled || filled == buffer.capacity())) {
         move(buffer.capacity());
@@ -221,13 +241,71 @@ final class MessageReader {
     if (refusal != null) {
       throw refusal;
     }
-    return end - at;
+    return end - at + unskipped;
   }
 
-  /// Skips a field and returns its offset in [#array].
+  /// Buffers the next bytes of a long message.
+  private void pull(int bytes) {
+    int rest = remaining();
+    try {
+      require(bytes);
+    } catch (IOException e) {
+      throw broken(e);
+    } finally {
+      end = at + Math.min(rest, filled - at);
+      unskipped = rest - (end - at);
+    }
+  }
+
+  /// The next message meets the same failure, which ends the connection.
+  private static SqlException broken(IOException cause) {
+    return new SqlException(SqlState.IO_ERROR, "cannot read the rest of the message", cause);
+  }
+
+  /// Copies at least one and at most `count` of the message's next bytes, without buffering them.
+  int read(byte[] into, int offset, int count) throws IOException {
+    if (count > remaining()) {
+      throw malformed();
+    }
+    if (at < end) {
+      int part = Math.min(count, end - at);
+      System.arraycopy(array(), take(part), into, offset, part);
+      return part;
+    }
+    int part = input.read(into, offset, Math.min(count, READ_BYTES_MAX));
+    if (part < 0) {
+      throw new EOFException();
+    }
+    unskipped -= part;
+    return part;
+  }
+
+  /// Moves a field to a temporary file if it is long, and otherwise returns null.
+  @Nullable SpooledBytes spool(int length, Store store) {
+    if (length < longBytesMin || length > remaining()) {
+      return null;
+    }
+    return SpooledBytes.receive(
+        store,
+        length,
+        (into, count) -> {
+          try {
+            for (int done = 0; done < count; ) {
+              done += read(into, done, count - done);
+            }
+          } catch (IOException e) {
+            throw broken(e);
+          }
+        });
+  }
+
+  /// Skips a field and returns its offset in [#array], which this call may replace.
   int take(int bytes) {
     if (bytes < 0 || bytes > remaining()) {
       throw malformed();
+    }
+    if (bytes > end - at) {
+      pull(bytes);
     }
     at += bytes;
     return at - bytes;
@@ -238,23 +316,32 @@ final class MessageReader {
   }
 
   int unsignedByte() {
-    return buffer.get(take(1)) & 0xff;
+    int offset = take(1);
+    return buffer.get(offset) & 0xff;
   }
 
   int unsignedShort() {
-    return buffer.getChar(take(2));
+    int offset = take(2);
+    return buffer.getChar(offset);
   }
 
   int integer() {
-    return buffer.getInt(take(4));
+    int offset = take(4);
+    return buffer.getInt(offset);
   }
 
   /// Reads text that ends in a zero byte.
   String string() {
     int length = 0;
     byte[] bytes = buffer.array();
-    while (length < remaining() && bytes[at + length] != 0) {
-      length++;
+    for (int rest = remaining(); length < rest; length++) {
+      if (at + length == end) {
+        pull((int) Math.min(rest, 2L * length + 1));
+        bytes = buffer.array();
+      }
+      if (bytes[at + length] == 0) {
+        break;
+      }
     }
     int start = take(length + 1);
     return encoding.equals(UTF_8)

@@ -7,6 +7,7 @@ import dev.varve.sql.copy.CopyOptions;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.storage.LargeValues;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.StreamedBytes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -27,10 +28,11 @@ final class MessageWriter {
     void pass() throws FatalException;
   }
 
-  /// A large value that is sent from its own array, before this position of the buffer.
-  private record Attached(int position, byte[] value, boolean hex) {
+  /// A large value that is sent from its own array or from disk, before this position of the
+  /// buffer.
+  private record Attached(int position, Object value, boolean hex) {
     long size() {
-      return hex ? 2L * value.length : value.length;
+      return (hex ? 2L : 1L) * StreamedBytes.length(value);
     }
   }
 
@@ -156,19 +158,20 @@ final class MessageWriter {
     }
   }
 
-  /// Adds one of the [LargeValues] with its length but without a copy, or else returns false. Its
-  /// statement has been charged for it, and must stay open until [#flushIfFull].
-  boolean attach(byte[] value, boolean hex) {
+  /// Adds long [StreamedBytes] or one of the [LargeValues] with its length but without a copy, or
+  /// else returns false. Its statement must stay at this row until [#flushIfFull].
+  boolean attach(Object value, boolean hex) {
+    int length = StreamedBytes.length(value);
     if (wholeMessages
-        || value.length < LargeValues.BYTES_MIN
-        || LargeValues.BYTES_MAX == 0
-        || attachedOpen + 2L * value.length > 1 << 29) {
+        || length < LargeValues.BYTES_MIN
+        || (value instanceof byte[] && LargeValues.BYTES_MAX == 0)
+        || attachedOpen + 2L * length > 1 << 29) {
       return false;
     }
     if (hex) {
-      int32(2 + 2 * value.length).int8('\\').int8('x');
+      int32(2 + 2 * length).int8('\\').int8('x');
     } else {
-      int32(value.length);
+      int32(length);
     }
     attached.add(new Attached(buffer.position(), value, hex));
     attachedOpen += attached.getLast().size();
@@ -255,14 +258,31 @@ final class MessageWriter {
 
   private void send(Attached large) throws IOException {
     byte[] digits = new byte[large.hex ? 2 * FLUSH_BYTES : 0];
-    for (int at = 0; at < large.value.length; at += FLUSH_BYTES) {
-      int count = Math.min(FLUSH_BYTES, large.value.length - at);
-      if (large.hex) {
-        TextFormat.hex(large.value, at, count, digits, 0);
-        output.write(digits, 0, 2 * count);
-      } else {
-        output.write(large.value, at, count);
+    for (int i = 0; i < StreamedBytes.pieces(large.value); i++) {
+      byte[] piece = piece(large.value, i);
+      for (int at = 0; at < piece.length; at += FLUSH_BYTES) {
+        int count = Math.min(FLUSH_BYTES, piece.length - at);
+        if (large.hex) {
+          TextFormat.hex(piece, at, count, digits, 0);
+          output.write(digits, 0, 2 * count);
+        } else {
+          output.write(piece, at, count);
+        }
       }
+    }
+  }
+
+  /// No error can follow half of a message, so a failure ends the connection.
+  private static byte[] piece(Object value, int index) throws IOException {
+    try {
+      return StreamedBytes.piece(value, index);
+    } catch (RuntimeException | OutOfMemoryError e) {
+      System.getLogger(MessageWriter.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "Cannot read a value that is being sent; closing the connection",
+              e);
+      throw new IOException(e);
     }
   }
 

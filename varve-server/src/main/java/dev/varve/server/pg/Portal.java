@@ -2,20 +2,26 @@ package dev.varve.server.pg;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.kv.Store;
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.copy.BinaryFormat;
 import dev.varve.sql.copy.PlainText;
+import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Description;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.storage.Cancellation;
+import dev.varve.sql.storage.SpooledBytes;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.StreamedBytes;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -43,21 +49,49 @@ final class Portal implements AutoCloseable {
   /// On a follower, the messages that create it again on the leader.
   List<byte[]> messages = List.of();
 
+  private List<SpooledBytes> spooled = List.of();
+
   /// Reads the rest of a Bind message.
-  Portal(PreparedQuery query, MessageReader in, TypeContext context) {
+  ///
+  /// @param store where long parameters wait, or null to keep them in memory
+  Portal(PreparedQuery query, MessageReader in, TypeContext context, @Nullable Store store) {
     this.query = query;
-    int received = in.remaining();
-    @Nullable Object[] values = readValues(query, in, context);
-    arguments = new Arguments(values, query.types());
-    List<ResultColumn> columns = query.description().columns();
-    format = new RowFormat(columns, formats(in, columns.size(), columns.isEmpty()));
-    in.finish();
+    long received = in.remaining();
+    @Nullable Object[] values;
+    try {
+      values =
+          readValues(
+              query, in, context, length -> store == null ? null : keep(in.spool(length, store)));
+      arguments = new Arguments(values, query.types());
+      List<ResultColumn> columns = query.description().columns();
+      format = new RowFormat(columns, formats(in, columns.size(), columns.isEmpty()));
+      in.finish();
+    } catch (RuntimeException | Error e) {
+      close();
+      throw e;
+    }
+    for (SpooledBytes value : spooled) {
+      received -= StreamedBytes.length(value);
+    }
     in.release();
     bytes = 16_384 + 64L * values.length + Math.max(received, Values.sizeOfAll(values));
   }
 
+  private @Nullable Object keep(@Nullable SpooledBytes value) {
+    if (value != null) {
+      spooled = Rels.concat(spooled, List.of(value));
+    }
+    return value;
+  }
+
   /// Reads the formats and values of a statement's parameters.
-  static @Nullable Object[] readValues(PreparedQuery query, MessageReader in, TypeContext context) {
+  ///
+  /// @param spool reads a `bytea` of a length, or returns null to have it read into memory
+  static @Nullable Object[] readValues(
+      PreparedQuery query,
+      MessageReader in,
+      TypeContext context,
+      IntFunction<@Nullable Object> spool) {
     boolean[] binary = formats(in, query.parameters().size(), false);
     int count = in.unsignedShort();
     if (count != binary.length) {
@@ -68,6 +102,14 @@ final class Portal implements AutoCloseable {
     @Nullable Object[] values = new Object[query.declared().size()];
     for (int i = 0; i < count; i++) {
       int length = in.integer();
+      if (binary[i]
+          && i < values.length
+          && query.parameters().get(i).type().equals(SqlType.BYTES)) {
+        values[i] = spool.apply(length);
+        if (values[i] != null) {
+          continue;
+        }
+      }
       int offset = length == -1 ? 0 : in.take(length);
       if (length != -1 && i < values.length) {
         PgType type = query.parameters().get(i);
@@ -130,5 +172,11 @@ final class Portal implements AutoCloseable {
       result.close();
       result = null;
     }
+    dropFiles();
+  }
+
+  /// Deletes the files of its long parameters.
+  void dropFiles() {
+    spooled.forEach(SpooledBytes::close);
   }
 }

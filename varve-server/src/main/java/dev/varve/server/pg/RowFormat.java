@@ -9,6 +9,7 @@ import dev.varve.sql.type.Point;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.StreamedBytes;
 import dev.varve.sql.type.TypeContext;
 import java.io.IOException;
 import java.util.Arrays;
@@ -49,6 +50,7 @@ record RowFormat(List<ResultColumn> columns, boolean[] binary) {
   long send(MessageWriter out, SqlResult result, int limit, TypeContext context)
       throws IOException {
     long count = 0;
+    result.streamValues();
     for (; limit <= 0 || count < limit; count++) {
       Object[] row = result.next();
       if (row == null) {
@@ -78,9 +80,9 @@ record RowFormat(List<ResultColumn> columns, boolean[] binary) {
         out.field(PlanarPoints.encode(point, binary[i]));
         continue;
       }
-      if (value instanceof byte[] bytes
+      if ((value instanceof byte[] || value instanceof StreamedBytes)
           && (binary[i] || !context.escapesBytes())
-          && out.attach(bytes, !binary[i])) {
+          && out.attach(value, !binary[i])) {
         continue;
       }
       if (!binary[i] || !(value instanceof byte[])) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.server.sql.TextSize;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.StreamedBytes;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,7 @@ final class TextFormat {
 
   /// Makes space for a large value's text, or throws, before that text is built.
   static void reserve(MessageWriter out, @Nullable Object value) {
-    if (Values.size(value) > LARGE_BYTES) {
+    if (value instanceof StreamedBytes || Values.size(value) > LARGE_BYTES) {
       var _ = out.reserve(Integer.BYTES + TextSize.of(value));
     }
   }

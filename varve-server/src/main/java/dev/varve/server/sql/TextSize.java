@@ -4,6 +4,7 @@ import dev.varve.sql.type.Datum;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.StreamedBytes;
 import dev.varve.sql.type.Values;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ public final class TextSize {
       case String text -> utf8(text);
       case Json json -> utf8(json.text());
       case byte[] bytes -> 2 + 2L * bytes.length;
+      case StreamedBytes bytes -> 2 + 2L * StreamedBytes.length(bytes);
       case float[] vector -> 18L * vector.length;
       case Datum _ -> Values.size(value);
       case null, default -> 0;

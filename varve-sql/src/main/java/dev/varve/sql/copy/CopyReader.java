@@ -59,7 +59,7 @@ public final class CopyReader implements CopyRows {
     rowBytes = Long.BYTES + source.columns.stream().mapToLong(CopyReader::valueBytes).sum();
     batchRows = Math.clamp(LANE_VECTOR_BYTES / rowBytes, 1, rowsMax);
     laneBatches = Math.clamp(LANE_VECTOR_BYTES / (rowBytes * batchRows), 1, LANE_BATCHES_MAX);
-    splitter = new RowSplitter(source.input, context, source.options, source.columns.size());
+    splitter = new RowSplitter(source.input, context, source.options, source.columns);
     source.start(context);
   }
 
@@ -204,5 +204,6 @@ public final class CopyReader implements CopyRows {
   @Override
   public void close() {
     forks.forEach(StatementContext::close);
+    splitter.dropSpooled();
   }
 }

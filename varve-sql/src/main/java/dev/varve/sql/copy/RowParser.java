@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -198,6 +199,8 @@ final class RowParser {
       at += Integer.BYTES;
       if (length < 0) {
         columns[column].set(size, null);
+      } else if (row == 0 && rows.spooled.containsKey(column)) {
+        columns[column].set(size, Casts.assign(rows.spooled.get(column), types[column], context));
       } else {
         columns[column].binary(size, rows.bytes, at, length, binaryTypes[column], context);
       }

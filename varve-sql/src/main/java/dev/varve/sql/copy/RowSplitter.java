@@ -1,10 +1,16 @@
 package dev.varve.sql.copy;
 
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.storage.SpooledBytes;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the rows of an input, a buffer at a time. It looks only at line breaks, quotes and
@@ -21,6 +27,9 @@ final class RowSplitter {
   long[] lines = {};
   int count;
 
+  /// The fields of the first row that wait on disk. Their length in the buffer is 0.
+  final Map<Integer, SpooledBytes> spooled = new HashMap<>();
+
   /// The error that follows the last row, and its line.
   @Nullable SqlException failure;
 
@@ -30,6 +39,7 @@ final class RowSplitter {
   private final StatementContext context;
   private final CopyOptions options;
   private final int columns;
+  private final List<Column> definitions;
   private final boolean csv;
 
   /// The bytes besides line breaks that need a decision.
@@ -44,6 +54,7 @@ final class RowSplitter {
   private int limit;
   private boolean quoted;
   private int quotedBreaks;
+  private long spooledBytes;
   private boolean started;
 
   /// Whether lines end in a lone carriage return. The first line decides.
@@ -52,11 +63,13 @@ final class RowSplitter {
   private boolean inputEnded;
   private boolean rowsEnded;
 
-  RowSplitter(CopyInput input, StatementContext context, CopyOptions options, int columns) {
+  RowSplitter(
+      CopyInput input, StatementContext context, CopyOptions options, List<Column> definitions) {
     this.input = input;
     this.context = context;
     this.options = options;
-    this.columns = columns;
+    this.definitions = definitions;
+    columns = definitions.size();
     csv = options.format() == CopyOptions.Format.CSV;
     quote = csv ? options.quote() : '\\';
     escape = csv ? options.escape() : '\\';
@@ -67,6 +80,7 @@ final class RowSplitter {
   ///
   /// @param bytesMax the size of the rows together, which one large row may exceed
   boolean next(int rowsMax, int bytesMax) {
+    dropSpooled();
     count = 0;
     if (limit == bytes.length && limit < bytesMax) {
       resize(Math.min(bytesMax, 4 * limit));
@@ -83,7 +97,7 @@ final class RowSplitter {
         splitLines(rowsMax);
       }
       if (count == 0 && !rowsEnded) {
-        var _ = fits(limit - 1);
+        var _ = fits(limit - 1L);
       }
     }
     if (count == 0 && failure == null) {
@@ -267,10 +281,52 @@ final class RowSplitter {
       int length = buffer.getInt((int) end);
       if (length < -1) {
         fail("a length is negative");
+      } else if (count == 0 && end + Integer.BYTES + length > limit && maySpool(i, length)) {
+        spool(i, (int) end + Integer.BYTES, length);
+        buffer.putInt((int) end, 0);
+        length = 0;
       }
       end += (long) Integer.BYTES + Math.max(0, length);
     }
     return end;
+  }
+
+  private boolean maySpool(int field, int length) {
+    return length >= SpooledBytes.bytesMin(context.store())
+        && definitions.get(field).type().kind() == SqlType.Kind.BYTES
+        && context.streamsValues();
+  }
+
+  /// Moves a field that has partly arrived, and its rest, to a file.
+  private void spool(int field, int start, int length) {
+    if (!fits((long) start + length)) {
+      return;
+    }
+    ByteBuffer arrived = ByteBuffer.wrap(bytes, start, limit - start);
+    limit = start;
+    spooled.put(
+        field,
+        SpooledBytes.receive(
+            context.store(),
+            length,
+            (into, wanted) -> {
+              int filled = Math.min(wanted, arrived.remaining());
+              arrived.get(into, 0, filled);
+              for (int read; filled < wanted; filled += read) {
+                read = input.read(into, filled, wanted - filled);
+                if (read < 0) {
+                  throw fail("the data ends within a row");
+                }
+              }
+            }));
+    spooledBytes += length;
+  }
+
+  /// Deletes the files of [#spooled].
+  void dropSpooled() {
+    spooled.values().forEach(SpooledBytes::close);
+    spooled.clear();
+    spooledBytes = 0;
   }
 
   private void add(int end) {
@@ -292,8 +348,8 @@ final class RowSplitter {
     rowStart = at;
   }
 
-  private boolean fits(int end) {
-    if (end - rowStart > input.rowBytesMax) {
+  private boolean fits(long end) {
+    if (end - rowStart + (count == 0 ? spooledBytes : 0) > input.rowBytesMax) {
       rowsEnded = true;
       failure =
           new SqlException(

@@ -10,6 +10,7 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.ReplicaIdentity;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.RowExpression;
+import dev.varve.sql.storage.PieceWriter;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.syntax.Name;
@@ -357,6 +358,7 @@ final class AlterTable {
         constraints().dropIndex(index, drop.cascade());
       }
     }
+    PieceWriter.dropColumn(ddl.statement(), ddl.schema().table(tableId), position);
     UnaryOperator<List<Integer>> shift =
         columns -> columns.stream().map(i -> i > position ? i - 1 : i).toList();
     edit(

@@ -19,6 +19,7 @@ import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.Streaming;
 import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Write;
 import dev.varve.sql.plan.bind.Binder;
@@ -120,6 +121,7 @@ public final class Prepared {
   private final @Nullable Variants variants;
   private @Nullable Execution reusable;
   private long checks;
+  private volatile @Nullable Boolean streams;
 
   /// @param known null for the general plan, which fits any values
   private Prepared(
@@ -363,6 +365,15 @@ public final class Prepared {
   /// `set_config`, and has no locking clause.
   public boolean runsForEffects() {
     return locksRows && !hasLockingClause;
+  }
+
+  /// Returns whether the plan accepts streamed values. Any of a statement's threads may call this.
+  public boolean streamsValues() {
+    Boolean known = streams;
+    if (known == null) {
+      streams = known = Streaming.suits(command);
+    }
+    return known;
   }
 
   /// Returns the estimated size of the plan.

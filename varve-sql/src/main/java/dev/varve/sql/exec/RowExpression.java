@@ -13,13 +13,16 @@ import dev.varve.sql.plan.Immutability;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.Streaming;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.plan.bind.SessionLiterals;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.StreamedBytes;
 import dev.varve.sql.type.TypeContext;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -35,12 +38,27 @@ public final class RowExpression {
   private final List<Var> layout;
   private final Scalar value;
   private final Set<Var> read;
+
+  /// The positions of the `bytea` columns that the expression needs as arrays.
+  private final int[] loaded;
+
   private final AtomicReference<@Nullable Instance> idle = new AtomicReference<>();
 
   private RowExpression(List<Var> layout, Scalar value) {
     this.layout = layout;
     this.value = value;
     read = Scalars.columns(List.of(value));
+    int[] streamed = new int[read.size()];
+    int count = 0;
+    for (Var column : read) {
+      if (Streaming.mayYield(column)) {
+        streamed[count++] = layout.indexOf(column);
+      }
+    }
+    loaded =
+        Arrays.copyOf(
+            streamed,
+            count > 0 && (Streaming.mayYield(value) || !Streaming.suits(value)) ? count : 0);
   }
 
   /// Parses and binds stored text that may read the given columns.
@@ -125,10 +143,21 @@ public final class RowExpression {
               new OperatorBuilder(environment, null).constants(List.of(value))[0]);
     }
     instance.environment.start(context, new Object[0]);
-    instance.row.bind(row);
+    instance.row.bind(loaded.length == 0 ? row : withArrays(context, row));
     Object result = instance.evaluator.value();
     instance.environment.finish();
     idle.set(instance);
     return result;
+  }
+
+  private @Nullable Object[] withArrays(FunctionContext context, @Nullable Object[] row) {
+    @Nullable Object[] copy = row.clone();
+    for (int position : loaded) {
+      if (row[position] instanceof StreamedBytes bytes) {
+        context.chargeScratch(StreamedBytes.length(bytes));
+        copy[position] = StreamedBytes.whole(bytes);
+      }
+    }
+    return copy;
   }
 }

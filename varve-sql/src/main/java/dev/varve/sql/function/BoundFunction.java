@@ -69,6 +69,13 @@ public final class BoundFunction {
     return false;
   }
 
+  /// Returns whether this function of a name reads its only `bytea` a piece at a time.
+  public boolean streams(String name) {
+    return BytesFunctions.STREAMING.contains(name)
+        && parameterTypes.stream().skip(1).allMatch(SqlType::isInteger)
+        && isBuiltIn(name);
+  }
+
   /// Returns the overload that was chosen.
   public ScalarFunction overload() {
     return function;

@@ -8,6 +8,7 @@ import dev.varve.sql.type.ByteText;
 import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.StreamedBytes;
 import dev.varve.sql.type.TextCase;
 import dev.varve.sql.type.Values;
 import java.security.MessageDigest;
@@ -15,6 +16,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.Set;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
@@ -22,28 +24,48 @@ import org.jspecify.annotations.Nullable;
 
 /// Functions on `bytea`. Positions count from 1, and the indexes of bits and bytes from 0.
 final class BytesFunctions {
+  /// The functions whose first argument may be [StreamedBytes].
+  static final Set<String> STREAMING =
+      Set.of(
+          "length",
+          "len",
+          "octet_length",
+          "bit_length",
+          "substr",
+          "substring",
+          "get_byte",
+          "md5",
+          "sha224",
+          "sha256",
+          "sha384",
+          "sha512",
+          "crc32",
+          "crc32c");
+
   private BytesFunctions() {}
 
   static void addTo(Builtins f) {
-    f.add("length len octet_length(bytea) int", a -> (long) bytes(a, 0).length);
-    f.add("bit_length(bytea) int", a -> 8L * bytes(a, 0).length);
+    f.add("length len octet_length(bytea) int", a -> (long) StreamedBytes.length(a.get(0)));
+    f.add("bit_length(bytea) int", a -> 8L * StreamedBytes.length(a.get(0)));
     f.add("bit_count(bytea) bigint", a -> bitCount(bytes(a, 0)));
     f.add("||(bytea, bytea) bytea", a -> concat(a, bytes(a, 0), bytes(a, 1)));
-    f.add("substr substring(bytea, int, int?) bytea", asText(TextFunctions::substring));
+    f.add("substr substring(bytea, int, int?) bytea", BytesFunctions::substring);
     f.add("overlay(bytea, bytea, int, int?) bytea", asText(TextFunctions::overlay));
     f.add("trim btrim(bytea, bytea) bytea", asText(a -> TextFunctions.trim(a, true, true)));
     f.add("ltrim(bytea, bytea) bytea", asText(a -> TextFunctions.trim(a, true, false)));
     f.add("rtrim(bytea, bytea) bytea", asText(a -> TextFunctions.trim(a, false, true)));
     f.add("reverse(bytea) bytea", asText(TextFunctions::reverse));
     f.add("strpos(bytea, bytea) int", asText(TextFunctions::position));
-    f.add("get_byte(bytea, int) int", a -> bytes(a, 0)[byteIndex(a, 1)] & 0xffL);
+    f.add(
+        "get_byte(bytea, int) int",
+        a -> StreamedBytes.range(a.get(0), byteIndex(a, 1), 1)[0] & 0xffL);
     f.add("get_bit(bytea, bigint) int", a -> bytes(a, 0)[byteIndex(a, 8)] >> bit(a) & 1L);
     f.add("set_byte(bytea, int, int) bytea", a -> changed(a, byteIndex(a, 1), 0xff, a.integer(2)));
     f.add("set_bit(bytea, bigint, int) bytea", BytesFunctions::setBit);
     f.add("md5(text) text", a -> md5(a.text(0).getBytes(UTF_8)));
-    f.add("md5(bytea) text", a -> md5(bytes(a, 0)));
+    f.add("md5(bytea) text", a -> md5(a.get(0)));
     for (int bits : new int[] {224, 256, 384, 512}) {
-      f.add("sha" + bits + "(bytea) bytea", a -> digest("SHA-" + bits, bytes(a, 0)));
+      f.add("sha" + bits + "(bytea) bytea", a -> digest("SHA-" + bits, a.get(0)));
     }
     f.add("crc32(bytea) bigint", a -> checksum(new CRC32(), a));
     f.add("crc32c(bytea) bigint", a -> checksum(new CRC32C(), a));
@@ -67,6 +89,14 @@ final class BytesFunctions {
 
   private static byte[] bytes(Arguments a, int index) {
     return (byte[]) a.get(index);
+  }
+
+  private static byte[] substring(Arguments a) {
+    int length = StreamedBytes.length(a.get(0));
+    int from = Math.clamp(a.integer(1) - 1, 0, length);
+    int to = Math.clamp(a.integer(1) - 1 + TextFunctions.substringLength(a), from, length);
+    a.context().chargeScratch((long) to - from);
+    return StreamedBytes.range(a.get(0), from, to - from);
   }
 
   /// Runs a text function on bytes, with one character for each byte.
@@ -104,7 +134,7 @@ final class BytesFunctions {
   }
 
   private static int byteIndex(Arguments a, int unitsPerByte) {
-    long units = (long) unitsPerByte * bytes(a, 0).length;
+    long units = (long) unitsPerByte * StreamedBytes.length(a.get(0));
     if (a.integer(1) < 0 || a.integer(1) >= units) {
       throw new SqlException(
           SqlState.ARRAY_SUBSCRIPT_ERROR,
@@ -131,13 +161,15 @@ final class BytesFunctions {
     return copy;
   }
 
-  private static String md5(byte[] bytes) {
+  private static String md5(Object bytes) {
     return HexFormat.of().formatHex(digest("MD5", bytes));
   }
 
-  static byte[] digest(String algorithm, byte[] bytes) {
+  static byte[] digest(String algorithm, Object bytes) {
     try {
-      return MessageDigest.getInstance(algorithm).digest(bytes);
+      MessageDigest digest = MessageDigest.getInstance(algorithm);
+      StreamedBytes.forEach(bytes, digest::update);
+      return digest.digest();
     } catch (NoSuchAlgorithmException e) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED, "this JVM does not provide " + algorithm, e);
@@ -145,7 +177,7 @@ final class BytesFunctions {
   }
 
   private static long checksum(Checksum checksum, Arguments a) {
-    checksum.update(bytes(a, 0));
+    StreamedBytes.forEach(a.get(0), checksum::update);
     return checksum.getValue();
   }
 

@@ -126,12 +126,16 @@ final class TextFunctions {
         : text.substring(text.offsetByCodePoints(0, start), text.offsetByCodePoints(0, end));
   }
 
-  static String substring(Arguments a) {
+  static long substringLength(Arguments a) {
     long count = a.count() > 2 ? a.integer(2) : 1L << 40;
     if (count < 0) {
       throw new SqlException(SqlState.SUBSTRING_ERROR, "a substring's length cannot be negative");
     }
-    return slice(a.text(0), a.integer(1) - 1, a.integer(1) - 1 + count);
+    return count;
+  }
+
+  static String substring(Arguments a) {
+    return slice(a.text(0), a.integer(1) - 1, a.integer(1) - 1 + substringLength(a));
   }
 
   private static String concatenate(Arguments a) {

@@ -36,6 +36,7 @@ record CopyStatement(
   private long insert(StatementContext context) {
     Prepared plan = Prepared.ofCopy(copy, input, context, functions);
     Privileges.check(context, plan);
+    context.streamValuesIf(plan::streamsValues);
     try (Result result = plan.execute(context, new Object[0])) {
       session.lastInsertId = context.generatedId();
       return result.updateCount();

@@ -20,7 +20,6 @@ import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.storage.Interrupts;
-import dev.varve.sql.storage.LargeValues;
 import dev.varve.sql.storage.SqlMemory;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
@@ -340,7 +339,7 @@ public final class Session implements AutoCloseable {
           context -> {
             Prepared plan = command.plan(context, functions, values);
             Privileges.check(context, plan);
-            return RoutineRunner.Invocation.of(plan, context, values);
+            return RoutineRunner.Invocation.of(plan, context, context.pieces().forPlan(values));
           });
     }
     if (statement instanceof Statement.Declare declare && !declare.hold()) {
@@ -362,13 +361,21 @@ public final class Session implements AutoCloseable {
             // The effects of a portal wait for its Execute message, so Portals defers it.
             command.deferred = !command.declares && plan.runsForEffects();
             if (!command.deferred) {
-              cursors.declare(declare, command.sql(), plan, context, values);
+              cursors.declare(
+                  declare, command.sql(), plan, context, context.pieces().forPlan(values));
             }
             return FixedResult.count(0);
           }
+          if (written == null) {
+            context.streamValuesIf(plan::streamsValues);
+          }
           // Once the changes are made, nothing may keep the caller from reading what they return.
           SqlResult result =
-              start(plan, context, values, plan.writes() ? Cancellation.never() : cancellation);
+              start(
+                  plan,
+                  context,
+                  context.pieces().forPlan(values),
+                  plan.writes() ? Cancellation.never() : cancellation);
           lastInsertId = context.generatedId();
           return result;
         });
@@ -392,17 +399,6 @@ public final class Session implements AutoCloseable {
   }
 
   private SqlResult start(
-      Prepared plan,
-      StatementContext context,
-      @Nullable Object[] values,
-      Cancellation cancellation) {
-    return LargeValues.areInUse()
-            && plan.columns().stream().anyMatch(column -> column.type().isSame(SqlType.BYTES))
-        ? memory.expectingLargeValue(() -> open(plan, context, values, cancellation))
-        : open(plan, context, values, cancellation);
-  }
-
-  private SqlResult open(
       Prepared plan,
       StatementContext context,
       @Nullable Object[] values,

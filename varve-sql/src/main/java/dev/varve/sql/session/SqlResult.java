@@ -32,6 +32,10 @@ public interface SqlResult extends AutoCloseable {
     return null;
   }
 
+  /// Lets rows hold [StreamedBytes] in place of long arrays. Such a value must be read before the
+  /// next call of [#next].
+  default void streamValues() {}
+
   /// Reads all remaining rows.
   default List<List<@Nullable Object>> toList() {
     List<List<@Nullable Object>> rows = new ArrayList<>();

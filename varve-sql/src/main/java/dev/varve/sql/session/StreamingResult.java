@@ -22,6 +22,10 @@ final class StreamingResult implements SqlResult {
 
   private @Nullable Object @Nullable [] first;
   private boolean exports;
+
+  /// Whether rows may have streamed values that the caller needs as arrays.
+  private boolean loads;
+
   private boolean exhausted;
   private boolean closed;
   private StatementTracker.@Nullable Run run;
@@ -37,6 +41,7 @@ final class StreamingResult implements SqlResult {
     this.rows = rows;
     for (ResultColumn column : columns) {
       exports |= column.type().kind() == SqlType.Kind.OTHER;
+      loads |= column.type().kind() == SqlType.Kind.BYTES;
     }
     this.context = context;
     this.cancellation = cancellation;
@@ -70,13 +75,30 @@ final class StreamingResult implements SqlResult {
   public @Nullable Object @Nullable [] next() {
     Object[] row = first;
     first = null;
-    return row != null ? exported(row) : fetch();
+    return row != null ? exported(loads ? loaded(row) : row) : fetch();
+  }
+
+  @Override
+  public void streamValues() {
+    loads = false;
+  }
+
+  private Object[] loaded(Object[] row) {
+    synchronized (session) {
+      try {
+        context.pieces().loadAll(row);
+        return row;
+      } catch (RuntimeException | OutOfMemoryError e) {
+        close();
+        throw Failures.translate(e);
+      }
+    }
   }
 
   @Override
   public @Nullable VectorRows takeComputed() {
     synchronized (session) {
-      VectorRows rest = closed || exports || first != null ? null : rows.takeComputed();
+      VectorRows rest = closed || exports || loads || first != null ? null : rows.takeComputed();
       if (rest != null && run != null) {
         run.resume();
         run.pause(rest.end() - rest.start());
@@ -109,7 +131,7 @@ final class StreamingResult implements SqlResult {
           run = timed;
         }
         exhausted = row == null;
-        return row;
+        return loads && row != null ? loaded(row) : row;
       } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
         throw Failures.translate(e);
       } finally {

@@ -74,7 +74,9 @@ public final class BorrowedTables implements Participant {
   }
 
   private boolean canLend(Table table, StatementContext snapshot) {
-    if (!store.storage.hasLatestVersion() || !snapshot.tuning().allows(Shortcut.BORROWED_TABLES)) {
+    if (!store.storage.hasLatestVersion()
+        || store.hasPieces(table.space())
+        || !snapshot.tuning().allows(Shortcut.BORROWED_TABLES)) {
       return false;
     }
     for (Space space : table.spaces()) {

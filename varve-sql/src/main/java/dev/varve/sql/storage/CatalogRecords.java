@@ -82,6 +82,10 @@ record CatalogRecords(Keyspace keyspace) {
         .toList();
   }
 
+  boolean hasCounters(Space space) {
+    return keyspace.contains(key('c', space.id()));
+  }
+
   void readCounters(SpaceState state) {
     byte[] counters = keyspace.get(key('c', state.space.id()));
     if (counters != null) {

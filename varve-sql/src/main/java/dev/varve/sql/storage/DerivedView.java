@@ -97,6 +97,7 @@ public final class DerivedView {
     }
     Object[] row = new Object[columns.length];
     RowCodec.decode(table, new ByteSlice().wrap(stored), rowKey, columns, row, 0);
+    context.pieces().resolve(table, columns, row, 0);
     return indexed(row);
   }
 

@@ -7,7 +7,6 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.storage.column.MergedEntries;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
-import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.Range;
 import dev.varve.sql.type.SqlException;
@@ -225,7 +224,8 @@ final class ExclusionCheck {
     if (stored == null) {
       return null;
     }
-    @Nullable Object[] found = keys.valuesOrNulls(context, RowCodec.decode(rows.table, stored));
+    @Nullable Object[] found =
+        keys.valuesOrNulls(context, context.pieces().decode(rows.table, stored));
     return Arrays.equals(key, Keys.concat(keys.prefix(found, found.length), rowKey))
         ? new Entry(key, found)
         : null;

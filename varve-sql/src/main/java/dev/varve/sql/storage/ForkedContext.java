@@ -12,11 +12,13 @@ import org.jspecify.annotations.Nullable;
 /// The context of one of the threads that run a statement. The session's state does not change
 /// while forks work, so they read it freely, and take turns for the few things that they change.
 final class ForkedContext extends StatementContext {
+  private final StatementContext parent;
   private final Set<Runnable> parentCleanups;
   private final Runnable closer = this::close;
 
   ForkedContext(StatementContext parent) {
     super(parent, parent.view.share(), parent.schema());
+    this.parent = parent;
     parentCleanups = parent.cleanups();
     parentCleanups.add(closer);
   }
@@ -39,6 +41,11 @@ final class ForkedContext extends StatementContext {
 
   @Override
   void observe(Space space) {}
+
+  @Override
+  StatementContext unforked() {
+    return parent.unforked();
+  }
 
   @Override
   public void charge(long bytes) {

@@ -8,7 +8,6 @@ import dev.varve.kv.MemoryReservation;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.row.Keys;
-import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.InsertScan;
@@ -211,7 +210,11 @@ public final class IndexBackfill implements AutoCloseable {
       byte[] stored = rows.writes.latest(row);
       if (stored != null) {
         rows.addEntries(
-            context, rows.rules.keys(current), row.key, RowCodec.decode(rows.table, stored), true);
+            context,
+            rows.rules.keys(current),
+            row.key,
+            context.pieces().decode(rows.table, stored),
+            true);
       }
     }
   }

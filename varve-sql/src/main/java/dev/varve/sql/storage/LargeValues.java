@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// Heap outside the budget, which sessions borrow for values that are too large for it. A small
-/// device thus needs memory for a camera frame only while it stores or reads one.
+/// device thus needs memory for a camera frame only while a statement cannot stream it.
 ///
 /// A borrower claims memory for all copies of its value at once. Borrowers that each took one copy
 /// would wait for each other.
@@ -37,25 +37,24 @@ public final class LargeValues {
   private long claimsEnded;
   private long loans;
 
-  /// The largest claim since the last quiet period, or 0.
-  private volatile long recentClaim;
+  private boolean shrinkPending;
 
   /// The engines need further copies, so at most half of the heap is lent.
   LargeValues(long valueBytes, long heapBytes) {
     capacity = Math.min(COPIES * valueBytes, heapBytes / 2);
   }
 
-  private synchronized void noteLoan(long claim) {
-    loans++;
-    if (recentClaim == 0) {
-      shrinkHeapLater();
-    }
-    recentClaim = Math.max(recentClaim, claim);
+  /// Returns the size of the largest value for whose copies there is memory.
+  long valueBytes() {
+    return capacity / COPIES;
   }
 
-  /// Returns whether anything was lent in the last few seconds.
-  public static boolean areInUse() {
-    return SHARED.recentClaim > 0;
+  private synchronized void noteLoan() {
+    loans++;
+    if (!shrinkPending) {
+      shrinkPending = true;
+      shrinkHeapLater();
+    }
   }
 
   /// Only a collection of the whole heap returns memory to the system, and the JVM has no reason to
@@ -79,7 +78,7 @@ public final class LargeValues {
       shrinkHeapLater();
       return false;
     }
-    recentClaim = 0;
+    shrinkPending = false;
     return true;
   }
 
@@ -102,15 +101,10 @@ public final class LargeValues {
         return false;
       }
       if (bytes == 0) {
-        noteLoan(Math.min(capacity, COPIES * more));
+        noteLoan();
       }
       bytes += more;
       return true;
-    }
-
-    /// Tries to claim as much as recent borrowers have, until the next [#repay].
-    boolean claimAhead(long waitNanos, Runnable check) throws InterruptedException {
-      return claimed > 0 || claim(recentClaim, waitNanos, check);
     }
 
     private boolean claim(long more, long waitNanos, Runnable check) throws InterruptedException {

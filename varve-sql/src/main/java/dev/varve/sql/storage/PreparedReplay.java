@@ -13,6 +13,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.WriteSet;
@@ -100,7 +101,7 @@ final class PreparedReplay {
     if (space.id() == 0) {
       return store.catalog();
     }
-    if (space.equals(LargeObjectPages.SPACE)) {
+    if (space.equals(LargeObjectPages.SPACE) || PieceReference.isSpace(space)) {
       return store.open(space);
     }
     return holds && created.contains(space) ? null : store.find(space);

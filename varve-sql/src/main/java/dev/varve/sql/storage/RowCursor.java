@@ -5,6 +5,7 @@ import dev.varve.sql.storage.column.SeriesEntries;
 import dev.varve.sql.storage.column.WholeSegment;
 import dev.varve.sql.storage.row.BatchDecoder;
 import dev.varve.sql.storage.row.Entries;
+import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.ZoneBound;
 import dev.varve.sql.tuning.Threshold;
@@ -24,6 +25,11 @@ public final class RowCursor implements AutoCloseable {
   private final int[] columns;
   private boolean wantsKey;
   private @Nullable BatchDecoder batches;
+
+  /// Null if no column can be stored in pieces.
+  private @Nullable PieceReader pieces;
+
+  private boolean[] deferred = {};
   private int moves;
   private boolean closed;
 
@@ -35,7 +41,14 @@ public final class RowCursor implements AutoCloseable {
     for (int column : columns) {
       wantsKey |= column == Table.ROW_KEY;
     }
+    pieces = PieceReference.mayBeAmong(table, columns) ? context.pieces() : null;
     narrow(List.of());
+  }
+
+  /// Makes the cursor return [PieceReference]s in place of their values.
+  public RowCursor withReferences() {
+    pieces = null;
+    return this;
   }
 
   /// Returns whether [#nextBatch] is faster for this many rows than reading them one by one.
@@ -54,6 +67,7 @@ public final class RowCursor implements AutoCloseable {
   public boolean defer(boolean[] late) {
     if (rows instanceof SeriesEntries series) {
       series.defer(late);
+      deferred = late;
     }
     return rows instanceof SeriesEntries;
   }
@@ -61,6 +75,9 @@ public final class RowCursor implements AutoCloseable {
   /// Stores a deferred column of some rows of the last batch at the start of a cleared vector.
   public void fill(int column, int[] chosen, int count, ColumnVector into) {
     ((SeriesEntries) rows).fill(column, chosen, count, into);
+    if (pieces != null) {
+      pieces.resolve(table, columns[column], into, count);
+    }
   }
 
   /// Lets a scan of the column store skip the whole segments that a summary accepts.
@@ -100,6 +117,9 @@ public final class RowCursor implements AutoCloseable {
     } else if (columns.length > 0 && !rows.readRow(into, offset)) {
       RowCodec.decode(table, rows.value(), wantsKey ? rows.key() : null, columns, into, offset);
     }
+    if (pieces != null) {
+      pieces.resolve(table, columns, into, offset);
+    }
   }
 
   /// Returns the current row in a new array.
@@ -126,14 +146,19 @@ public final class RowCursor implements AutoCloseable {
     for (int i = 0; i < columns.length; i++) {
       into[i].clearNulls();
     }
-    int direct = rows.readBatch(into, max);
-    if (direct >= 0) {
-      return direct;
+    int count = rows.readBatch(into, max);
+    if (count < 0) {
+      if (batches == null) {
+        batches = new BatchDecoder(table, columns, context.tuning());
+      }
+      count = batches.read(rows, into, max);
     }
-    if (batches == null) {
-      batches = new BatchDecoder(table, columns, context.tuning());
+    for (int i = 0; pieces != null && i < columns.length; i++) {
+      if (i >= deferred.length || !deferred[i]) {
+        pieces.resolve(table, columns[i], into[i], count);
+      }
     }
-    return batches.read(rows, into, max);
+    return count;
   }
 
   /// Like [#nextBatch] for at most [RowCodec#BATCH_ROWS], and returns the rows as they are stored.

@@ -17,6 +17,8 @@ import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.StreamedBytes;
 import dev.varve.sql.type.Values;
 import java.util.List;
 import java.util.function.Consumer;
@@ -59,6 +61,9 @@ public final class RowRules {
 
   /// Null unless the table is partitioned or a partition.
   public final @Nullable PartitionKeys partitionKeys;
+
+  /// The positions of the stored `bytea` columns.
+  final int[] byteColumns;
 
   private final Table table;
   private final Column[] columns;
@@ -103,6 +108,10 @@ public final class RowRules {
     }
     generated =
         IntStream.range(0, columns.length).filter(i -> columns[i].generatedSql() != null).toArray();
+    byteColumns =
+        IntStream.range(0, columns.length)
+            .filter(i -> columns[i].type().kind() == SqlType.Kind.BYTES && !columns[i].isVirtual())
+            .toArray();
     numbered =
         IntStream.range(0, columns.length)
             .filter(i -> columns[i].sequenceId() != 0 && followsValues(columns[i]))
@@ -235,6 +244,10 @@ public final class RowRules {
     }
     if (column.generatedSql() != null) {
       return null;
+    }
+    if (given instanceof StreamedBytes value
+        && (column.type().kind() != SqlType.Kind.BYTES || PieceReader.isKey(table, ordinal))) {
+      return convert(context, context.pieces().load(value), column);
     }
     return convert(
         context,

@@ -11,6 +11,7 @@ import dev.varve.sql.storage.column.SegmentLimits;
 import dev.varve.sql.storage.column.SegmentWriter;
 import dev.varve.sql.storage.column.SeriesEntries;
 import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.SeriesKey;
 import java.util.HashSet;
 import java.util.Set;
@@ -76,6 +77,11 @@ final class SegmentChanges {
   void put(byte[] key, byte[] value) {
     batch.put(keyspace, key, value);
     size += view.counted(key.length) + value.length;
+  }
+
+  void putLoose(byte[] key, byte[] row) {
+    put(key, row);
+    size += RowCodec.fullLength(row) - row.length;
   }
 
   void delete(byte[] key, long valueSize) {

@@ -13,6 +13,7 @@ import dev.varve.sql.storage.column.SegmentEncoder.Encoded;
 import dev.varve.sql.storage.column.SegmentLimits;
 import dev.varve.sql.storage.column.SeriesEntries;
 import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.type.SqlException;
 import java.util.ArrayList;
@@ -253,7 +254,7 @@ final class SegmentMerges {
           return null;
         }
         if (loose.borrowValue().compareTo(latest) == 0) {
-          changes.delete(loose.key(), latest.length);
+          changes.delete(loose.key(), RowCodec.fullLength(latest));
         }
       }
     }

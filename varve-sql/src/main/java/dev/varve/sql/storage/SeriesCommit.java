@@ -16,6 +16,7 @@ import dev.varve.sql.storage.column.SegmentEncoder.Encoded;
 import dev.varve.sql.storage.column.SegmentLimits;
 import dev.varve.sql.storage.column.SeriesEntries;
 import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.WriteSet;
@@ -134,7 +135,8 @@ final class SeriesCommit {
     for (WriteSet.Node node = first; node != null && node != end; node = node.next) {
       count++;
       WriteSet.Version version = node.version();
-      bytes += version != null && version.value() != null ? version.value().length : 0;
+      bytes +=
+          version != null && version.value() != null ? RowCodec.fullLength(version.value()) : 0;
     }
     if (segment != null && segment.rows > QUICK_ROWS) {
       RangeEstimate loose = view.stored.estimate(span);
@@ -170,9 +172,9 @@ final class SeriesCommit {
       if (version != null) {
         last = node.key;
         byte[] old = view.stored.get(last);
-        changes.size -= old == null ? 0 : view.counted(last.length) + old.length;
+        changes.size -= old == null ? 0 : view.counted(last.length) + RowCodec.fullLength(old);
         if (version.value() != null || overSegment) {
-          changes.put(last, version.value() == null ? new byte[0] : version.value());
+          changes.putLoose(last, version.value() == null ? new byte[0] : version.value());
         } else {
           batch.delete(keyspace, last);
         }
@@ -216,7 +218,7 @@ final class SeriesCommit {
       for (loose.seekToFirst(); loose.isValid(); loose.next()) {
         last = loose.key();
         first = first == null ? last : first;
-        changes.size -= view.counted(last.length) + loose.valueSize();
+        changes.size -= view.counted(last.length) + RowCodec.fullLength(loose.borrowValue());
         if (table.space().engine() == EngineKind.LSM) {
           batch.delete(keyspace, last);
         }

@@ -22,7 +22,8 @@ final class SeriesVerifier {
       outside -= view.measure(view.partKeys(number));
     }
     long inside = view.measure(KeyRange.of(view.rowPrefix, view.sizeKey));
-    long faults = view.size() == inside + outside ? 0 : 1;
+    long uncounted = view.size() - inside - outside;
+    long faults = 0;
     SeriesKey previous = new SeriesKey(Long.MIN_VALUE, 0);
     try (Cursor segments = view.segments()) {
       for (segments.seekToFirst(); segments.isValid(); segments.next()) {
@@ -33,10 +34,11 @@ final class SeriesVerifier {
           previous = segment.key(row);
         }
         faults += previous.equals(segment.last) && segment.first().equals(segment.key(0)) ? 0 : 1;
-        outside -= segment.header.outsideBytes;
+        uncounted -= segment.bytesInPieces();
+        outside -= segment.header.outsideBytes - segment.bytesInPieces();
       }
     }
-    return faults + (outside == 0 ? 0 : 1);
+    return faults + (uncounted == 0 ? 0 : 1) + (outside == 0 ? 0 : 1);
   }
 
   private static boolean isInZones(Table table, Segment segment, int row) {

@@ -5,6 +5,7 @@ import dev.varve.kv.SortedRun;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.shard.ShardRole;
+import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.txn.BulkSink;
 
 /// Tells a transaction's [BulkSink] where its runs may go.
@@ -61,5 +62,10 @@ record SinkHost(SqlTransaction transaction, SqlStore store) implements BulkSink.
   public boolean keepsOthersWaiting() {
     Participant shards = transaction.participant(Participant.Role.SHARDS);
     return store.storage.role() == ShardRole.DATA_SHARD || (shards != null && shards.hasChanges());
+  }
+
+  @Override
+  public boolean holdsPieces(Space space) {
+    return PieceReference.isSpace(space);
   }
 }

@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The memory that SQL cannot spill: syntax trees, plans, parameters, large values and uncommitted
@@ -108,21 +107,6 @@ public final class SqlMemory {
       used += bytes;
     }
 
-    /// Starts a query that may read a large value. A row is loaded before it is charged, so queries
-    /// that waited only then would each hold one.
-    public <T> T expectingLargeValue(Supplier<T> start) {
-      try {
-        if (!loan.claimAhead(WAIT_NANOS, session::check)) {
-          throw loansAreTaken();
-        }
-        return start.get();
-      } catch (InterruptedException e) {
-        throw interrupted(e);
-      } finally {
-        loan.repay(0);
-      }
-    }
-
     private boolean exceedsBudget(long more) {
       return LargeValues.SHARED.capacity > limit && reserved + more > budget / 4;
     }
@@ -139,8 +123,8 @@ public final class SqlMemory {
               : refusal(
                   used + change,
                   "there is memory for one value of "
-                      + size(LargeValues.BYTES_MAX)
-                      + " (varve.largeValue)");
+                      + size(LargeValues.SHARED.valueBytes())
+                      + " (varve.largeValue, or a tenth of the heap)");
         }
       } catch (InterruptedException e) {
         throw interrupted(e);

@@ -20,6 +20,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardRole;
+import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.Activities;
 import dev.varve.sql.txn.AdvisoryLocks;
@@ -196,6 +197,11 @@ public final class SqlStore {
     schema = new Schema(catalog.readCatalog(this::nextId), SearchPath.PUBLIC);
     for (Entry entry : schema.catalog().entries()) {
       entry.definition().spaces().forEach(space -> catalog.readCounters(open(space)));
+      if (entry.definition() instanceof Table table
+          && PieceReference.isPossibleIn(table.space())
+          && catalog.hasCounters(PieceReference.spaceOf(table.space()))) {
+        catalog.readCounters(open(PieceReference.spaceOf(table.space())));
+      }
     }
     new SequenceRecords(this).load(catalog);
     storage
@@ -487,11 +493,26 @@ public final class SqlStore {
   }
 
   /// Returns the spaces that the changes drop, and those of `created` that they do not use.
-  private static Set<Space> unused(List<Catalog.Change> changes, Set<Space> created) {
+  private Set<Space> unused(List<Catalog.Change> changes, Set<Space> created) {
     Set<Space> unused = new HashSet<>(created);
     changes.forEach(change -> unused.addAll(spacesOf(change.before())));
     changes.forEach(change -> spacesOf(change.after()).forEach(unused::remove));
-    return unused;
+    return withPieces(unused);
+  }
+
+  private Set<Space> withPieces(Set<Space> some) {
+    Set<Space> all = new HashSet<>(some);
+    for (Space space : some) {
+      if (hasPieces(space)) {
+        all.add(PieceReference.spaceOf(space));
+      }
+    }
+    return all;
+  }
+
+  /// Returns whether a value has ever been stored in pieces for a space of rows.
+  public boolean hasPieces(Space rows) {
+    return PieceReference.isPossibleIn(rows) && spaces.containsKey(PieceReference.spaceOf(rows));
   }
 
   private static List<Space> spacesOf(@Nullable Entry entry) {
@@ -501,7 +522,7 @@ public final class SqlStore {
   /// Forgets spaces that were dropped, or created by a transaction that rolled back.
   void forget(Set<Space> unused) {
     if (!unused.isEmpty()) {
-      unused.forEach(spaces::remove);
+      withPieces(unused).forEach(spaces::remove);
     }
   }
 

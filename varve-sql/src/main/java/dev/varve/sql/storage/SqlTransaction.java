@@ -13,6 +13,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.LargeObjects;
 import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.txn.BulkSink;
 import dev.varve.sql.txn.Channels;
@@ -758,7 +759,8 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   private boolean drops(Space space) {
     return changedSchema != null
         && changedSchema.catalog().onto(store.schema().catalog()).entries().stream()
-            .noneMatch(entry -> entry.definition().spaces().contains(space));
+            .flatMap(entry -> entry.definition().spaces().stream())
+            .noneMatch(kept -> kept.equals(space) || PieceReference.spaceOf(kept).equals(space));
   }
 
   /// Open results read the sink's runs after the transaction has ended.

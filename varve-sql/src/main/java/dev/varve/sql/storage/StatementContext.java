@@ -33,6 +33,7 @@ import dev.varve.sql.storage.column.MergedEntries;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.IndexRange;
 import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.TimeRanges;
 import dev.varve.sql.syntax.Name;
@@ -56,6 +57,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +88,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   private @Nullable BitSet nestedStatements;
 
   private @Nullable Variables variables;
+  private @Nullable BooleanSupplier streaming;
 
   private @Nullable Set<Runnable> cleanups;
 
@@ -225,6 +228,27 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   public StatementContext fork() {
     checkCancelled();
     return new ForkedContext(this);
+  }
+
+  /// Returns the context that a fork belongs to, or else this one.
+  StatementContext unforked() {
+    return this;
+  }
+
+  /// Sets the test of whether the statement accepts [StreamedBytes]. It runs only if there are any.
+  public void streamValuesIf(BooleanSupplier accepted) {
+    streaming = accepted;
+  }
+
+  /// Returns whether the statement's rows and parameters may hold [StreamedBytes].
+  public boolean streamsValues() {
+    BooleanSupplier test = unforked().streaming;
+    return test != null && test.getAsBoolean();
+  }
+
+  /// Returns the reader of values that are stored in pieces.
+  public PieceReader pieces() {
+    return new PieceReader(this);
   }
 
   /// Returns the threads that help the database's statements.
@@ -627,7 +651,8 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
 
   @Override
   public long estimateBytes(Space space) {
-    return view.of(space).estimate(Keys.all(space)).bytes();
+    return view.of(space).estimate(Keys.all(space)).bytes()
+        + (transaction.store.hasPieces(space) ? estimateBytes(PieceReference.spaceOf(space)) : 0);
   }
 
   /// Estimates the number of committed rows in a range of an ordered index.
@@ -654,6 +679,9 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
         VirtualColumns.among(table, columns) ? VirtualColumns.fill(this, table, stored) : stored;
     Object[] row = new Object[columns.length];
     RowCodec.decode(table, new ByteSlice().wrap(stored), key, columns, row, 0);
+    if (RowCodec.hasReferences(stored)) {
+      pieces().resolve(table, columns, row, 0);
+    }
     return row;
   }
 

@@ -47,6 +47,9 @@ public final class TableRows {
   private final int timeColumn;
   private final RowCodec codec = new RowCodec();
 
+  /// Null unless the table has a `bytea` column.
+  private final @Nullable PieceWriter pieces;
+
   private @Nullable AppendedRows appended;
   private int inserts;
 
@@ -70,6 +73,10 @@ public final class TableRows {
     timeColumn = table.timeColumn();
     rules = RowRules.of(table, SpaceState.of(writes), transaction.store, schema);
     secondary = rules.secondary;
+    pieces =
+        rules.byteColumns.length == 0
+            ? null
+            : new PieceWriter(transaction, table, rules.byteColumns);
     watcher = transaction.store.watch(transaction, table, writes);
   }
 
@@ -239,7 +246,12 @@ public final class TableRows {
 
   /// @param existing whether a schema change copies the row, so that no check is deferred
   public void add(StatementContext context, byte[] key, @Nullable Object[] row, boolean existing) {
-    add(context, key, codec.encode(table, row), row, existing);
+    add(
+        context,
+        key,
+        codec.encode(table, pieces == null ? row : pieces.store(context, row, null)),
+        row,
+        existing);
   }
 
   /// Adds a row that is already encoded.
@@ -268,7 +280,8 @@ public final class TableRows {
     }
     lastKey = key;
     if (watcher != null) {
-      watcher.added(key, row, existing);
+      watcher.added(
+          key, RowCodec.hasReferences(stored) ? RowCodec.decode(table, stored) : row, existing);
     }
     for (IndexKeys keys : secondary) {
       addEntries(context, keys, key, row, existing);
@@ -308,6 +321,9 @@ public final class TableRows {
     if (watcher != null) {
       watcher.removing(context, node, moves);
     }
+    if (pieces != null) {
+      pieces.delete(node);
+    }
     transaction.write(node, null, -1);
     if (times != null) {
       times.deleted(node.key);
@@ -323,7 +339,8 @@ public final class TableRows {
     if (watcher != null) {
       watcher.replacing(node, row);
     }
-    transaction.write(node, codec.encode(table, row), 0);
+    transaction.write(
+        node, codec.encode(table, pieces == null ? row : pieces.store(context, row, node)), 0);
     if (times != null) {
       times.updated(node.key);
     }

@@ -4,12 +4,15 @@ import dev.varve.kv.CorruptionException;
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -39,6 +42,7 @@ public final class TableVerifier {
   /// Checks all tables.
   public static Report verify(StatementContext context) {
     TableVerifier verifier = new TableVerifier(context);
+    context.streamValuesIf(() -> true);
 
     for (Table table : context.schema().tablesOfAllDatabases()) {
 
@@ -88,6 +92,9 @@ public final class TableVerifier {
           "errors in row order, zone maps or size",
           SeriesVerifier.faults(context, table));
     }
+    if (context.transaction.store.hasPieces(table.space())) {
+      checkPieces(table);
+    }
     List<IndexKeys> indexes =
         table.finishedIndexes().stream().flatMap(index -> checkable(table, index)).toList();
     indexesChecked += indexes.size();
@@ -118,6 +125,42 @@ public final class TableVerifier {
       } else if (expected[i] != hashStored(index)) {
         countDifferences(table, indexes.get(i));
       }
+    }
+  }
+
+  /// Compares the keys and lengths of the pieces with the references of the rows.
+  private void checkPieces(Table table) {
+    int[] columns =
+        Arrays.stream(table.allColumns())
+            .filter(
+                i ->
+                    table.columns().get(i).type().kind() == SqlType.Kind.BYTES
+                        && !table.columns().get(i).isVirtual())
+            .toArray();
+
+    Space space = PieceReference.spaceOf(table.space());
+    long difference = 0;
+    try (RowCursor cursor = context.scan(table, columns).withReferences()) {
+      while (cursor.next()) {
+        for (Object value : cursor.row()) {
+          for (int i = 0;
+              value instanceof PieceReference reference && i < reference.pieces();
+              i++) {
+            difference += hash(reference.length(i), reference.key(space, i));
+          }
+        }
+      }
+    }
+    try (Entries pieces = context.entries(space, Keys.all(space), false)) {
+      while (pieces.next()) {
+        context.checkCancelled();
+        difference -= hash(pieces.value().length(), pieces.key());
+      }
+    }
+    if (difference != 0) {
+      problems.put(
+          "table " + Names.quote(table.name()) + " has missing or stray pieces of large values",
+          0L);
     }
   }
 

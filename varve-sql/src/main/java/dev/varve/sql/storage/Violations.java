@@ -229,7 +229,7 @@ public record Violations(StatementContext context, Table table) {
               ? "null"
               : value instanceof Boolean flag
                   ? (flag ? "t" : "f")
-                  : Values.toText(value, types.get(i), context);
+                  : Values.toText(Values.shortened(value, lengthMax + 1), types.get(i), context);
       list.add(
           text.length() > lengthMax && text.codePointCount(0, text.length()) > lengthMax
               ? text.substring(0, text.offsetByCodePoints(0, lengthMax)) + "..."

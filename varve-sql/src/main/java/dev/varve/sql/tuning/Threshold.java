@@ -73,6 +73,8 @@ public enum Threshold {
   STAGED_STEP_KEYS(16_384, 1),
   /// The entries at which a transaction of a concurrent index build ends.
   BACKFILL_ENTRIES(8192, 1),
+  /// The size of a `bytea` that is stored in pieces, outside its row.
+  STREAMED_BYTES(1 << 20, 1),
   /// The inserted rows that are appended to the column store as a segment.
   APPENDED_ROWS(256, 1),
   /// The single rows in the column store that a commit gathers into a segment.

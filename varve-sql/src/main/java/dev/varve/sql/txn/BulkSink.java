@@ -29,6 +29,9 @@ public final class BulkSink {
     /// Returns the store's memory budget.
     long budget();
 
+    /// Returns whether a space holds the pieces of long values, which exceed the usual entries.
+    boolean holdsPieces(Space space);
+
     /// Returns the keyspace for scratch runs.
     Keyspace scratch();
 
@@ -90,7 +93,7 @@ public final class BulkSink {
     if (stopped
         || bulk.stopped
         || bulk.entries.packed.isFull(keys.count())
-        || !areSmall(set.space.space, keys, values)
+        || !(areSmall(set.space.space, keys, values) || host.holdsPieces(set.space.space))
         || (unique && set.space.lastCommit > lastSeen)) {
       return false;
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads as [SortedInserts]
 final class PackedWrites {
-  /// The largest key and value, together, that are packed.
+  /// The largest key and value, together, of a row or an index entry that is packed.
   static final int ENTRY_BYTES_MAX = 256 << 10;
 
   private static final VarHandle INT =

@@ -86,7 +86,11 @@ public final class SortedInserts implements AutoCloseable {
 
   /// Returns whether the entries in memory can become a final run.
   boolean mayBeFinal() {
-    return isOrdered() && packed.statements() <= 2 + packed.count() / ENTRIES_PER_STATEMENT;
+    return isOrdered()
+        && packed.statements()
+            <= 2
+                + packed.count() / ENTRIES_PER_STATEMENT
+                + packed.bytes() / PackedWrites.ENTRY_BYTES_MAX;
   }
 
   /// Returns the memory that a flush frees. The caller flushes before it reaches 768 MiB.

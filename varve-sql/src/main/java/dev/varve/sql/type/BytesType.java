@@ -6,8 +6,11 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 
-/// `bytea`, with values of the class `byte[]`.
+/// `bytea`, with values of the class `byte[]` or [StreamedBytes].
 final class BytesType extends DataType {
+  /// The heap that a streamed value takes.
+  private static final int STREAMED_BYTES = 48;
+
   BytesType() {
     super(
         Kind.BYTES,
@@ -31,7 +34,7 @@ final class BytesType extends DataType {
 
   @Override
   public Object fit(Object value, SqlType type, boolean explicit, TypeContext context) {
-    if (type.precision() > 0 && size(value) > type.precision()) {
+    if (type.precision() > 0 && StreamedBytes.length(value) > type.precision()) {
       throw Casts.tooLong(type);
     }
     return value;
@@ -39,7 +42,12 @@ final class BytesType extends DataType {
 
   @Override
   public Object hashKey(Object value) {
-    return ByteBuffer.wrap((byte[]) value);
+    return ByteBuffer.wrap(toBytes(value));
+  }
+
+  @Override
+  public int compare(Object a, Object b) {
+    return StreamedBytes.compare(a, b);
   }
 
   @Override
@@ -49,7 +57,7 @@ final class BytesType extends DataType {
 
   @Override
   public long size(Object value) {
-    return ((byte[]) value).length;
+    return value instanceof byte[] bytes ? bytes.length : STREAMED_BYTES;
   }
 
   @Override
@@ -60,13 +68,13 @@ final class BytesType extends DataType {
   @Override
   public String text(Object value, TypeContext context) {
     return context.escapesBytes()
-        ? ByteText.toEscaped((byte[]) value, true)
-        : "\\x" + HexFormat.of().formatHex((byte[]) value);
+        ? ByteText.toEscaped(toBytes(value), true)
+        : "\\x" + HexFormat.of().formatHex(toBytes(value));
   }
 
   @Override
   public byte[] toBytes(Object value) {
-    return (byte[]) value;
+    return StreamedBytes.whole(value);
   }
 
   @Override
@@ -76,7 +84,7 @@ final class BytesType extends DataType {
 
   @Override
   public byte[] send(Object value, SqlType type, TypeContext context) {
-    return (byte[]) value;
+    return toBytes(value);
   }
 
   @Override

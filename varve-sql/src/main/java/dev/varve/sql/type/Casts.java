@@ -89,7 +89,11 @@ public final class Casts {
           throw new SqlException(
               SqlState.CANNOT_COERCE, "cannot cast type " + source + " to " + to);
         }
-        result = conversion.body().apply(value, context);
+        result =
+            conversion
+                .body()
+                .apply(
+                    value instanceof StreamedBytes ? StreamedBytes.whole(value) : value, context);
       }
       result = to.definition().fit(result, to, explicit, context);
     }

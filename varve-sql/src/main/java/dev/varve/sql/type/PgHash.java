@@ -52,6 +52,7 @@ public final class PgHash {
       case String text -> of(text.getBytes(UTF_8));
       case Boolean flag -> ofLong(flag ? 1 : 0);
       case byte[] bytes -> of(bytes);
+      case StreamedBytes _ -> of(StreamedBytes.whole(value));
       case BigDecimal number -> ofDecimal(number);
       case Double number ->
           number == 0

@@ -12,7 +12,6 @@ import java.time.OffsetDateTime;
 import java.time.OffsetTime;
 import java.time.Period;
 import java.time.ZonedDateTime;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -93,6 +92,7 @@ public final class Values {
       case Json _ -> SqlType.JSON;
       case float[] _ -> SqlType.VECTOR;
       case Point _ -> SqlType.POINT;
+      case StreamedBytes _ -> SqlType.BYTES;
       default -> throw unsupported(value);
     };
   }
@@ -199,15 +199,16 @@ public final class Values {
     return belongs ? declared : own;
   }
 
+  /// Returns the start of a `bytea`, and any other value as it is.
+  public static Object shortened(Object value, int bytesMax) {
+    return value instanceof byte[] || value instanceof StreamedBytes
+        ? StreamedBytes.range(value, 0, Math.min(bytesMax, StreamedBytes.length(value)))
+        : value;
+  }
+
   /// Returns a shortened form for error messages.
   public static String describe(@Nullable Object value) {
-    String text =
-        value == null
-            ? "NULL"
-            : toText(
-                value instanceof byte[] bytes && bytes.length > 40
-                    ? Arrays.copyOf(bytes, 40)
-                    : value);
+    String text = value == null ? "NULL" : toText(shortened(value, 40));
     String shown = text.length() > 80 ? text.substring(0, 77) + "..." : text;
     return value instanceof String ? "'" + shown + "'" : shown;
   }

@@ -26,7 +26,7 @@ class LargeValuesTest {
     assertTrue(borrow(first, 300));
     assertFalse(borrow(first, 101));
     first.repay(399);
-    assertFalse(second.claimAhead(0, () -> {}));
+    assertFalse(borrow(second, 1));
     first.repay(1);
     assertTrue(borrow(second, 50));
     assertTrue(borrow(first, 50));

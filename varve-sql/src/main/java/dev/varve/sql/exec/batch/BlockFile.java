@@ -6,10 +6,12 @@ import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.StreamedBytes;
 import dev.varve.sql.type.ValueCodec;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,10 @@ final class BlockFile {
   private final Workspace workspace;
   private final List<SqlType> types;
   private final SpillFile file;
+
+  /// Values that are on disk already. A block has the complement of their position as their length.
+  private final List<StreamedBytes> streamed = new ArrayList<>(0);
+
   private ByteBuffer buffer = ByteBuffer.allocate(BLOCK_BYTES);
 
   BlockFile(Workspace workspace, List<SqlType> types) {
@@ -135,6 +141,11 @@ final class BlockFile {
       case LONG -> buffer.putLong(column.longs[row]);
       case DOUBLE -> buffer.putDouble(column.doubles[row]);
       case OBJECT -> {
+        if (column.object(row) instanceof StreamedBytes value) {
+          buffer.putInt(~streamed.size());
+          streamed.add(value);
+          return;
+        }
         // A value in a column of `record` or `record[]` has another type than the one that reads
         // it.
         byte[] bytes =
@@ -182,6 +193,10 @@ final class BlockFile {
       case DOUBLE -> column.doubles[row] = buffer.getDouble();
       case OBJECT -> {
         int length = buffer.getInt();
+        if (length < 0) {
+          column.objects[row] = streamed.get(~length);
+          return;
+        }
         column.objects[row] =
             ValueCodec.fromBytes(column.type, buffer.array(), buffer.position(), length);
         buffer.position(buffer.position() + length);

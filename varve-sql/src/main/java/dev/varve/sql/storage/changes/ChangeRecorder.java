@@ -11,6 +11,7 @@ import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.type.ObjectNames;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.StreamedBytes;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
@@ -120,7 +121,8 @@ public final class ChangeRecorder {
     if (value == null || !published.columns.get(column)) {
       return null;
     }
-    context.chargeScratch(4 * Values.size(value));
+    context.chargeScratch(
+        4 * (value instanceof StreamedBytes ? StreamedBytes.length(value) : Values.size(value)));
     return Values.output(value, published.table.columns().get(column).type(), formats)
         .getBytes(UTF_8);
   }

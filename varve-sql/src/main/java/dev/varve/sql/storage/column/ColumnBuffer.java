@@ -2,6 +2,7 @@ package dev.varve.sql.storage.column;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.storage.column.ColumnChunk.LargeValue;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Dictionary;
@@ -59,6 +60,8 @@ final class ColumnBuffer {
       nulls()[row] = true;
     } else if (words == null) {
       values[row] = RowCodec.bits(fields, at + 1, fields[at] - 1);
+    } else if (RowCodec.isReference(fields, at)) {
+      values[row] = words.addLarge(LargeValue.of(RowCodec.reference(fields, at)));
     } else {
       int start = RowCodec.payload(fields, at);
       values[row] = words.add(fields, start, RowCodec.skip(fields, at) - start);
@@ -219,6 +222,9 @@ final class ColumnBuffer {
       out.appendNumber(values[row], type.layout() == SqlType.Layout.DOUBLE);
     } else if (words.large.get((int) values[row]) instanceof byte[] large) {
       out.appendValue(large, 0, large.length);
+    } else if (words.large.get((int) values[row]) instanceof LargeValue value) {
+      assert value.isInPieces();
+      out.appendReference(value.reference());
     } else {
       int code = (int) values[row];
       out.appendValue(words.bytes.bytes, words.offsets[code], words.offsets[code + 1]);

@@ -3,6 +3,7 @@ package dev.varve.sql.storage.column;
 import static dev.varve.sql.storage.column.ByteInput.require;
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.storage.row.PieceReference;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.zip.DataFormatException;
@@ -41,6 +42,21 @@ public final class ColumnChunk {
   /// A value that is stored in an entry of its own. The dictionary holds this reference.
   public record LargeValue(long segment, int part, int length) {
     static final int BYTES = 16;
+
+    /// The part of a value whose pieces belong to its row. Its segment is the value's id.
+    private static final int PIECES = -1;
+
+    static LargeValue of(PieceReference reference) {
+      return new LargeValue(reference.id(), PIECES, reference.length());
+    }
+
+    boolean isInPieces() {
+      return part == PIECES;
+    }
+
+    PieceReference reference() {
+      return new PieceReference(segment, length);
+    }
 
     static LargeValue read(byte[] bytes, int at) {
       ByteBuffer in = ByteBuffer.wrap(bytes, at, BYTES);

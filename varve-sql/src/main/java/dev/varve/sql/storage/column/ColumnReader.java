@@ -91,6 +91,9 @@ final class ColumnReader {
 
   private Object word(SqlType type, int code) {
     if (chunk.kind == ColumnChunk.LARGE_WORDS && words.large().get(code)) {
+      if (words.largeValue(code).isInPieces()) {
+        return words.largeValue(code).reference();
+      }
       byte[] value = largeValues.apply(words.largeValue(code));
       return ValueCodec.fromBytes(type, value, 0, value.length);
     }
@@ -251,7 +254,9 @@ final class ColumnReader {
       out.appendNumber(number(row), chunk.kind == ColumnChunk.DOUBLES);
     } else {
       int code = code(row);
-      if (words.large().get(code)) {
+      if (words.large().get(code) && words.largeValue(code).isInPieces()) {
+        out.appendReference(words.largeValue(code).reference());
+      } else if (words.large().get(code)) {
         byte[] value = largeValues.apply(words.largeValue(code));
         out.appendValue(value, 0, value.length);
       } else {

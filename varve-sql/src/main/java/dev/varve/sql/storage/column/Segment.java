@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Consecutive rows of the column store. A column is fetched when it is first read.
@@ -250,14 +252,22 @@ public final class Segment implements SortedRows, WholeSegment {
       if (header.parts[index].offset() < 0) {
         keys.add(view.partKey(header.number, index));
       }
-      if (header.parts[index].kind() == ColumnChunk.LARGE_WORDS) {
-        ColumnChunk.Words words = part(index).chunk.words;
-        words.large().stream()
-            .mapToObj(words::largeValue)
-            .filter(value -> !kept.contains(value))
-            .forEach(value -> keys.add(view.partKey(value.segment(), value.part())));
-      }
     }
+    largeValues()
+        .filter(value -> !value.isInPieces() && !kept.contains(value))
+        .forEach(value -> keys.add(view.partKey(value.segment(), value.part())));
     return keys;
+  }
+
+  /// Returns the part of [#storedBytes] that values in pieces take.
+  public long bytesInPieces() {
+    return largeValues().filter(LargeValue::isInPieces).mapToLong(LargeValue::length).sum();
+  }
+
+  private Stream<LargeValue> largeValues() {
+    return IntStream.range(0, readers.length)
+        .filter(index -> header.parts[index].kind() == ColumnChunk.LARGE_WORDS)
+        .mapToObj(index -> part(index).chunk.words)
+        .flatMap(words -> words.large().stream().mapToObj(words::largeValue));
   }
 }

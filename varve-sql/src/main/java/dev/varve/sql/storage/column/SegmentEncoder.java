@@ -291,6 +291,10 @@ public final class SegmentEncoder {
       return addLarge(bytes);
     }
     LargeValue stored = (LargeValue) value;
+    if (stored.isInPieces()) {
+      outsideBytes += stored.length();
+      return stored;
+    }
     if (!owned.add(stored)) {
       return addLarge(view.largeValue(stored));
     }

@@ -8,6 +8,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.row.Entries;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.storage.row.ZoneBound;
 import dev.varve.sql.txn.WriteScan;
@@ -315,7 +316,7 @@ public final class SeriesEntries implements Entries {
       if (row >= 0) {
         rows.add(segment(), row);
       } else {
-        looseBytes += loose.value().length();
+        looseBytes += RowCodec.fullLength(loose.value());
         rows.add(loose);
       }
     }

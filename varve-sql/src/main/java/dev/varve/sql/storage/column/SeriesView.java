@@ -5,6 +5,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.Snapshot;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.type.SqlException;
 import java.lang.ref.WeakReference;
@@ -195,12 +196,17 @@ public final class SeriesView implements Segment.Source {
     return size == null ? 0 : ByteBuffer.wrap(size).getLong();
   }
 
-  /// Adds up the keys and values in a range.
+  /// Adds up the keys and values in a range, with the pieces of its loose rows.
   public long measure(KeyRange range) {
+    KeyRange loose = KeyRange.prefix(rowPrefix);
     long bytes = 0;
     try (Cursor cursor = stored.cursor(range)) {
       for (cursor.seekToFirst(); cursor.isValid(); cursor.next()) {
-        bytes += counted(cursor.borrowKey().length()) + cursor.valueSize();
+        bytes +=
+            counted(cursor.borrowKey().length())
+                + (loose.contains(cursor.key())
+                    ? RowCodec.fullLength(cursor.borrowValue())
+                    : cursor.valueSize());
       }
     }
     return bytes;

@@ -13,7 +13,6 @@ import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.VirtualColumns;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
-import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -116,8 +115,11 @@ public final class OutboxRows {
         byte[] key = stored.key();
         byte[] bytes = stored.value().toArray();
         @Nullable Object[] row =
-            RowCodec.decode(table, virtual ? VirtualColumns.fill(context, table, bytes) : bytes);
+            context
+                .pieces()
+                .decode(table, virtual ? VirtualColumns.fill(context, table, bytes) : bytes);
         if (read.selects(row)) {
+          context.pieces().loadAll(row);
           long id = read.syncId(key, () -> bytes);
           action.accept(key, read.change(Outbox.Action.STORE, id, key, row));
         }

@@ -26,6 +26,11 @@ public final class BatchDecoder {
   private int[] ends = new int[16];
   private byte[] bytes = new byte[256];
 
+  /// Whether a column may have values in pieces, and the size of those in the last chunk.
+  private final boolean mayRefer;
+
+  private long referred;
+
   public BatchDecoder(Table table, int[] columns, Tuning tuning) {
     this.table = table;
     this.columns = columns;
@@ -38,6 +43,7 @@ public final class BatchDecoder {
         decoders[i] = new ColumnDecoder(table.columns().get(columns[i]), tuning);
       }
     }
+    mayRefer = PieceReference.mayBeAmong(table, columns);
     wantsKey = keys > 0;
     wantsValue = keys < columns.length;
   }
@@ -55,7 +61,7 @@ public final class BatchDecoder {
       }
       decode(count, into, total);
       total += count;
-      size += ends[count - 1];
+      size += ends[count - 1] + referred;
       if (count == ends.length && count < CHUNK_ROWS) {
         firsts = new int[4 * count];
         starts = new int[4 * count];
@@ -84,7 +90,8 @@ public final class BatchDecoder {
   private int gather(Entries rows, int max, ColumnVector[] into, int first) {
     int size = Long.BYTES;
     int count = 0;
-    for (; count < max && size < CHUNK_BYTES && rows.next(); count++) {
+    referred = 0;
+    for (; count < max && size + referred < CHUNK_BYTES && rows.next(); count++) {
       if (wantsKey) {
         putKey(rows.key(), into, first + count);
       }
@@ -97,6 +104,9 @@ public final class BatchDecoder {
         firsts[count] = size;
         size += row.length();
         ends[count] = size;
+        if (mayRefer) {
+          referred += RowCodec.fullLength(row) - row.length();
+        }
       }
     }
     return count;

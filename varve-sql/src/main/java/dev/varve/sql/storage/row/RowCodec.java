@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The stored form of a row: a version byte, then a header and a payload for each slot.
 ///
-/// A header is 0 for null, the payload's length plus one, or 255 followed by a four-byte length. An
+/// A header is 0 for null, the payload's length plus one, or 255 followed by a four-byte length.
+/// The long form with the length of a [PieceReference] marks one, which decodes as that object. An
 /// instance holds the buffer for encoding.
 public final class RowCodec {
   /// The size at which a batch of encoded rows ends, so that it stays in the processor's cache.
@@ -33,6 +34,10 @@ public final class RowCodec {
 
   static final int LONG_FIELD = 255;
   private static final byte VERSION = 1;
+
+  /// The version of a row with references.
+  private static final byte VERSION_WITH_PIECES = 2;
+
   private static final int ROW_BYTES_MAX = 256 << 20;
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -71,6 +76,8 @@ public final class RowCodec {
       } else if (column.type().layout() == SqlType.Layout.LONG) {
         long number = column.type().toLong(value);
         putBits(number, length(number));
+      } else if (value instanceof PieceReference reference) {
+        appendReference(reference);
       } else {
         putObject(value, column);
       }
@@ -162,6 +169,16 @@ public final class RowCodec {
     putBits(bits, isFloat ? Long.BYTES : length(bits));
   }
 
+  /// Appends a field whose value is stored in pieces.
+  public void appendReference(PieceReference reference) {
+    reserve(5);
+    buffer[0] = VERSION_WITH_PIECES;
+    buffer[size] = (byte) LONG_FIELD;
+    INT.set(buffer, size + 1, PieceReference.BYTES);
+    size += 5;
+    appendPayload(reference.bytes(), 0, PieceReference.BYTES);
+  }
+
   /// Appends a field with these bytes as its payload.
   public void appendValue(byte[] bytes, int from, int to) {
     reserve(5);
@@ -250,7 +267,7 @@ public final class RowCodec {
 
   /// Checks the version and returns the offset of the first field.
   public static int firstField(byte[] bytes, int offset) {
-    if (bytes[offset] != VERSION) {
+    if (bytes[offset] != VERSION && bytes[offset] != VERSION_WITH_PIECES) {
       throw unknownVersion(bytes[offset]);
     }
     return offset + 1;
@@ -258,7 +275,7 @@ public final class RowCodec {
 
   private static SqlException unknownVersion(int version) {
     return new SqlException(
-        SqlState.DATA_CORRUPTED, "expected row format " + VERSION + ", found " + version);
+        SqlState.DATA_CORRUPTED, "expected row format 1 or 2, found " + version);
   }
 
   /// Returns the offset of the payload of the field at `at`.
@@ -270,6 +287,38 @@ public final class RowCodec {
   public static int skip(byte[] bytes, int at) {
     int header = bytes[at] & 0xff;
     return header == LONG_FIELD ? at + 5 + (int) INT.get(bytes, at + 1) : at + Math.max(header, 1);
+  }
+
+  /// Returns whether the field at `at` is a [PieceReference].
+  public static boolean isReference(byte[] bytes, int at) {
+    return bytes[at] == (byte) LONG_FIELD && (int) INT.get(bytes, at + 1) == PieceReference.BYTES;
+  }
+
+  /// Reads such a field.
+  public static PieceReference reference(byte[] bytes, int at) {
+    return PieceReference.read(bytes, at + 5);
+  }
+
+  /// Returns whether a row has such a field.
+  public static boolean hasReferences(byte[] row) {
+    return row[0] == VERSION_WITH_PIECES;
+  }
+
+  /// Returns the length of a row, which may be empty, with the values that it refers to.
+  public static long fullLength(byte[] row) {
+    return fullLength(new ByteSlice().wrap(row));
+  }
+
+  /// Likewise for a slice.
+  public static long fullLength(ByteSlice row) {
+    long length = row.length();
+    byte[] bytes = row.array();
+    if (length > 0 && bytes[row.offset()] == VERSION_WITH_PIECES) {
+      for (int at = row.offset() + 1; at < row.offset() + row.length(); at = skip(bytes, at)) {
+        length += isReference(bytes, at) ? reference(bytes, at).length() : 0;
+      }
+    }
+    return length;
   }
 
   /// Reads a signed little-endian integer of 1 to 8 bytes.
@@ -297,7 +346,10 @@ public final class RowCodec {
     return switch (type.layout()) {
       case LONG -> type.fromLong(bits(bytes, from, header - 1));
       case DOUBLE -> Double.longBitsToDouble(bits(bytes, from, Long.BYTES));
-      case OBJECT -> ValueCodec.fromBytes(type, bytes, from, skip(bytes, at) - from);
+      case OBJECT ->
+          isReference(bytes, at)
+              ? reference(bytes, at)
+              : ValueCodec.fromBytes(type, bytes, from, skip(bytes, at) - from);
     };
   }
 

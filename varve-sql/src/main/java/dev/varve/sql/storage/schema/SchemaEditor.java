@@ -292,6 +292,7 @@ public final class SchemaEditor {
     TableRows rows = transaction.rows(to, schema());
     transaction.expectWrites(context.rowCount(from));
     if (rows.watcher != null
+        || transaction.store().hasPieces(from.space())
         || to.indexes().isEmpty()
         || to.space().columnar()
         || to.indexes().stream().anyMatch(index -> index.isComputed() || !index.isOrdered())
@@ -322,7 +323,7 @@ public final class SchemaEditor {
   public void validateNotNull(Table table, int position) {
     repeat(RowOperation.VALIDATE_NOT_NULL, table, out -> out.number(position));
     context.advance();
-    try (RowCursor cursor = context.scan(table, new int[] {position})) {
+    try (RowCursor cursor = context.scan(table, new int[] {position}).withReferences()) {
       while (cursor.next()) {
         if (cursor.row()[0] == null) {
           throw new Violations(context, table).existingNull(table.columns().get(position));
@@ -392,9 +393,11 @@ public final class SchemaEditor {
   private void forEach(Table table, BiConsumer<byte[], Object[]> action) {
     context.advance();
     transaction.nesting().beginScan(table);
-    try (RowCursor cursor = context.scan(table, table.allColumns())) {
+    try (RowCursor cursor = context.scan(table, table.allColumns()).withReferences()) {
       while (cursor.next()) {
-        action.accept(cursor.key(), cursor.row());
+        Object[] row = cursor.row();
+        context.pieces().stream(table, row);
+        action.accept(cursor.key(), row);
       }
     } finally {
       transaction.nesting().endScan();

@@ -3,6 +3,7 @@ package dev.varve.sql.storage.schema;
 import dev.varve.sql.catalog.Renumbering;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.BorrowedTables;
+import dev.varve.sql.storage.PieceReader;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
@@ -31,26 +32,31 @@ public record TableCopy(StatementContext context, SchemaEditor editor, Renumberi
         Arrays.stream(from.allColumns()).filter(i -> !from.columns().get(i).isVirtual()).toArray();
     try (RowCursor cursor = snapshot.scan(from, stored)) {
       if (cursor.next()) {
-        editor.runAs(editor.schema().entry(to.id()).grants().owner(), () -> addRows(cursor, to));
+        editor.runAs(
+            editor.schema().entry(to.id()).grants().owner(),
+            () -> addRows(cursor, snapshot.pieces(), from, to));
       }
     }
   }
 
-  private void addRows(RowCursor cursor, Table to) {
+  private void addRows(RowCursor cursor, PieceReader pieces, Table from, Table to) {
     TableRows rows = context.transaction().rows(to, editor.schema());
-    RowCodec codec = new RowCodec();
+
     do {
       byte[] stored = cursor.stored();
       @Nullable Object[] row = RowCodec.decode(to, stored);
-      if (ids.redirect(row)) {
-        stored = codec.encode(to, row);
-      }
+      pieces.stream(from, row);
+      boolean differs = ids.redirect(row) || RowCodec.hasReferences(stored);
       // A time series keeps its row ids, which are its order of arrival.
       byte[] oldKey = to.series() == null ? null : cursor.key();
       if (oldKey != null) {
         rows.writes.space.lastRowId.accumulateAndGet(SeriesKey.of(oldKey).id(), Math::max);
       }
-      rows.add(context, rows.key(row, oldKey), stored, row, true);
+      if (differs) {
+        rows.add(context, rows.key(row, oldKey), row, true);
+      } else {
+        rows.add(context, rows.key(row, oldKey), stored, row, true);
+      }
     } while (cursor.next());
   }
 }

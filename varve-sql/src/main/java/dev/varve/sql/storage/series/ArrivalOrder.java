@@ -4,6 +4,7 @@ import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.storage.column.Segment;
 import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.SeriesKey;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -87,7 +88,7 @@ final class ArrivalOrder {
           index++;
         }
         long id = SeriesKey.of(key).id();
-        sampler.add(id, (double) (key.length + loose.valueSize()));
+        sampler.add(id, (double) (key.length + RowCodec.fullLength(loose.borrowValue())));
         Part part = parts.get(index);
         part.leastId = Math.min(part.leastId, id);
       }

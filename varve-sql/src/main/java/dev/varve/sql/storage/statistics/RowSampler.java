@@ -11,6 +11,7 @@ import dev.varve.sql.storage.column.Segment;
 import dev.varve.sql.storage.column.SeriesView;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.storage.row.PieceReference;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.SplittableRandom;
@@ -58,7 +59,12 @@ final class RowSampler {
     this.context = context;
     this.table = table;
     this.columns = columns;
-    this.visitor = visitor;
+    // A reference stands for its value, which is too long to keep and unlikely to repeat.
+    this.visitor =
+        (row, number) -> {
+          Arrays.setAll(row, i -> row[i] instanceof PieceReference value ? value.bytes() : row[i]);
+          visitor.visit(row, number);
+        };
   }
 
   /// Visits about `wanted` of the table's `rows`. A table that this transaction created has no
@@ -189,6 +195,6 @@ final class RowSampler {
   }
 
   private RowCursor open(Entries entries) {
-    return new RowCursor(context, table, entries, columns);
+    return new RowCursor(context, table, entries, columns).withReferences();
   }
 }

@@ -19,7 +19,6 @@ import dev.varve.sql.storage.column.MergedEntries;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.IndexRange;
 import dev.varve.sql.storage.row.Keys;
-import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.syntax.RoutineCommand;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.txn.WriteSet.Node;
@@ -450,7 +449,8 @@ final class ForeignKeys {
         child.writes,
         Keys.all(child.table.space()),
         e -> {
-          byte[] parentKey = parentOf(reference, RowCodec.decode(child.table, e.value().toArray()));
+          byte[] parentKey =
+              parentOf(reference, context.pieces().decode(child.table, e.value().toArray()));
           Removal parent = parentKey == null ? null : parents.get(parentKey);
           if (parent != null) {
             lock.accept(e.key(), parent);

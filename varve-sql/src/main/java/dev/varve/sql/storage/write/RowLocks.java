@@ -7,7 +7,6 @@ import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableRows;
 import dev.varve.sql.storage.remote.RemoteRows;
 import dev.varve.sql.storage.row.Keys;
-import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.syntax.Locking.Policy;
 import dev.varve.sql.syntax.Locking.Strength;
 import dev.varve.sql.txn.LockMode;
@@ -116,8 +115,8 @@ public final class RowLocks {
     if (strength != Strength.KEY_SHARE || now == null || then == null) {
       return true;
     }
-    Object[] newRow = RowCodec.decode(rows.table, now);
-    Object[] oldRow = RowCodec.decode(rows.table, then);
+    Object[] newRow = context.pieces().decode(rows.table, now);
+    Object[] oldRow = context.pieces().decode(rows.table, then);
     return rows.table.indexes().stream()
         .anyMatch(index -> index.isKey() && TableRows.differ(oldRow, newRow, index.columns()));
   }
@@ -127,7 +126,7 @@ public final class RowLocks {
     if (stored == null) {
       return true;
     }
-    Object[] row = RowCodec.decode(rows.table, stored);
+    Object[] row = context.pieces().decode(rows.table, stored);
     for (Index index : referenced) {
       if (!Keys.hasNull(row, index.columns())) {
         byte[] key = Keys.of(rows.table, index, row, index.columns());

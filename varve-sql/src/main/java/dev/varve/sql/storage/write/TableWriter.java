@@ -288,7 +288,8 @@ public final class TableWriter implements StatementWriter {
       if (owner != null) {
         context.generatedId(lastId);
         Node node = rows.lock(context, rows.writes, owner);
-        return new RowConflict(owner, requireNonNull(read(node)), isWritten(node));
+        return new RowConflict(
+            owner, context.pieces().forPlan(requireNonNull(read(node))), isWritten(node));
       }
     }
     add(row, givesNumber);
@@ -513,7 +514,11 @@ public final class TableWriter implements StatementWriter {
     if (stored == null) {
       return null;
     }
-    Object[] row = RowCodec.decode(table, stored);
+    Object[] row = context.pieces().decode(table, stored);
+    // Pieces that one statement both writes and deletes cannot be read afterwards.
+    if (RowCodec.hasReferences(stored) && isWritten(node)) {
+      context.pieces().loadAll(row);
+    }
     rows.rules.computeVirtual(context, row);
     return row;
   }
@@ -615,6 +620,7 @@ public final class TableWriter implements StatementWriter {
       if (displaced == null) {
         displaced = new Backlog<>(context.transaction(), Displaced::of);
       }
+      context.pieces().loadAll(row);
       displaced.add(new Displaced(key, new RowCodec().encode(table, row)));
       // A consumer could not apply an update to a key that is still taken.
       requireIdentity(Event.UPDATE);

@@ -168,6 +168,7 @@ public final class Triggers {
       if (!applies(trigger, timing, event, true)) {
         continue;
       }
+      load(old, row);
       Routines.Firing firing =
           new Routines.Firing(
               trigger, event, old, row == null ? null : row.clone(), List.of(), List.of());
@@ -184,16 +185,24 @@ public final class Triggers {
     return true;
   }
 
+  /// A routine needs every value in memory.
+  private void load(@Nullable Object @Nullable [] old, @Nullable Object @Nullable [] row) {
+    context.pieces().loadAll(old);
+    context.pieces().loadAll(row);
+  }
+
   /// Queues the row triggers `AFTER` a change.
   void changed(Event event, @Nullable Object @Nullable [] old, @Nullable Object @Nullable [] row) {
     begin(event, List.of());
     List<Trigger> due = new ArrayList<>(0);
     for (Trigger trigger : enabled) {
-      if (applies(trigger, Timing.AFTER, event, true)
-          && context
-              .routines()
-              .holds(
-                  context, new Routines.Firing(trigger, event, old, row, List.of(), List.of()))) {
+      if (!applies(trigger, Timing.AFTER, event, true)) {
+        continue;
+      }
+      load(old, row);
+      if (context
+          .routines()
+          .holds(context, new Routines.Firing(trigger, event, old, row, List.of(), List.of()))) {
         due.add(trigger);
       }
     }
@@ -208,6 +217,7 @@ public final class Triggers {
       @Nullable Object @Nullable [] row) {
     TriggerQueue.Group group = requireNonNull(begun.get(event));
     if (!due.isEmpty() || group.keepsRows) {
+      load(old, row);
       TriggerQueue.of(context.transaction())
           .add(context, group, due, old, row == null ? null : row.clone());
     }

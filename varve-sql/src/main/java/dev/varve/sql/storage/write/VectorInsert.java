@@ -3,6 +3,7 @@ package dev.varve.sql.storage.write;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.LiveState;
+import dev.varve.sql.storage.PieceWriter;
 import dev.varve.sql.storage.RowBatches;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableRows;
@@ -92,14 +93,15 @@ public final class VectorInsert {
   }
 
   /// Inserts the first rows of the vectors. Returns false, and changes nothing, if they must be
-  /// inserted one by one: one of them is invalid, or they are not in order of time.
+  /// inserted one by one: one is invalid or has a long value, or they are not in order of time.
   ///
   /// @param following how many more rows are likely to come
   public boolean insert(ColumnVector[] given, int count, int following) {
     ColumnVector[] columns = new ColumnVector[sources.length];
     try {
       for (int i = 0; i < columns.length; i++) {
-        if (sources[i] >= 0 && hasDefault(given[sources[i]], count)) {
+        if (sources[i] >= 0
+            && (hasDefault(given[sources[i]], count) || hasLongValue(given[sources[i]], count))) {
           return false;
         }
         columns[i] = sources[i] < 0 ? nulls(i, count) : conform(i, given[sources[i]], count);
@@ -172,6 +174,18 @@ public final class VectorInsert {
   private static boolean hasDefault(ColumnVector vector, int count) {
     for (int row = 0; vector.type.kind() == SqlType.Kind.NULL && row < count; row++) {
       if (vector.get(row) == Column.DEFAULT) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean hasLongValue(ColumnVector vector, int count) {
+    SqlType.Kind kind = vector.type.kind();
+    for (int row = 0;
+        (kind == SqlType.Kind.BYTES || kind == SqlType.Kind.NULL) && row < count;
+        row++) {
+      if (PieceWriter.isLong(vector.get(row), context.tuning())) {
         return true;
       }
     }

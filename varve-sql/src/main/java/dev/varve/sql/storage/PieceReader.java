@@ -1,0 +1,155 @@
+package dev.varve.sql.storage;
+
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.row.PieceReference;
+import dev.varve.sql.storage.row.RowCodec;
+import dev.varve.sql.txn.WriteSet;
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.StreamedBytes;
+import org.jspecify.annotations.Nullable;
+
+/// Turns the [PieceReference]s in a statement's rows into values. They become arrays, unless the
+/// statement's plan accepts [StreamedBytes].
+public final class PieceReader {
+  private final StatementContext context;
+
+  /// Creates a reader for the context's thread.
+  public PieceReader(StatementContext context) {
+    this.context = context;
+  }
+
+  /// A value whose pieces are in a table. Pieces never change, and no id is used twice.
+  static final class Stored extends StreamedBytes {
+    final Space space;
+    final PieceReference reference;
+    private final StatementContext context;
+    private final int statement;
+
+    private Stored(StatementContext context, Space space, PieceReference reference) {
+      super(reference.length());
+      this.context = context;
+      this.space = space;
+      this.reference = reference;
+      statement = context.statement;
+    }
+
+    @Override
+    protected byte[] read(int from, int count) {
+      int index = from / PIECE_BYTES;
+      byte[] piece;
+      synchronized (context) {
+        piece = find(reference.key(space, index));
+      }
+      if (piece == null || piece.length != reference.length(index)) {
+        throw new SqlException(
+            SqlState.DATA_CORRUPTED,
+            "piece "
+                + index
+                + " of value "
+                + reference.id()
+                + " is missing or has the wrong length");
+      }
+      return count == piece.length ? piece : range(piece, from % PIECE_BYTES, count);
+    }
+
+    /// A writer reads rows that are newer than its statement and its snapshot.
+    private byte @Nullable [] find(byte[] key) {
+      WriteSet own = context.transaction.findWrites(space);
+      WriteSet.Version version = own == null ? null : own.visible(key, statement);
+      byte[] piece = version != null ? version.value() : context.view.get(space, key);
+      if (piece != null) {
+        return piece;
+      }
+      return own != null ? own.latest(key) : context.transaction.state(space).committed(key);
+    }
+  }
+
+  /// Returns whether a column is part of an index or a foreign key. Such values are kept beyond
+  /// their statement, so they are always arrays.
+  static boolean isKey(Table table, int column) {
+    return table.indexes().stream().anyMatch(index -> index.columns().contains(column))
+        || table.foreignKeys().stream().anyMatch(key -> key.columns().contains(column));
+  }
+
+  private Object value(Table table, int column, PieceReference reference, boolean streams) {
+    Stored value = new Stored(context.unforked(), PieceReference.spaceOf(table.space()), reference);
+    if (!streams || isKey(table, column)) {
+      return load(value);
+    }
+    context.chargeScratch(reference.length(0));
+    return value;
+  }
+
+  /// Replaces the references among the decoded columns of a row.
+  void resolve(Table table, int[] columns, @Nullable Object[] row, int offset) {
+    for (int i = 0; i < columns.length; i++) {
+      if (row[offset + i] instanceof PieceReference reference) {
+        row[offset + i] = value(table, columns[i], reference, context.streamsValues());
+      }
+    }
+  }
+
+  /// Replaces the references in the first rows of a vector.
+  void resolve(Table table, int column, ColumnVector vector, int rows) {
+    if (vector.type.kind() == SqlType.Kind.BYTES && !vector.isEncoded()) {
+      for (int row = 0; row < rows; row++) {
+        if (!vector.nulls[row] && vector.objects[row] instanceof PieceReference reference) {
+          vector.objects[row] = value(table, column, reference, context.streamsValues());
+        }
+      }
+    }
+  }
+
+  /// Decodes a row for its keys and stored expressions. Its values may be streamed, whatever the
+  /// plan.
+  public Object[] decode(Table table, byte[] stored) {
+    Object[] row = RowCodec.decode(table, stored);
+    if (RowCodec.hasReferences(stored)) {
+      stream(table, row);
+    }
+    return row;
+  }
+
+  /// Replaces the references in a whole row, as [#decode] does.
+  public void stream(Table table, @Nullable Object[] row) {
+    for (int i = 0; i < row.length; i++) {
+      if (row[i] instanceof PieceReference reference) {
+        row[i] = value(table, i, reference, true);
+      }
+    }
+  }
+
+  /// Returns a streamed value as an array, which is charged before it is allocated.
+  public byte[] load(StreamedBytes value) {
+    context.chargeScratch(StreamedBytes.length(value));
+    return StreamedBytes.whole(value);
+  }
+
+  /// Replaces the streamed values of a row with arrays.
+  public void loadAll(@Nullable Object @Nullable [] row) {
+    long bytes = 0;
+    for (int i = 0; row != null && i < row.length; i++) {
+      if (row[i] instanceof StreamedBytes value) {
+        bytes += StreamedBytes.length(value);
+        context.chargeScratch(bytes);
+        row[i] = StreamedBytes.whole(value);
+      }
+    }
+  }
+
+  /// Returns values in the form that the plan accepts, and leaves the given ones unchanged.
+  public @Nullable Object[] forPlan(@Nullable Object[] given) {
+    for (Object value : given) {
+      if (value instanceof StreamedBytes && !context.streamsValues()) {
+        @Nullable Object[] loaded = given.clone();
+        loadAll(loaded);
+        return loaded;
+      }
+    }
+    return given;
+  }
+}
