@@ -61,9 +61,7 @@ record Blocks(int length, int covered, boolean split) {
   }
 
   /// Writes a value over `reused` blocks, and returns its body.
-  ///
-  /// @param old the value in those blocks if it is known, so that equal blocks are not written
-  static byte[] write(Entry entry, byte[] value, int reused, byte @Nullable [] old) {
+  static byte[] write(Entry entry, byte[] value, int reused) {
     Parts parts = entry.parts();
     entry.storage().upgradeToLatest();
     if (reused == 0) {
@@ -71,11 +69,7 @@ record Blocks(int length, int covered, boolean split) {
     }
     for (int from = 0; from < value.length; from += BYTES) {
       int to = Math.min(from + BYTES, value.length);
-      if (old == null
-          || from / BYTES >= reused
-          || !Arrays.equals(value, from, to, old, from, Math.min(from + BYTES, old.length))) {
-        parts.put(from / BYTES, SUFFIX, Arrays.copyOfRange(value, from, to));
-      }
+      parts.put(from / BYTES, SUFFIX, Arrays.copyOfRange(value, from, to));
     }
     for (int index = count(value.length); index < reused; index++) {
       delete(parts, index);

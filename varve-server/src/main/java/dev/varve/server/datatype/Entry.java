@@ -62,7 +62,9 @@ public final class Entry {
   /// Returns the stored bytes before compression. Reads the whole value, unless it is in blocks.
   public long storedBytes() {
     long[] total = {(long) storedKey.length + record.length};
-    if ((type == Type.STRING || type == Type.JSON) && !isInline() && !Blocks.of(this).split()) {
+    if ((type == Type.STRING || (type == Type.JSON && !JsonValue.isTree(this)))
+        && !isInline()
+        && !Blocks.of(this).split()) {
       return total[0] + Blocks.of(this).storedBytes();
     }
     parts.forEach((partKey, value) -> total[0] += (long) partKey.length + value.length);
@@ -92,7 +94,7 @@ public final class Entry {
       reset();
     }
     expiresAt = time;
-    save(Type.STRING, reused == 0 ? value : Blocks.write(this, value, reused, null));
+    save(Type.STRING, reused == 0 ? value : Blocks.write(this, value, reused));
   }
 
   /// Sets the expiry time of an existing key, or deletes the key if that time has come.
@@ -293,7 +295,7 @@ public final class Entry {
     type = newType;
     // This also converts a long string that an earlier release stored in its record.
     boolean moves = type == Type.STRING && isInline() && Blocks.suit(db.storage(), body.length);
-    byte[] saved = moves ? Blocks.write(this, body, 0, null) : body;
+    byte[] saved = moves ? Blocks.write(this, body, 0) : body;
     Header header =
         new Header(type, expiresAt, fields, parts.id(), parts.lastNumber(), parts.log());
     byte[] updated = header.encode(saved);

@@ -1,11 +1,14 @@
 package dev.varve.server.datatype;
 
+import dev.varve.server.json.ContainerText;
 import dev.varve.server.json.Node;
 import dev.varve.server.reply.CommandException;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// A JSON document. A long one is stored in [Blocks], of which a change writes those that differ.
+/// A JSON document. A long array or object is a [JsonTree], and a long string is in [Blocks].
 public final class JsonValue {
   private final Entry entry;
   private @Nullable Node root;
@@ -20,24 +23,42 @@ public final class JsonValue {
     return entry.exists();
   }
 
+  static boolean isTree(Entry entry) {
+    return JsonTree.isBody(entry.record()[entry.bodyOffset()]);
+  }
+
   /// Returns the length of the text of an existing document.
   public int length() {
+    if (isTree(entry)) {
+      return root().length();
+    }
     return entry.isInline()
         ? entry.record().length - entry.bodyOffset()
         : Blocks.of(entry).length();
   }
 
-  /// Reads an existing document, and charges it to the command's allowance.
+  /// Opens an existing document, and charges what that reads to the command's allowance.
   public Node root() {
-    if (root == null) {
+    if (root == null && isTree(entry)) {
+      root = Node.root(new JsonTree(entry, entry.packed(Type.JSON)));
+    } else if (root == null) {
       entry.allowance().chargeLoaded(length());
       root = Node.root(read(0, length()));
     }
     return root;
   }
 
-  /// Returns a part of the text of an existing document.
-  public byte[] read(int from, int count) {
+  /// Returns a reader of an existing document's text, which takes the position and the length of
+  /// consecutive parts.
+  public BiFunction<Integer, Integer, byte[]> reader() {
+    if (!isTree(entry)) {
+      return this::read;
+    }
+    ContainerText text = new ContainerText(Objects.requireNonNull(root().container()));
+    return (_, count) -> text.read(count);
+  }
+
+  private byte[] read(int from, int count) {
     if (entry.isInline()) {
       int start = entry.bodyOffset() + from;
       return Arrays.copyOfRange(entry.record(), start, start + count);
@@ -45,7 +66,7 @@ public final class JsonValue {
     return Blocks.of(entry).read(entry.parts(), from, count);
   }
 
-  /// Replaces the document and keeps its expiry.
+  /// Replaces the document, or saves its changed [#root], and keeps its expiry.
   public void set(Node document) {
     if (!entry.storage().mayUseLatest()) {
       throw CommandException.error(
@@ -53,15 +74,20 @@ public final class JsonValue {
               + " 0.2.0");
     }
     entry.storage().upgradeToLatest();
-    byte[] text = document.bytes();
-    if (Blocks.suit(entry.storage(), text.length)) {
-      int reused = entry.isInline() ? 0 : Blocks.count(length());
-      entry.save(Type.JSON, Blocks.write(entry, text, reused, root == null ? null : root.bytes()));
-    } else {
-      entry.dropParts();
-      entry.save(Type.JSON, text);
+    root = null;
+    if (document.container() instanceof JsonTree changed) {
+      entry.save(Type.JSON, changed.encode());
+      return;
     }
-    root = Node.root(text);
+    entry.dropParts();
+    if (JsonTree.suits(entry, document)) {
+      entry.save(Type.JSON, JsonTree.create(entry, document).encode());
+    } else {
+      byte[] text = document.bytes();
+      entry.save(
+          Type.JSON,
+          Blocks.suit(entry.storage(), text.length) ? Blocks.write(entry, text, 0) : text);
+    }
   }
 
   public void delete() {

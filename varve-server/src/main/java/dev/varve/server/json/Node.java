@@ -30,7 +30,17 @@ public final class Node {
     }
   }
 
+  /// The position of an item of a [Container].
+  record Place(Node parent, int index) {}
+
+  /// The document, or the item of a container that holds this value.
   final byte[] text;
+
+  /// Where that item is, or null for the document.
+  final @Nullable Place place;
+
+  /// Set if this value is a container.
+  private @Nullable Container container;
 
   /// Where the member's name starts; `start` unless the value is in an object.
   final int memberStart;
@@ -43,7 +53,8 @@ public final class Node {
   /// 0 until it is needed, since finding it reads the whole value.
   private int end;
 
-  private Node(byte[] text, int memberStart, int start, int depth) {
+  private Node(byte[] text, @Nullable Place place, int memberStart, int start, int depth) {
+    this.place = place;
     this.text = text;
     this.memberStart = memberStart;
     this.start = start;
@@ -52,9 +63,83 @@ public final class Node {
 
   /// Returns the root of a text that is known to be canonical.
   public static Node root(byte[] text) {
-    Node root = new Node(text, 0, 0, 0);
+    Node root = new Node(text, null, 0, 0, 0);
     root.end = text.length;
     return root;
+  }
+
+  /// Returns the root of a document that is a container.
+  public static Node root(Container stored) {
+    Node root = root(brackets(stored));
+    root.container = stored;
+    return root;
+  }
+
+  /// Returns the text that stands for a container.
+  public static byte[] brackets(Container stored) {
+    return stored.isObject() ? new byte[] {'{', '}'} : new byte[] {'[', ']'};
+  }
+
+  /// Returns where the value begins in the text of a member.
+  public static int valueStart(byte[] member, int nameStart) {
+    return afterString(member, nameStart) + 1;
+  }
+
+  /// Returns the container that this value is, or null if it is text.
+  public @Nullable Container container() {
+    return container;
+  }
+
+  /// Returns the value's position if it is a whole item of a container, and otherwise null.
+  @Nullable Place itemPlace() {
+    return memberStart == 0 ? place : null;
+  }
+
+  private @Nullable Node item(Container stored, long index) {
+    if (index < 0 || index >= stored.size()) {
+      return null;
+    }
+    Container.Item item = stored.get((int) index);
+    Node node =
+        new Node(
+            item.text(),
+            new Place(this, (int) index),
+            0,
+            stored.isObject() ? valueStart(item.text(), 0) : 0,
+            depth + 1);
+    node.end = item.text().length;
+    node.container = item.value();
+    return node;
+  }
+
+  /// Returns this value with all of its text in memory. The result is only for reading.
+  public Node loaded() {
+    return container == null ? this : root(container.text());
+  }
+
+  /// Returns the value in the text of an element or a member.
+  public static Node ofItem(byte[] text, boolean named) {
+    Node node = new Node(text, null, 0, named ? valueStart(text, 0) : 0, 1);
+    node.end = text.length;
+    return node;
+  }
+
+  /// Returns the length of [#itemText()].
+  public int itemLength() {
+    return end() - memberStart;
+  }
+
+  /// Returns the text of an element or member, with other bytes in place of its value.
+  public byte[] itemText(byte[] value) {
+    return ByteBuffer.allocate(start - memberStart + value.length)
+        .put(text, memberStart, start - memberStart)
+        .put(value)
+        .array();
+  }
+
+  /// Returns the text of an element or member that is no container.
+  public byte[] itemText() {
+    return Arrays.copyOfRange(text, memberStart, end());
   }
 
   public Kind kind() {
@@ -129,16 +214,22 @@ public final class Node {
 
   /// Returns the length of the value's text.
   public int length() {
-    return end() - start;
+    return container != null ? container.length() : end() - start;
   }
 
   /// Returns the value's text, which the caller must not modify.
   public byte[] bytes() {
+    if (container != null) {
+      return container.text();
+    }
     return isRoot() ? text : Arrays.copyOfRange(text, start, end());
   }
 
   /// Returns the first element or member, or null for a scalar or an empty container.
   public @Nullable Node first() {
+    if (container != null) {
+      return item(container, 0);
+    }
     return !isContainer() || text[start + 1] == ']' || text[start + 1] == '}'
         ? null
         : at(start + 1, text[start] == '{', depth + 1);
@@ -146,15 +237,21 @@ public final class Node {
 
   /// Returns the next element or member of the enclosing container, or null.
   public @Nullable Node next() {
+    if (itemPlace() instanceof Place(Node parent, int index)) {
+      return parent.child(index + 1L);
+    }
     return text[end()] == ',' ? at(end() + 1, memberStart != start, depth) : null;
   }
 
   private Node at(int position, boolean named, int level) {
-    return new Node(text, position, named ? afterString(text, position) + 1 : position, level);
+    return new Node(text, place, position, named ? valueStart(text, position) : position, level);
   }
 
   /// Returns the number of elements or members.
   public int size() {
+    if (container != null) {
+      return container.size();
+    }
     int size = 0;
     for (Node child = first(); child != null; child = child.next()) {
       size++;
@@ -164,6 +261,9 @@ public final class Node {
 
   /// Returns the child at a position, or null if there are fewer.
   public @Nullable Node child(long index) {
+    if (container != null) {
+      return item(container, index);
+    }
     Node child = first();
     for (long i = 0; i < index && child != null; i++) {
       child = child.next();
@@ -173,6 +273,9 @@ public final class Node {
 
   /// Returns an object's member, or null if it has none of that name or is no object.
   @Nullable Node member(byte[] quoted) {
+    if (container != null) {
+      return container.isObject() ? item(container, container.indexOf(quoted)) : null;
+    }
     Node child = text[start] == '{' ? first() : null;
     while (child != null
         && !Arrays.equals(text, child.memberStart, child.start - 1, quoted, 0, quoted.length)) {
@@ -237,6 +340,9 @@ public final class Node {
   /// Returns how many containers enclose each other in this value; 0 for a scalar.
   public int height() {
     int height = 0;
+    for (Node each = container == null ? null : first(); each != null; each = each.next()) {
+      height = Math.max(height, 1 + each.height());
+    }
     int open = 0;
     for (int at = start; at < end(); at = text[at] == '"' ? afterString(text, at) : at + 1) {
       int c = text[at];
@@ -250,6 +356,8 @@ public final class Node {
   public boolean sameAs(Node other) {
     if (length() != other.length() || text[start] != other.text[other.start]) {
       return false;
+    } else if (container != null || other.container != null) {
+      return loaded().sameAs(other.loaded());
     } else if (Arrays.equals(text, start, end(), other.text, other.start, other.end())) {
       return true;
     } else if (!isContainer() || size() != other.size()) {

@@ -29,7 +29,14 @@ final class Selection implements Regex.Guard {
   private static final int VISIT_WORK = 16;
 
   private static final int REGEX_WORK = 1 << 16;
+
+  /// What reading a container's next item, and any other, count as besides their lengths.
+  private static final int ITEM_WORK = 64;
+
+  private static final int LOOKUP_WORK = 1024;
   private static final long REGEX_BYTES_MAX = 16 << 20;
+
+  private static final int CHARGED_STEP = 4096;
 
   private final Node root;
   private final LongConsumer charge;
@@ -40,6 +47,11 @@ final class Selection implements Regex.Guard {
   private long held;
 
   private long charged;
+
+  /// Likewise the bytes that those values have read from containers.
+  private long heldBytes;
+
+  private long chargedBytes;
 
   Selection(Node root, LongConsumer charge) {
     this.root = root;
@@ -69,12 +81,13 @@ final class Selection implements Regex.Guard {
   List<Node> run(Node from, List<Step> steps) {
     List<Node> current = List.of(from);
     held++;
+    heldBytes += bytes(current, 0);
     for (int i = 0; i < steps.size() && !current.isEmpty(); i++) {
       List<Node> next = new ArrayList<>();
       for (Node node : current) {
         apply(steps.get(i), node, found -> hold(next, found));
       }
-      held -= current.size();
+      release(current);
       current = next;
     }
     return current;
@@ -87,6 +100,26 @@ final class Selection implements Regex.Guard {
       charge.accept(0);
     }
     list.add(node);
+    heldBytes += bytes(list, list.size() - 1);
+    if (heldBytes > chargedBytes) {
+      charge.accept(heldBytes - chargedBytes + CHARGED_STEP);
+      chargedBytes = heldBytes + CHARGED_STEP;
+    }
+  }
+
+  /// Neighbors in a list often share their text.
+  private static int bytes(List<Node> list, int index) {
+    Node node = list.get(index);
+    return node.place == null || (index > 0 && list.get(index - 1).text == node.text)
+        ? 0
+        : node.text.length;
+  }
+
+  private void release(List<Node> list) {
+    held -= list.size();
+    for (int i = 0; i < list.size(); i++) {
+      heldBytes -= bytes(list, i);
+    }
   }
 
   private void apply(Step step, Node node, Consumer<Node> out) {
@@ -132,14 +165,18 @@ final class Selection implements Regex.Guard {
   }
 
   private void found(Node parent, @Nullable Node child, Consumer<Node> out) {
-    spend(child == null ? parent.length() : child.start - parent.start);
+    if (parent.container() != null) {
+      spend(LOOKUP_WORK + (child == null ? 0L : child.text.length));
+    } else {
+      spend(child == null ? parent.length() : child.start - parent.start);
+    }
     if (child != null) {
       out.accept(child);
     }
   }
 
   private @Nullable Node next(Node node) {
-    spend((long) node.end() - node.memberStart);
+    spend((long) node.end() - node.memberStart + (node.itemPlace() == null ? 0 : ITEM_WORK));
     return node.next();
   }
 
@@ -151,7 +188,7 @@ final class Selection implements Regex.Guard {
 
   /// As in Redis, an index before the start stands for the first element.
   private long position(long index, Node array) {
-    spend(index < 0 ? array.length() : 0);
+    spend(index < 0 && array.container() == null ? array.length() : 0);
     return index < 0 ? Math.max(0, array.size() + index) : index;
   }
 
@@ -194,7 +231,7 @@ final class Selection implements Regex.Guard {
       }
       case Step.Query query -> {
         List<Node> values = run(node, query.steps());
-        held -= values.size();
+        release(values);
         yield values;
       }
     };

@@ -61,11 +61,17 @@ public final class Text {
     return size == bytes.length ? bytes : Arrays.copyOf(bytes, size);
   }
 
+  /// Rejects a text that is too long.
+  public static void checkLength(long length) {
+    if (length > BYTES_MAX) {
+      throw CommandException.error("JSON text is limited to 512 MiB");
+    }
+  }
+
   private void reserve(int count) {
     long needed = (long) size + count;
-    if (needed > BYTES_MAX) {
-      throw CommandException.error("JSON text is limited to 512 MiB");
-    } else if (needed > bytes.length) {
+    checkLength(needed);
+    if (needed > bytes.length) {
       int capacity = (int) Math.min(BYTES_MAX, needed + 64 + needed / 8);
       charge.accept((long) capacity - bytes.length);
       bytes = Arrays.copyOf(bytes, capacity);
@@ -90,7 +96,8 @@ public final class Text {
   }
 
   public Text add(Node value) {
-    return add(value.text, value.start, value.end());
+    Node whole = value.loaded();
+    return add(whole.text, whole.start, whole.end());
   }
 
   public Text ascii(String word) {

@@ -220,7 +220,8 @@ final class RedisRows implements Iterator<@Nullable Object[]> {
     long[] held = {document.length()};
     context.chargeScratch(held[0]);
     Iterator<Node> matches =
-        path.select(document.root(), _ -> context.chargeScratch(held[0] += ROW_BYTES / 2))
+        path.select(
+                document.root(), bytes -> context.chargeScratch(held[0] += bytes + ROW_BYTES / 2))
             .iterator();
     return () -> {
       for (boolean space = true; space && matches.hasNext(); ) {

@@ -18,6 +18,8 @@ public enum Threshold {
 
   /// The bytes of a string, above which a partial write moves it to chunks.
   EDITED_STRING_BYTES(4096, 0),
+  /// The bytes of a JSON array or object, above which its items are stored apart.
+  JSON_TEXT_BYTES(4096, 0),
   /// The pages that a value rewrites without an idle period, after which it gets a change log.
   COLD_REWRITES(16, 0),
   /// The time without a change after which a value is written back and its log removed.

@@ -17,6 +17,7 @@ import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.Scan;
 import dev.varve.server.shard.Table;
 import dev.varve.server.shard.View;
+import dev.varve.server.tuning.Tuning;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -44,8 +45,23 @@ public final class MemoryShard implements View, Context, KeyListener {
   private final Map<String, Command<Handler>> commands =
       DataCommands.all().stream().collect(Collectors.toMap(Command::name, each -> each));
   private final List<Runnable> undo = new ArrayList<>();
-  private final Databases databases = new Databases(this, this, 4 << 20);
+  private final Tuning tuning;
+  private final Databases databases;
   private long epoch;
+
+  public MemoryShard() {
+    this(Tuning.STANDARD);
+  }
+
+  MemoryShard(Tuning tuning) {
+    this.tuning = tuning;
+    databases = new Databases(this, this, 4 << 20);
+  }
+
+  @Override
+  public Tuning tuning() {
+    return tuning;
+  }
 
   /// Runs a command whose words are separated by spaces.
   public String run(String line) {

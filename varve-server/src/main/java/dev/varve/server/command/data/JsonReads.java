@@ -139,9 +139,10 @@ final class JsonReads {
     if (call.path.isLegacy() && !matches.isEmpty()) {
       return matches.getFirst().bytes();
     }
-    long size = matches.stream().mapToLong(each -> each.length() + 1L).sum() + 1;
+    List<Node> texts = matches.stream().map(Node::loaded).toList();
+    long size = texts.stream().mapToLong(each -> each.length() + 1L).sum() + 1;
     Text out = new Text((int) Math.min(size, call.value.length() + 2L), call.charge);
-    return write(out, matches, call.path.isLegacy()).bytes();
+    return write(out, texts, call.path.isLegacy()).bytes();
   }
 
   private static byte[] several(JsonCall call, Map<String, Path> paths) {

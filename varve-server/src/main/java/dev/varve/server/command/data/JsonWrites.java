@@ -155,7 +155,7 @@ final class JsonWrites {
     if (matches.isEmpty() && mode != Mode.IF_PRESENT) {
       call.path.create(call.value.root(), value, edits, call.charge);
     } else if (mode == Mode.MERGE) {
-      matches.forEach(old -> edits.merge(old, value));
+      edits.merge(matches, value);
     } else if (mode != Mode.IF_ABSENT) {
       matches.forEach(old -> edits.replace(old, value));
     }

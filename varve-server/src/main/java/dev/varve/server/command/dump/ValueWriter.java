@@ -118,7 +118,7 @@ final class ValueWriter {
 
   private void json(JsonValue value) {
     JsonModule.begin(out);
-    next(List.of(() -> bytes(value.length(), value::read), () -> out.number(JsonModule.END)));
+    next(List.of(() -> bytes(value.length(), value.reader()), () -> out.number(JsonModule.END)));
   }
 
   private void string(StringValue value) {
