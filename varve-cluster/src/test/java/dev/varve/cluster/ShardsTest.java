@@ -20,7 +20,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -513,5 +515,99 @@ final class ShardsTest {
     IntStream.range(0, 200).forEach(_ -> leader.read());
     assertEquals(Collections.nCopies(200, element).toString(), Nodes.text(leader.read()));
     assertEquals("1", Nodes.text(leader.read()));
+  }
+
+  /// Returns a key of each shard that a node leads.
+  private List<String> keysLedBy(int port) {
+    return Stream.of("a", "b", "c")
+        .filter(key -> !Nodes.text(client.at(port).call("GET", key)).startsWith("-MOVED"))
+        .toList();
+  }
+
+  private int portOfSeveralShards() {
+    return cluster.port(keysLedBy(cluster.port(0)).size() > 1 ? 0 : 1);
+  }
+
+  private static long shardCommands(RespClient node) {
+    return Long.parseLong(
+        Nodes.text(node.call("INFO", "stats")).replaceAll("(?s).*shard_commands:(\\d+).*", "$1"));
+  }
+
+  @Test
+  void pipelines_keep_their_order_between_the_evaluators_of_shards_and_node() {
+    int port = portOfSeveralShards();
+    List<String> keys = keysLedBy(port);
+    long before = shardCommands(client.at(port));
+    int total =
+        IntStream.range(0, 6)
+            .mapToObj(
+                seed ->
+                    CompletableFuture.supplyAsync(
+                        () -> countInPipelines(port, keys, seed), Thread.ofVirtual()::start))
+            .toList()
+            .stream()
+            .mapToInt(CompletableFuture::join)
+            .sum();
+    assertEquals(
+        total, keys.stream().mapToInt(key -> Integer.parseInt(client.call("GET " + key))).sum());
+    assertTrue(shardCommands(client.at(port)) > before + 100);
+  }
+
+  /// Increments shared keys and its own, and returns how often.
+  private static int countInPipelines(int port, List<String> keys, int seed) {
+    Random random = new Random(seed);
+    Map<String, Integer> counts = new HashMap<>();
+    try (RespClient connection = Nodes.connect(port)) {
+      for (int round = 0; round < 60; round++) {
+        List<String> expected = new ArrayList<>();
+        for (int left = random.nextInt(20); left >= 0; left--) {
+          String key = keys.get(random.nextInt(keys.size()));
+          connection.send(
+              random.nextInt(20) == 0
+                  ? Args.of("EVAL", "return redis.call('INCR', KEYS[1])", "1", key)
+                  : Args.of("INCR", key));
+          connection.send(Args.of("RPUSH", "{" + key + "}" + seed, "x"));
+          expected.addAll(List.of("\\d+", counts.merge(key, 1, Integer::sum).toString()));
+          if (random.nextBoolean()) {
+            connection.flush();
+          }
+        }
+        connection.flush();
+        for (String pattern : expected) {
+          String reply = Nodes.text(connection.read());
+          assertTrue(reply.matches(pattern), reply + " instead of " + pattern);
+        }
+      }
+    }
+    return counts.values().stream().mapToInt(Integer::intValue).sum();
+  }
+
+  @Test
+  void a_shards_evaluator_obeys_permissions_and_serves_waiters_and_monitors() {
+    int port = portOfSeveralShards();
+    String key = keysLedBy(port).getFirst();
+    RespClient admin = client.at(port);
+    assertEquals("OK", client.call("ACL SETUSER limited on nopass ~* +get +blpop"));
+    try (RespClient limited = Nodes.connect(port);
+        RespClient monitor = Nodes.connect(port)) {
+      Nodes.await(
+          () -> "no user", () -> Nodes.text(limited.call("AUTH", "limited", "x")).equals("OK"));
+      assertTrue(Nodes.text(limited.call("SET", key, "1")).startsWith("-NOPERM"));
+      limited.send(Args.of("BLPOP", key, "0"));
+      limited.flush();
+      Nodes.await(
+          () -> "no waiter",
+          () -> Nodes.text(admin.call("INFO", "clients")).contains("blocked_clients:1"));
+      admin.call("RPUSH", key, "x");
+      assertEquals("0", Nodes.text(admin.call("LLEN", key)));
+      assertEquals("[" + key + ", x]", Nodes.text(limited.read()));
+      assertEquals("OK", client.call("ACL SETUSER limited -get"));
+      Nodes.await(
+          () -> "still allowed", () -> Nodes.text(limited.call("GET", key)).startsWith("-NOPERM"));
+      monitor.call("MONITOR");
+      admin.call("SET", key, "shown");
+      assertTrue(Nodes.text(monitor.read()).contains("shown"));
+    }
+    assertEquals("1", client.call("ACL DELUSER limited"));
   }
 }

@@ -215,6 +215,14 @@ public final class Partition {
     return host.sharding().leads(id, shard.term());
   }
 
+  /// Like [#leads] for a task that has entered the shard, but returns false where that would have
+  /// to load its state, which can wake sessions.
+  public boolean stillLeads() {
+    return !closed
+        && loadedAt == shard.view().discards()
+        && host.sharding().leads(id, shard.term());
+  }
+
   /// Returns whether the shard owns the slot and admits commands for it.
   public boolean serves(int slot) {
     return ownership.serves(slot);

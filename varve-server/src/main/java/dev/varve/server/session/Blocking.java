@@ -4,6 +4,7 @@ import dev.varve.server.command.Args;
 import dev.varve.server.datatype.DatabaseKey;
 import dev.varve.server.reply.Reply;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,6 +34,9 @@ final class Blocking {
   /// Keys whose waiters could not run, because a transaction or migration held one of their keys.
   private final Set<DatabaseKey> deferred = new LinkedHashSet<>();
 
+  /// The databases in which a session has ever waited.
+  private final BitSet databases = new BitSet();
+
   Blocking(Service service) {
     this.service = service;
   }
@@ -45,6 +49,7 @@ final class Blocking {
     long timeout = request.timeoutMillis == 0 ? Long.MAX_VALUE : request.timeoutMillis;
     session.blocked = new Wait(call, now() + Math.min(timeout, Long.MAX_VALUE / 2));
     byDeadline.add(session.blocked);
+    databases.set(session.database);
     service.stats().blockedClients.incrementAndGet();
     request.keys.forEach(key -> waiters.add(new DatabaseKey(session.database, key), session));
   }
@@ -81,6 +86,18 @@ final class Blocking {
     return waiters.keys().contains(key);
   }
 
+  /// Returns whether a session waits for a key of this name in any database.
+  boolean isAwaitedAnywhere(byte[] name) {
+    for (int database = databases.nextSetBit(0);
+        database >= 0 && !byDeadline.isEmpty();
+        database = databases.nextSetBit(database + 1)) {
+      if (isAwaited(new DatabaseKey(database, name))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   int keys() {
     return waiters.keys().size();
   }
@@ -107,6 +124,7 @@ final class Blocking {
     if (!byDeadline.isEmpty()) {
       DatabaseKey key = new DatabaseKey(database, name);
       if (waiters.keys().contains(key)) {
+        assert service.shard.ownsAll() : "a command changed a key that it does not name";
         ready.add(key);
       }
     }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 ///   thread; the rest is for the shard's
 public final class ClientSession {
 
-  private static final long TURN_NANOS = 2_000_000;
+  static final long TURN_NANOS = 2_000_000;
 
   /// Stands in for a request until the shard has registered the session.
   private static final int OPENING = 1;
@@ -127,6 +127,9 @@ public final class ClientSession {
 
   private final Runnable turn = this::runQueuedTurn;
 
+  /// Null on a standalone server.
+  private final @Nullable ShardTurn shardTurn;
+
   /// Whether the last command was one that an event loop does not run.
   private volatile boolean slow;
 
@@ -160,6 +163,7 @@ public final class ClientSession {
             });
     this.flow = new Flow(account);
     this.replies = new ReplyQueue(this, transport);
+    shardTurn = service.partitions == null ? null : new ShardTurn(this, service.partitions);
     flow.addInput(OPENING);
   }
 
@@ -194,6 +198,9 @@ public final class ClientSession {
     for (Args request : requests) {
       bytes += RequestParser.size(request);
     }
+    if (shardTurn != null) {
+      shardTurn.expect(requests.element());
+    }
     flow.addInput(bytes);
     pipelines.add(new Pipeline(requests, bytes, System.nanoTime()));
   }
@@ -216,11 +223,12 @@ public final class ClientSession {
   /// Like [#schedule], but evaluates short commands on the calling thread if the shard is free. If
   /// it returns true, the caller must call [Service#endRound] once it has no more input.
   public boolean evaluate() {
-    if (!slow && service.tryRunShort(() -> runTurn(true))) {
+    if ((shardTurn != null && shardTurn.start())
+        || (!slow && service.tryRunShort(() -> runTurn(true)))) {
       return true;
     }
     schedule();
-    return false;
+    return shardTurn != null;
   }
 
   /// Answers the queued requests, sends `lastReplies` and closes. A blocking command is abandoned.
@@ -326,9 +334,7 @@ public final class ClientSession {
       if (--announced <= 0 && pipeline.requests.size() > 2) {
         announced = service.lookahead.announce(this, pipeline.requests);
       }
-      current = pipeline;
-      waitingSince = pipeline.receivedAt;
-      now = service.dispatcher.dispatch(this, entry, pipeline.requests.remove(), now);
+      now = service.dispatcher.dispatch(this, entry, takeRequest(), now);
     }
     replies.count();
     plain =
@@ -383,10 +389,7 @@ public final class ClientSession {
           && canEvaluate()
           && admits.test(pipelines.element().requests.element())) {
         count++;
-        Pipeline pipeline = pipelines.element();
-        current = pipeline;
-        waitingSince = pipeline.receivedAt;
-        Args request = pipeline.requests.remove();
+        Args request = takeRequest();
         long _ = service.dispatcher.dispatch(this, service.commands.find(request), request, 0);
       }
     } catch (RuntimeException | Error e) {
@@ -400,13 +403,55 @@ public final class ClientSession {
   }
 
   private boolean canEvaluate() {
+    Args next = nextRequest();
+    return next != null && !service.dispatcher.isPaused(this, next);
+  }
+
+  /// Returns the request that the session is ready for, if any.
+  private @Nullable Args nextRequest() {
     Pipeline next = pipelines.peek();
     return flow.acceptsOutput()
-        && next != null
-        && current == null
-        && (fetch == null || fetch.isDone())
-        && isOpen()
-        && !service.dispatcher.isPaused(this, next.requests.element());
+            && next != null
+            && current == null
+            && (fetch == null || fetch.isDone())
+            && isOpen()
+        ? next.requests.element()
+        : null;
+  }
+
+  /// Likewise, but returns null if the session's state changes how a data command runs.
+  @Nullable Args nextPlainRequest() {
+    return loggedIn
+            && multi == null
+            && requestId == null
+            && subscriptions == 0
+            && !quitting
+            && farewell == null
+        ? nextRequest()
+        : null;
+  }
+
+  /// Makes the next request the current one.
+  Args takeRequest() {
+    Pipeline pipeline = pipelines.element();
+    current = pipeline;
+    waitingSince = pipeline.receivedAt;
+    return pipeline.requests.remove();
+  }
+
+  /// Ends a step of a [ShardTurn], and returns whether all requests are answered.
+  boolean endTurnInShard() {
+    replies.count();
+    if (flow.shouldResumeInput(loggedIn, blocked != null)) {
+      transport.resumeInput();
+    }
+    return isIdle();
+  }
+
+  /// Like [#kill], on a shard's own evaluator. The node's releases the rest on the disconnection.
+  void abandon() {
+    ended = true;
+    transport.abort();
   }
 
   boolean isOpen() {

@@ -14,9 +14,11 @@ import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.CacheMiss;
 import dev.varve.server.shard.Shard;
+import dev.varve.server.stats.Lookups;
 import dev.varve.server.wire.ReplyEncoder;
 import dev.varve.server.wire.RequestParser;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,7 @@ final class Dispatcher {
   private static final Reply QUEUED = new Reply.Simple("QUEUED");
 
   private final Service service;
+  private final Lookups lookups;
   private final Set<ClientSession> paused = new HashSet<>();
   private long clockReadAt;
   private long clockMillis;
@@ -38,8 +41,10 @@ final class Dispatcher {
   private boolean pausesReads;
   private @Nullable ClientSession running;
 
-  Dispatcher(Service service) {
+  /// @param lookups the service's, or others for a shard's own evaluator
+  Dispatcher(Service service, Lookups lookups) {
     this.service = service;
+    this.lookups = lookups;
   }
 
   /// Returns the session whose command is being evaluated, or null.
@@ -100,6 +105,24 @@ final class Dispatcher {
     }
     boolean justEnded = !served && batch == shard.batchNumber() && activeBefore != session.activeAt;
     return justEnded && entry != null && entry.isShort() ? session.activeAt : 0;
+  }
+
+  /// Runs a data command that a [ShardTurn] has admitted.
+  void dispatchInShard(Call call) {
+    ClientSession session = call.session;
+    Fetch fetch = session.fetch;
+    session.fetch = null;
+    session.lastCommand = call.entry.name();
+    boolean large = RequestParser.size(call.args) > SHARED_BATCH_BYTES;
+    if (large) {
+      call.shard().submit();
+    }
+    if (evaluate(call, fetch)) {
+      call.shard().endCommand();
+      if (large) {
+        call.shard().submit();
+      }
+    }
   }
 
   /// Returns the call, or null after replying why it may not run.
@@ -196,15 +219,15 @@ final class Dispatcher {
   /// Returns false if the request must run again, after other threads have read its data.
   private boolean evaluate(Call call, @Nullable Fetch earlier) {
     call.mayStream = call.session.canStream();
-    long hits = service.lookups.hits;
-    long misses = service.lookups.misses;
+    long hits = lookups.hits;
+    long misses = lookups.misses;
     call.fetched = Fetch.known(call, earlier);
     Reply reply;
     try {
       reply = runAlone(call);
     } catch (CacheMiss miss) {
-      service.lookups.hits = hits;
-      service.lookups.misses = misses;
+      lookups.hits = hits;
+      lookups.misses = misses;
       call.session.putBack(call.args);
       call.session.fetch = Fetch.start(call, miss, earlier);
       return false;
@@ -236,7 +259,9 @@ final class Dispatcher {
       throw miss;
     } catch (RuntimeException | Error e) {
       call.blockOn = null;
-      call.entry.stats().record(0, true);
+      synchronized (service.lookups) {
+        call.entry.stats().record(0, true);
+      }
       return undo(call, e);
     } finally {
       running = outer;
@@ -301,7 +326,7 @@ final class Dispatcher {
       }
       call.databases().begin(nowMillis);
       call.shard().view().reportMisses(call.fetched);
-      service.lookups.observe(call.databases(), command, call.session.touches);
+      lookups.observe(call.databases(), command, call.session.touches);
       reply =
           call.route instanceof Route.Spread && service.spreading != null
               ? service.spreading.start(call)
@@ -340,6 +365,21 @@ final class Dispatcher {
 
   /// Adds a command that has ended to the statistics and the logs of slow commands.
   void account(Call call, long nanos, boolean failed) {
+    if (lookups == service.lookups) {
+      record(call, nanos, failed);
+      return;
+    }
+    // The evaluators of several shards can be here at once.
+    synchronized (service.lookups) {
+      record(call, nanos, failed);
+      service.lookups.add(lookups.hits, lookups.misses, List.of());
+      service.shardCommands++;
+    }
+    lookups.hits = 0;
+    lookups.misses = 0;
+  }
+
+  private void record(Call call, long nanos, boolean failed) {
     call.entry.stats().record(nanos, failed);
     service.slowLog.offer(call, nanos);
     if (nanos >= MILLISECOND_NANOS) {

@@ -161,6 +161,7 @@ public final class Info {
     service.lookups.hits = 0;
     service.lookups.misses = 0;
     service.readTallies.reads = 0;
+    service.shardCommands = 0;
     service.ownDatabases().forEach(Databases::resetStatistics);
     peakBytes = 0;
   }
@@ -300,6 +301,7 @@ public final class Info {
             .put("keyspace_hits", service.lookups.hits)
             .put("keyspace_misses", service.lookups.misses)
             .put("parallel_reads", service.readTallies.reads)
+            .put("shard_commands", service.shardCommands)
             .put("cleanup_backlog", total(Databases::cleanupBacklog))
             .put("pubsub_channels", service.pubSub.index(PubSub.Kind.CHANNEL).keys().size())
             .put("pubsub_patterns", service.pubSub.index(PubSub.Kind.PATTERN).keys().size())

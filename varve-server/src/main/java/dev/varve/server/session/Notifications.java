@@ -30,6 +30,10 @@ final class Notifications {
     classes = selected;
   }
 
+  boolean isOn() {
+    return !classes.isEmpty();
+  }
+
   boolean wants(EventClass type) {
     return classes.contains(type);
   }

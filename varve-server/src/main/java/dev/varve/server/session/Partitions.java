@@ -20,6 +20,7 @@ import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.Shard;
 import dev.varve.server.sql.ShardedTables;
+import dev.varve.server.stats.Lookups;
 import dev.varve.server.transaction.Coordinator;
 import dev.varve.server.transaction.WholeShards;
 import java.util.Collection;
@@ -43,6 +44,7 @@ public final class Partitions implements Host {
   private final Map<Integer, Partition> byId = new ConcurrentHashMap<>();
   private final long commandBytes;
   private final Map<Partition, Capacity> capacities = new HashMap<>();
+  private final Map<Partition, Dispatcher> dispatchers = new HashMap<>();
   private boolean waking;
 
   Partitions(Service service, Cluster cluster, Committer committer, long commandBytes) {
@@ -56,6 +58,7 @@ public final class Partitions implements Host {
   private Partition open(int id, Store store, Shard shard, Committer committer) {
     Partition partition = new Partition(id, store, shard, committer, this, commandBytes / 4 * 3);
     capacities.put(partition, new Capacity(service, shard, partition.databases()));
+    dispatchers.put(partition, new Dispatcher(service, new Lookups(service.accesses)));
     byId.put(id, partition);
     return partition;
   }
@@ -81,6 +84,7 @@ public final class Partitions implements Host {
           Partition partition = byId.remove(id);
           if (partition != null) {
             capacities.remove(partition);
+            dispatchers.remove(partition);
             partition.close();
             partition.shard().detach();
           }
@@ -143,6 +147,11 @@ public final class Partitions implements Host {
     return requireNonNull(capacities.get(partition));
   }
 
+  /// Returns the dispatcher of a shard's own evaluator.
+  Dispatcher dispatcher(Partition partition) {
+    return requireNonNull(dispatchers.get(partition));
+  }
+
   Collection<Partition> all() {
     return byId.values();
   }
@@ -195,6 +204,7 @@ public final class Partitions implements Host {
 
   @Override
   public void keysReleased() {
+    assert service.shard.ownsAll();
     Routing routing = requireNonNull(service.routing);
     routing.resumeHeld();
     if (!waking && service.stats().blockedClients.get() > 0) {

@@ -349,6 +349,8 @@ final class Routing {
   /// Resumes held sessions and applies changes of leadership, slots and users to the others.
   void tick() {
     partitions.all().forEach(Partition::tick);
+    // The evaluators of the shards read the cached users.
+    var _ = service.users.find(User.DEFAULT);
     for (int shard : sharding.shards()) {
       Partition partition = partitions.get(shard);
       if ((partition != null && partition.leads()) || sharding.remoteLeader(shard) != null) {

@@ -69,6 +69,9 @@ public final class Service implements AutoCloseable {
       new Accesses(Math.min(ACCESSES_BYTES_MAX, Runtime.getRuntime().maxMemory() / 64));
   final Lookups lookups = new Lookups(accesses);
 
+  /// The commands that the shards' own evaluators have run.
+  long shardCommands;
+
   /// The capacity of the only shard, or of shard 0.
   final Capacity capacity;
 
@@ -78,7 +81,7 @@ public final class Service implements AutoCloseable {
   final LatencyMonitor latency = new LatencyMonitor(this);
   final Disconnections disconnections = new Disconnections();
   public final CommandTable commands;
-  final Dispatcher dispatcher = new Dispatcher(this);
+  final Dispatcher dispatcher = new Dispatcher(this, lookups);
   final ReadTallies readTallies = new ReadTallies(this);
   final Lookahead lookahead = new Lookahead(this);
   final MultiExec multiExec = new MultiExec();

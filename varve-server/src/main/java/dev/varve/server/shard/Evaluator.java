@@ -11,10 +11,12 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the tasks of all shards of a server, one at a time. An event loop runs short tasks itself,
-/// and the evaluator's own thread runs those that are queued.
+/// Runs the tasks that may use all shards of a server and its sessions, one at a time. An event
+/// loop runs short tasks itself, and the evaluator's own thread runs those that are queued. With
+/// several shards, each also has a [ShardEvaluator].
 ///
 /// @threads [#execute], [#tryRun] and [#endRound] are safe; the rest is for tasks, or for the time
 ///   before [#start]
@@ -25,7 +27,10 @@ final class Evaluator {
   private static final long PATIENCE_NANOS = 5_000_000;
 
   /// After waiting in vain, the event loops queue their tasks at once for this long.
-  private static final long IMPATIENCE_NANOS = 50_000_000;
+  static final long IMPATIENCE_NANOS = 50_000_000;
+
+  /// How long queued tasks keep the locks of the shards from their own evaluators.
+  private static final long TURN_NANOS = 1_000_000;
 
   /// Every task uses the first.
   final List<Shard> shards = new ArrayList<>();
@@ -33,6 +38,14 @@ final class Evaluator {
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final Thread thread = new Thread(this::run, "varve-shard");
   private final ReentrantLock lock = new ReentrantLock();
+  private final Runnable waker = this::wake;
+
+  /// The evaluators of the shards, whose locks a task holds too. Empty while there is one shard.
+  private volatile ShardEvaluator[] ofShards = {};
+
+  /// Whether an event loop has run a task here since the last round.
+  private volatile boolean used;
+
   private volatile boolean started;
   private volatile boolean closing;
   private volatile boolean crashed;
@@ -46,6 +59,7 @@ final class Evaluator {
   private volatile boolean signalled;
 
   private boolean lingers;
+  private long shardsLockedAt;
 
   /// Fails each result that another thread waits for, if this thread dies.
   private final Set<Runnable> abandoners = ConcurrentHashMap.newKeySet();
@@ -53,6 +67,34 @@ final class Evaluator {
   void start() {
     started = true;
     thread.start();
+  }
+
+  /// Gives a shard an evaluator of its own.
+  ShardEvaluator separate(Shard shard) {
+    ShardEvaluator own = new ShardEvaluator(this, shard);
+    if (lock.isHeldByCurrentThread()) {
+      own.lock.lock();
+    }
+    ofShards = Stream.concat(Stream.of(ofShards), Stream.of(own)).toArray(ShardEvaluator[]::new);
+    return own;
+  }
+
+  /// Reverses [#separate].
+  void forget(ShardEvaluator own) {
+    own.close();
+    ofShards = Stream.of(ofShards).filter(each -> each != own).toArray(ShardEvaluator[]::new);
+    if (lock.isHeldByCurrentThread()) {
+      own.lock.unlock();
+    }
+  }
+
+  /// Returns whether the calling thread runs a task of this evaluator, or none has started.
+  boolean isHeld() {
+    return !started || lock.isHeldByCurrentThread();
+  }
+
+  boolean isOpen() {
+    return started && !closing && !crashed && lost == null;
   }
 
   boolean isClosing() {
@@ -100,6 +142,9 @@ final class Evaluator {
       if (!mayRunHere()) {
         return false;
       }
+      if (!used) {
+        used = true;
+      }
       evaluate(task);
       for (int i = 0; i < shards.size(); i++) {
         shards.get(i).submitIfFree();
@@ -107,18 +152,23 @@ final class Evaluator {
     } catch (RuntimeException | Error e) {
       lose(e);
     } finally {
-      lock.unlock();
+      release();
     }
     return true;
   }
 
   /// See [Shard#endRound].
   void endRound() {
+    endRoundsOfShards();
+    if (!used) {
+      return;
+    }
     if (!acquire()) {
       wake();
       return;
     }
     try {
+      used = false;
       if (mayRunHere()) {
         submitDue();
       }
@@ -128,7 +178,13 @@ final class Evaluator {
     } catch (RuntimeException | Error e) {
       lose(e);
     } finally {
-      lock.unlock();
+      release();
+    }
+  }
+
+  void endRoundsOfShards() {
+    for (ShardEvaluator each : ofShards) {
+      each.endRound();
     }
   }
 
@@ -136,25 +192,84 @@ final class Evaluator {
     if (lock.isHeldByCurrentThread()) {
       return false;
     }
-    if (lock.tryLock()) {
-      return true;
-    }
-    if (System.nanoTime() - gaveUpAt < IMPATIENCE_NANOS) {
-      return false;
-    }
-    try {
-      if (lock.tryLock(PATIENCE_NANOS, TimeUnit.NANOSECONDS)) {
+    if (lock.tryLock() || (isPatient() && lockSoon(lock))) {
+      if (ofShards.length == 0 || lockShards(null, isPatient()) == null) {
         return true;
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      lock.unlock();
     }
-    gaveUpAt = System.nanoTime();
+    if (isPatient()) {
+      gaveUpAt = System.nanoTime();
+    }
     return false;
   }
 
+  private boolean isPatient() {
+    return System.nanoTime() - gaveUpAt >= IMPATIENCE_NANOS;
+  }
+
+  static boolean lockSoon(ReentrantLock wanted) {
+    try {
+      return wanted.tryLock(PATIENCE_NANOS, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /// Takes the locks of all shards, or else returns one that is busy and holds none. One shard's
+  /// long task thus stops no other shard.
+  ///
+  /// @param first one to wait for without a limit
+  private @Nullable ShardEvaluator lockShards(@Nullable ShardEvaluator first, boolean patient) {
+    if (first != null) {
+      await(first);
+    }
+    for (ShardEvaluator each : ofShards) {
+      if (each != first && !each.lock.tryLock()) {
+        each.wanted = true;
+        boolean locked = patient && lockSoon(each.lock);
+        each.wanted = false;
+        if (!locked) {
+          unlockShards();
+          return each;
+        }
+      }
+    }
+    return null;
+  }
+
+  private static void await(ShardEvaluator busy) {
+    busy.wanted = true;
+    busy.lock.lock();
+    busy.wanted = false;
+  }
+
+  /// Shards that all keep running long tasks are never free together, so it finally keeps the locks
+  /// that it has.
+  private void awaitShards() {
+    ShardEvaluator busy = lockShards(null, true);
+    if (busy != null && lockShards(busy, true) != null) {
+      Stream.of(ofShards).forEach(Evaluator::await);
+    }
+    shardsLockedAt = System.nanoTime();
+  }
+
+  private void unlockShards() {
+    for (ShardEvaluator each : ofShards) {
+      if (each.lock.isHeldByCurrentThread()) {
+        each.lock.unlock();
+      }
+    }
+  }
+
+  private void release() {
+    unlockShards();
+    lock.unlock();
+  }
+
   private boolean mayRunHere() {
-    if (!started || closing || crashed || lost != null || !tasks.isEmpty()) {
+    if (!isOpen() || !tasks.isEmpty()) {
       return false;
     }
     for (int i = 0; i < shards.size(); i++) {
@@ -165,7 +280,7 @@ final class Evaluator {
     return true;
   }
 
-  private void lose(Throwable error) {
+  void lose(Throwable error) {
     lost = error;
     wake();
   }
@@ -187,6 +302,7 @@ final class Evaluator {
   private boolean runTasks() {
     lock.lock();
     try {
+      awaitShards();
       signalled = false;
       if (lost != null) {
         throw new IllegalStateException("an event loop failed between commands", lost);
@@ -194,9 +310,11 @@ final class Evaluator {
       do {
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
           evaluate(task);
+          letShardsRun();
         }
       } while (submitDue());
       if (closing && tasks.isEmpty()) {
+        Stream.of(ofShards).forEach(ShardEvaluator::close);
         shards.forEach(Shard::settle);
         return false;
       }
@@ -206,7 +324,21 @@ final class Evaluator {
       crashed = true;
       throw e;
     } finally {
-      lock.unlock();
+      release();
+    }
+  }
+
+  /// A stream of tasks must not keep the shards' own tasks waiting.
+  private void letShardsRun() {
+    if (ofShards.length > 0 && System.nanoTime() - shardsLockedAt > TURN_NANOS) {
+      List<ShardEvaluator> awaited =
+          Stream.of(ofShards).filter(each -> each.lock.hasQueuedThreads()).toList();
+      unlockShards();
+      for (ShardEvaluator each : awaited) {
+        await(each);
+        each.lock.unlock();
+      }
+      awaitShards();
     }
   }
 
@@ -222,7 +354,7 @@ final class Evaluator {
   private boolean submitDue() {
     boolean submitted = false;
     for (int i = 0; i < shards.size(); i++) {
-      submitted |= shards.get(i).submitIfDue();
+      submitted |= shards.get(i).submitIfDue(waker);
     }
     return submitted;
   }
@@ -233,11 +365,15 @@ final class Evaluator {
       task.run();
     } catch (RuntimeException | Error e) {
       shards.forEach(shard -> shard.view().rollback(0));
-      LOG.log(System.Logger.Level.ERROR, "A task failed and its writes were undone", e);
+      logFailure(e);
     }
     for (int i = 0; i < shards.size(); i++) {
       shards.get(i).endTask();
     }
+  }
+
+  static void logFailure(Throwable cause) {
+    LOG.log(System.Logger.Level.ERROR, "A task failed and its writes were undone", cause);
   }
 
   void close() {

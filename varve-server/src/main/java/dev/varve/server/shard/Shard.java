@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -22,11 +23,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A task runs on the caller's thread ([#tryRun]) or on the evaluator's own ([#execute]). "The
 /// shard's thread" is whichever runs the current task. A batch is submitted when no task is waiting
-/// or it is full. The next one is evaluated while the [Committer] makes it durable. The shards of a
-/// cluster's node share the first one's evaluator.
+/// or it is full. The next one is evaluated while the [Committer] makes it durable. Such tasks may
+/// use all shards of a cluster's node. Those of [#runAlone] use one, and run concurrently with
+/// those of other shards.
 ///
-/// @threads [#execute], [#tryRun], [#endRound], [#call], [#lastRejection], [#hasCrashed], [#close]
-///   and the methods for [#applied] are safe; the rest is for tasks
+/// @threads [#execute], [#tryRun], [#runAlone], [#executeAlone], [#endRound], [#call],
+///   [#lastRejection], [#hasCrashed], [#close] and the methods for [#applied] are safe; the rest is
+///   for tasks
 public final class Shard implements Executor, AutoCloseable {
 
   private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(true);
@@ -67,7 +70,13 @@ public final class Shard implements Executor, AutoCloseable {
   private long term;
   private long generation;
   private volatile @Nullable Throwable lastRejection;
-  private volatile boolean awaitsCommit;
+
+  /// What the next commit wakes, so that it submits the open batch.
+  private volatile @Nullable Runnable awaitsCommit;
+
+  /// Null while this is the only shard.
+  private volatile @Nullable ShardEvaluator own;
+
   private volatile @Nullable Thread waiter;
   private boolean entered;
 
@@ -95,7 +104,12 @@ public final class Shard implements Executor, AutoCloseable {
 
   /// Creates a shard on this one's thread. A task must [#enter] it before using its view.
   public Shard sibling(Store store, Committer other, long cacheBytes, long commandBytesMax) {
-    return new Shard(evaluator, store, other, cacheBytes, commandBytesMax, view.tuning());
+    Shard sibling = new Shard(evaluator, store, other, cacheBytes, commandBytesMax, view.tuning());
+    sibling.own = evaluator.separate(sibling);
+    if (own == null) {
+      own = evaluator.separate(this);
+    }
+    return sibling;
   }
 
   /// Waits for the commits of a sibling, and takes it off the thread.
@@ -103,6 +117,7 @@ public final class Shard implements Executor, AutoCloseable {
     settle();
     endTask();
     evaluator.shards.remove(this);
+    evaluator.forget(Objects.requireNonNull(own));
   }
 
   public void start() {
@@ -131,7 +146,29 @@ public final class Shard implements Executor, AutoCloseable {
     return evaluator.tryRun(task);
   }
 
-  /// Commits what the tasks of [#tryRun] have written.
+  /// Runs a task that uses only this shard, and changes nothing that shards share, on the calling
+  /// thread. The caller runs no other task, and must call [#endRound] as for [#tryRun].
+  ///
+  /// @param waits false to give up instead of waiting for long
+  /// @return whether the task ran
+  public boolean runAlone(Runnable task, boolean waits) {
+    ShardEvaluator separate = own;
+    return separate != null && separate.run(task, waits);
+  }
+
+  /// Has this shard's own thread do work that calls [#runAlone], and end the round. Returns false
+  /// if it has no such thread.
+  public boolean executeAlone(Runnable work) {
+    ShardEvaluator separate = own;
+    return separate != null && separate.execute(work);
+  }
+
+  /// Returns whether the calling thread may use all shards, and change what they share.
+  public boolean ownsAll() {
+    return evaluator.isHeld();
+  }
+
+  /// Commits what the tasks of [#tryRun] and [#runAlone] have written.
   public void endRound() {
     evaluator.endRound();
   }
@@ -295,9 +332,9 @@ public final class Shard implements Executor, AutoCloseable {
   }
 
   /// Submits the open batch of an idle thread, or has the thread woken when that is due.
-  boolean submitIfDue() {
-    awaitsCommit = !isBatchEmpty();
-    if (!awaitsCommit
+  boolean submitIfDue(Runnable waker) {
+    awaitsCommit = isBatchEmpty() ? null : waker;
+    if (isBatchEmpty()
         || (committer.prefersFullBatches() && inFlight.size() > 0)
         || (isUnhurried() && System.nanoTime() - unhurriedSince < LINGER_NANOS)) {
       return false;
@@ -329,6 +366,8 @@ public final class Shard implements Executor, AutoCloseable {
 
   /// Brings the view up to date, and isolates it from other leaders until the task ends.
   public void enter() {
+    assert own == null || !evaluator.isOpen() || own.lock.isHeldByCurrentThread()
+        : "entered another evaluator's shard";
     if (entered) {
       return;
     }
@@ -360,7 +399,7 @@ public final class Shard implements Executor, AutoCloseable {
   }
 
   private void awaitInFlight(int limit) {
-    awaitsCommit = false;
+    awaitsCommit = null;
     if (inFlight.size() > limit) {
       waiter = Thread.currentThread();
       while (inFlight.size() > limit) {
@@ -372,8 +411,9 @@ public final class Shard implements Executor, AutoCloseable {
 
   private void onCommit() {
     LockSupport.unpark(waiter);
-    if (awaitsCommit) {
-      evaluator.wake();
+    Runnable waker = awaitsCommit;
+    if (waker != null) {
+      waker.run();
     }
   }
 

@@ -22,7 +22,11 @@ import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -128,7 +132,7 @@ final class ShardTest {
     shard.afterLateCommit(_ -> {});
     assertTrue(shard.isUnhurried());
     shard.afterCommit(_ -> {});
-    assertTrue(shard.submitIfDue());
+    assertTrue(shard.submitIfDue(() -> {}));
     assertFalse(shard.isUnhurried());
     apply(committer.proposals.remove());
   }
@@ -231,5 +235,69 @@ final class ShardTest {
     CompletableFuture<Boolean> read = shard.call(() -> table.get(KEY) != null);
     CompletableFuture.runAsync(shard::submit, shard).join();
     return read;
+  }
+
+  @Test
+  void a_long_task_of_one_shard_delays_the_node_but_no_other_shard() throws Exception {
+    try (Store second = Varve.inMemory()) {
+      Shard sibling = shard.sibling(second, new DelayedCommitter(), 0, 1 << 20);
+      shard.start();
+      CompletableFuture<Boolean> running = new CompletableFuture<>();
+      CompletableFuture<Boolean> released = new CompletableFuture<>();
+      CompletableFuture<Boolean> ofNode = new CompletableFuture<>();
+      assertTrue(
+          sibling.executeAlone(
+              () ->
+                  sibling.runAlone(
+                      () -> {
+                        running.complete(sibling.ownsAll());
+                        released.join();
+                      },
+                      true)));
+      try {
+        assertFalse(running.get());
+        shard.execute(() -> ofNode.complete(released.isDone()));
+        assertTrue(shard.runAlone(() -> table.put(KEY, KEY), true));
+        shard.endRound();
+        apply(committer.proposals.take());
+        assertFalse(sibling.runAlone(() -> {}, false));
+      } finally {
+        released.complete(true);
+      }
+      assertTrue(ofNode.get());
+      shard.close();
+      assertFalse(sibling.runAlone(() -> {}, true));
+    }
+  }
+
+  @Test
+  void tasks_of_the_node_exclude_those_of_every_shard() {
+    try (Store second = Varve.inMemory()) {
+      List<Shard> both = List.of(shard, shard.sibling(second, new DelayedCommitter(), 0, 1 << 20));
+      shard.start();
+      int[] counts = new int[2];
+      IntConsumer increment =
+          index -> {
+            int before = counts[index];
+            LockSupport.parkNanos(1);
+            counts[index] = before + 1;
+          };
+      try (ExecutorService threads = Executors.newCachedThreadPool()) {
+        for (int index : List.of(0, 1)) {
+          threads.execute(
+              () -> {
+                for (int i = 0; i < 200; i++) {
+                  both.get(index).runAlone(() -> increment.accept(index), true);
+                  Runnable other = () -> increment.accept(1 - index);
+                  if (!shard.tryRun(other)) {
+                    shard.execute(other);
+                  }
+                }
+              });
+        }
+      }
+      shard.close();
+      assertArrayEquals(new int[] {400, 400}, counts);
+    }
   }
 }
