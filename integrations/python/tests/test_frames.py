@@ -49,6 +49,11 @@ class FramesTest(DatabaseTest):
             db.commit()
             self.assertTrue([FRAME] * 3 == list(db.numpy("TABLE t")["image"]))
 
+    def test_an_appended_value_may_exceed_the_limit_of_a_parameter(self) -> None:
+        self.db.execute("CREATE TABLE t (image bytea)")
+        self.db.append("t", {"image": [FRAME * 2]})
+        self.assertTrue([FRAME * 2] == list(self.db.numpy("TABLE t")["image"]))
+
     def test_a_function_borrows_heap_for_a_whole_frame(self) -> None:
         self.db.execute("CREATE TABLE t (n int, image bytea)")
         self.db.execute(INSERT, (1, FRAME))
@@ -62,14 +67,14 @@ class FramesTest(DatabaseTest):
             self.assertTrue([(FRAME,)] == list(copy.rows()))
 
     def test_a_frame_that_does_not_fit_changes_nothing(self) -> None:
-        for engine, frame in ("btree", FRAME * 2), ("rbtree", FRAME):
+        for engine, sent, appended in ("btree", 2, 3), ("rbtree", 1, 1):
             self.db.execute(
                 "DROP TABLE IF EXISTS t;"
                 f"CREATE TABLE t (n int, image bytea) WITH (engine = {engine})"
             )
             with self.assertRaises(varve.OperationalError):
-                self.db.execute(INSERT, (1, frame))
+                self.db.execute(INSERT, (1, FRAME * sent))
             with self.assertRaises(varve.OperationalError):
-                self.db.append("t", {"image": [frame]})
+                self.db.append("t", {"image": [FRAME * appended]})
             self.db.execute(INSERT, (2, b"small"))
             self.assertEqual([(2, b"small")], self.rows("TABLE t"))
