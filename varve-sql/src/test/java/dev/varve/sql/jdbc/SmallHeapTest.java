@@ -88,7 +88,9 @@ public final class SmallHeapTest {
     }
     try (PreparedStatement insert = db.prepareStatement("INSERT INTO frame VALUES (now(), ?, 7)")) {
       insert.setBytes(1, new byte[20 << 20]);
-      assertEquals("53200", assertThrows(SQLException.class, insert::executeUpdate).getSQLState());
+      assertEquals(1, insert.executeUpdate());
+      insert.clearParameters();
+      readLongest(db);
       InputStream endless =
           new InputStream() {
             @Override
@@ -114,6 +116,21 @@ public final class SmallHeapTest {
                 }
               });
       assertEquals("53200", batch.getSQLState());
+    }
+  }
+
+  private static void readLongest(Connection db) throws SQLException {
+    String from = " FROM frame WHERE length(pixels) = " + (20 << 20);
+    try (Statement select = db.createStatement()) {
+      assertEquals(
+          "53200",
+          assertThrows(
+                  SQLException.class,
+                  () -> select.executeQuery("SELECT pixels || pixels" + from).next())
+              .getSQLState());
+      ResultSet rows = select.executeQuery("SELECT pixels" + from);
+      assertTrue(rows.next());
+      assertEquals(20 << 20, rows.getBytes(1).length);
     }
   }
 }

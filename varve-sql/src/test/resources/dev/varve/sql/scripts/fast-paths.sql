@@ -203,3 +203,8 @@ SELECT sum(b) + count(a) FROM generate_series(1, 5) a FULL JOIN generate_series(
 ## A variance reads vectors, and a sort holds repeated texts
 SELECT var_pop(i)::integer FROM generate_series(1, 7) i => 4
 SELECT CASE WHEN i % 2 = 0 THEN 'a' ELSE 'b' END FROM generate_series(1, 600) i ORDER BY 1 OFFSET 599 => b
+
+## Long values are stored outside their rows
+CREATE TABLE t (n integer PRIMARY KEY, b bytea) WITH (engine = lsm) => @varve ok
+INSERT INTO t VALUES (1, 'abcdef'), (2, 'gh') => @varve ok 2
+SELECT n, length(b), encode(substr(b, 2, 2), 'escape') FROM t ORDER BY n => @varve 1|6|bc; 2|2|h

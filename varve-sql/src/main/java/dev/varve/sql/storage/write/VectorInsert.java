@@ -105,6 +105,9 @@ public final class VectorInsert {
           return false;
         }
         columns[i] = sources[i] < 0 ? nulls(i, count) : conform(i, given[sources[i]], count);
+        if (sources[i] >= 0 && columns[i] != given[sources[i]] && hasLongValue(columns[i], count)) {
+          return false;
+        }
         if ((definitions[i].rejectsNull() || definitions[i].sequenceId() != 0)
             && hasNull(columns[i], count)) {
           return false;
