@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.datatype.StringValue;
 import dev.varve.server.reply.CommandException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -27,6 +29,8 @@ final class HyperLogLog {
   private static final int SPARSE_BYTES_MAX = 3000;
   private static final int SPARSE_VALUE_MAX = 32;
   private static final int SPARSE_CHANGES_MAX = 4;
+  private static final VarHandle WORDS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   private byte[] encoded;
 
@@ -103,17 +107,8 @@ final class HyperLogLog {
     return (bytes[at] & 0xff) | ((bytes[at + 1] & 0xff) << 8) | ((bytes[at + 2] & 0xff) << 16);
   }
 
-  /// Raises each of `registers` to this counter's value.
+  /// Raises each of `registers` to this sparse counter's value.
   private void raise(byte[] registers) {
-    if (isDense()) {
-      for (int index = 0; index < REGISTERS; index += 4) {
-        int four = fourRegisters(encoded, groupAt(index));
-        for (int i = 0; i < 4; i++) {
-          registers[index + i] = (byte) Math.max(registers[index + i], (four >> (6 * i)) & 63);
-        }
-      }
-      return;
-    }
     visitSparse(
         (index, length, value) -> {
           for (int i = index; value > 0 && i < index + length; i++) {
@@ -124,13 +119,43 @@ final class HyperLogLog {
 
   /// Returns a counter of everything that these have counted.
   static HyperLogLog union(Iterable<HyperLogLog> counters) {
-    byte[] registers = new byte[REGISTERS];
-    boolean dense = false;
+    byte[] registers = null;
+    byte[] dense = null;
     for (HyperLogLog each : counters) {
-      each.raise(registers);
-      dense |= each.isDense();
+      if (each.isDense()) {
+        dense = dense == null ? each.encoded.clone() : maxima(dense, each.encoded);
+      } else {
+        registers = registers == null ? new byte[REGISTERS] : registers;
+        each.raise(registers);
+      }
     }
-    return new HyperLogLog(encode(registers, dense));
+    if (dense == null) {
+      return registers == null ? new HyperLogLog() : new HyperLogLog(encode(registers));
+    }
+    System.arraycopy(HEADER, 0, dense, 0, HEADER.length);
+    return new HyperLogLog(registers == null ? dense : maxima(dense, encodeDense(registers)));
+  }
+
+  /// Merges two dense counters, eight registers at a time.
+  private static byte[] maxima(byte[] first, byte[] second) {
+    byte[] merged = new byte[DENSE_BYTES];
+    // The registers are a word's upper six bytes. The next step overwrites the other two.
+    for (int at = DENSE_BYTES - Long.BYTES; at >= HEADER.length - 2; at -= 6) {
+      long a = (long) WORDS.get(first, at) >>> 16;
+      long b = (long) WORDS.get(second, at) >>> 16;
+      WORDS.set(merged, at, (evenMaxima(a, b) | (evenMaxima(a >>> 6, b >>> 6) << 6)) << 16);
+    }
+    System.arraycopy(HEADER, 0, merged, 0, HEADER.length);
+    return merged;
+  }
+
+  /// Compares every other register. The bit above each survives the subtraction if `a` is not less.
+  private static long evenMaxima(long a, long b) {
+    long even = 0x03f03f03f03fL;
+    long above = 0x040040040040L;
+    long notLess = (((a & even) | above) - (b & even)) & above;
+    long ofA = notLess - (notLess >>> 6);
+    return (a & ofA) | (b & even & ~ofA);
   }
 
   /// Counts elements in a stored counter, which need not exist. Returns whether it changed.
@@ -195,7 +220,7 @@ final class HyperLogLog {
       }
     }
     if (changed && registers != null) {
-      encoded = encode(registers, false);
+      encoded = encode(registers);
     }
     return changed;
   }
@@ -303,15 +328,15 @@ final class HyperLogLog {
     }
   }
 
-  private static byte[] encode(byte[] registers, boolean dense) {
+  private static byte[] encode(byte[] registers) {
     SparseWriter out = new SparseWriter();
-    for (int index = 0, end; index < REGISTERS && !dense && out.fits; index = end) {
+    for (int index = 0, end; index < REGISTERS && out.fits; index = end) {
       int mismatch =
           Arrays.mismatch(registers, index, REGISTERS - 1, registers, index + 1, REGISTERS);
       end = mismatch < 0 ? REGISTERS : index + mismatch + 1;
       out.add(end - index, registers[index]);
     }
-    byte[] sparse = dense ? null : out.finish();
+    byte[] sparse = out.finish();
     return sparse == null ? encodeDense(registers) : sparse;
   }
 
