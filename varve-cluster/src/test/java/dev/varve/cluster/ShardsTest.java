@@ -261,8 +261,11 @@ final class ShardsTest {
   void blocked_clients_are_served_across_shards_and_follow_their_slot() {
     CompletableFuture<String> popped =
         CompletableFuture.supplyAsync(() -> other.call("BLPOP a b 0"));
+    Supplier<String> clients = () -> cluster.call(1, "INFO clients");
+    Nodes.await(clients, () -> clients.get().contains("blocked_clients:1"));
     client.call("RPUSH b one");
     assertEquals("[b, one]", popped.join());
+    Nodes.await(clients, () -> clients.get().contains("blocked_clients:0"));
     popped = CompletableFuture.supplyAsync(() -> other.call("BLPOP a 0"));
     move(15495, 15495, 2);
     move(15495, 15495, 1);

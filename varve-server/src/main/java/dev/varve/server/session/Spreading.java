@@ -85,7 +85,13 @@ final class Spreading {
             call.entry.command().has(Flag.WRITE) ? session.requestId : null,
             session.resp3,
             true);
-    return call.await(coordinator.run(script, session.priority, session::hasLeft), List::getFirst);
+    CompletableFuture<List<Reply>> replies =
+        coordinator.run(script, session.priority, session::hasLeft);
+    if (call.entry.command().has(Flag.BLOCKING)) {
+      service.stats().blockedClients.incrementAndGet();
+      var _ = replies.whenComplete((_, _) -> service.stats().blockedClients.decrementAndGet());
+    }
+    return call.await(replies, List::getFirst);
   }
 
   /// A command whose keys cannot be found is malformed, and its handler says how.
