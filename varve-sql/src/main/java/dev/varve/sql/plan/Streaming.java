@@ -6,7 +6,7 @@ import dev.varve.sql.type.SqlType;
 import java.util.List;
 import java.util.Set;
 
-/// Decides whether a plan can run on [StreamedBytes]. It can if it only stores, returns, compares,
+/// Decides whether a plan can run on `StreamedBytes`. It can if it only stores, returns, compares,
 /// measures or hashes its `bytea` columns and parameters. Any other plan gets them as arrays.
 public final class Streaming {
   private static final Set<Op> TESTS =

@@ -32,7 +32,7 @@ public interface SqlResult extends AutoCloseable {
     return null;
   }
 
-  /// Lets rows hold [StreamedBytes] in place of long arrays. Such a value must be read before the
+  /// Lets rows hold `StreamedBytes` in place of long arrays. Such a value must be read before the
   /// next call of [#next].
   default void streamValues() {}
 

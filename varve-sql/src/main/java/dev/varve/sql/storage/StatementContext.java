@@ -235,12 +235,12 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     return this;
   }
 
-  /// Sets the test of whether the statement accepts [StreamedBytes]. It runs only if there are any.
+  /// Sets the test of whether the statement accepts `StreamedBytes`. It runs only if there are any.
   public void streamValuesIf(BooleanSupplier accepted) {
     streaming = accepted;
   }
 
-  /// Returns whether the statement's rows and parameters may hold [StreamedBytes].
+  /// Returns whether the statement's rows and parameters may hold `StreamedBytes`.
   public boolean streamsValues() {
     BooleanSupplier test = unforked().streaming;
     return test != null && test.getAsBoolean();
