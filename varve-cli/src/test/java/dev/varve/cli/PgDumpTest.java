@@ -15,8 +15,11 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -150,6 +153,42 @@ final class PgDumpTest {
         copy.run("pg_restore", "--exit-on-error", "-j", options.getLast(), archive);
         assertSameLines(expected, copy.dump());
       }
+    }
+  }
+
+  /// Parallel workers may take the entries after the data in any order that their dependencies
+  /// allow.
+  @Test
+  void every_late_entry_names_what_it_needs() throws Exception {
+    String archive = directory.resolve("ordered").toString();
+    source.run("pg_dump", "-Fc", "-f", archive);
+    Map<String, List<String>> needs = new LinkedHashMap<>();
+    Pattern.compile("(?m)^(\\d+);.*(?:\\n;\\s+depends on: (.*))?")
+        .matcher(source.run("pg_restore", "-lv", archive))
+        .results()
+        .forEach(
+            entry ->
+                needs.put(
+                    entry.group(1),
+                    entry.group(2) == null ? List.of() : List.of(entry.group(2).split(" ", -1))));
+    assertTrue(needs.size() > 20, needs::toString);
+    List<String> order = new ArrayList<>();
+    List.copyOf(needs.keySet()).reversed().forEach(id -> addAfterNeeds(id, needs, order));
+    Path list = Files.write(directory.resolve("ordered.list"), order);
+    try (Server copy = new Server()) {
+      copy.run("pg_restore", "--exit-on-error", "--section=pre-data", "--section=data", archive);
+      copy.run(
+          "pg_restore", "--exit-on-error", "--section=post-data", "-L", list.toString(), archive);
+      assertSameLines(expected, copy.dump());
+    }
+  }
+
+  private static void addAfterNeeds(
+      String id, Map<String, List<String>> needs, List<String> order) {
+    List<String> first = needs.remove(id);
+    if (first != null) {
+      first.forEach(each -> addAfterNeeds(each, needs, order));
+      order.add(id);
     }
   }
 

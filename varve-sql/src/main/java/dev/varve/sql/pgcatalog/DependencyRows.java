@@ -14,6 +14,7 @@ import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgConstraint;
 import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.catalog.PublicationMember;
 import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.SystemTable;
@@ -66,7 +67,10 @@ final class DependencyRows {
 
   private static BiConsumer<Rows, Entry> forListed(Consumer<DependencyRows> source) {
     return (rows, entry) -> {
-      String catalog = Oids.catalogOf(entry.kind());
+      String catalog =
+          entry.definition() instanceof PublicationMember member
+              ? PublicationRows.catalogOf(entry, member)
+              : Oids.catalogOf(entry.kind());
       if (catalog != null) {
         source.accept(new DependencyRows(rows, entry, catalog));
       }
@@ -118,7 +122,9 @@ final class DependencyRows {
   }
 
   private void dependencies() {
-    if (entry.namespace() != Namespace.ROOT && !(entry.definition() instanceof DatabaseObject)) {
+    if (entry.namespace() != Namespace.ROOT
+        && !(entry.definition() instanceof DatabaseObject)
+        && entry.kind() != EntryKind.PUBLICATION_MEMBER) {
       add(self, new Address("pg_namespace", Oids.of(entry.namespace())), NORMAL);
     }
     if (entry.kind().isType()) {

@@ -35,6 +35,11 @@ final class PublicationRows {
         "pg_stat_replication", rows -> log(rows).slots.all().forEach(slot -> sender(rows, slot)));
   }
 
+  /// Returns the system table that lists a member.
+  static String catalogOf(Entry entry, PublicationMember member) {
+    return member.target() == entry.namespace() ? "pg_publication_namespace" : "pg_publication_rel";
+  }
+
   private static ChangeLog log(Rows rows) {
     return ChangeLog.of(rows.context().transaction().store());
   }

@@ -26,6 +26,7 @@ CREATE PUBLICATION x WITH (other) => error 42601
 SELECT pubname, puballtables, pubinsert, pubupdate, pubdelete, pubtruncate, pubviaroot, pubgencols FROM pg_publication ORDER BY 1 => everything|t|t|f|f|t|f|s; p|f|t|t|t|t|f|n; q|f|t|t|t|t|f|n
 SELECT * FROM pg_publication_tables ORDER BY 1, 2, 3 => everything|public|t|{id,a,b,g}|NULL; everything|s|u|{n}|NULL; p|public|t|{id,a}|(id > 1); p|s|u|{n}|NULL; q|public|t|{id,a,b}|NULL; q|s|u|{n}|NULL
 SELECT pnnspid::regnamespace FROM pg_publication_namespace => s
+SELECT DISTINCT classid::regclass, refclassid::regclass, refobjsubid, deptype FROM pg_depend WHERE classid::regclass::text LIKE 'pg_publication%' ORDER BY 1, 2, 3, 4 => pg_publication_rel|pg_class|0|a; pg_publication_rel|pg_class|1|n; pg_publication_rel|pg_class|2|n; pg_publication_rel|pg_publication|0|a; pg_publication_namespace|pg_namespace|0|a; pg_publication_namespace|pg_publication|0|a
 SELECT relid::regclass, attrs, pg_get_expr(qual, relid) FROM pg_get_publication_tables(VARIADIC ARRAY['p', 'q']) ORDER BY pubid, relid => t|1 2|(id > 1); s.u|1|NULL; t|1 2 3|NULL; s.u|1|NULL
 SELECT count(relid) FROM (SELECT (pg_get_publication_tables(VARIADIC array_agg(pubname::text))).* FROM pg_publication) t => 6
 SELECT pg_relation_is_publishable('t'), pg_relation_is_publishable('v'), pg_relation_is_publishable('loose') => t|f|f
