@@ -81,6 +81,9 @@ final class Proposer implements Committer {
   private final AtomicLong epoch = new AtomicLong();
   private @Nullable Round active;
 
+  /// The batches of [#commitLater], which precede any later write.
+  private final Deque<Round> deferred = new ArrayDeque<>();
+
   /// The Raft term in which this node leads, or 0.
   private long raftTerm;
 
@@ -118,9 +121,60 @@ final class Proposer implements Committer {
 
   @Override
   public CompletableFuture<?> commit(long term, WriteBatch batch) {
-    // A committed entry must fit every replica as a whole, so memory limits merging too.
+    long bytes = admit(batch);
+    return propose(term, OutgoingRun.entryOf(batch), bytes);
+  }
+
+  /// A committed entry must fit every replica as a whole, so memory limits merging too.
+  private long admit(WriteBatch batch) {
     long weight = (long) Math.ceil(admission.applyAsDouble(batch) * MERGED_BYTES_MAX);
-    return propose(term, OutgoingRun.entryOf(batch), Math.max(batch.byteSize(), weight));
+    return Math.max(batch.byteSize(), weight);
+  }
+
+  @Override
+  public CompletableFuture<?> commitLater(long term, WriteBatch batch) {
+    long bytes = admit(batch);
+    List<Change> changes = OutgoingRun.entryOf(batch);
+    synchronized (this) {
+      if (!leads(term) || awaitsForeign) {
+        return CompletableFuture.failedFuture(notLeader());
+      }
+      guard.accept(changes);
+      return merge(deferred, changes, bytes).index;
+    }
+  }
+
+  @Override
+  public synchronized void flush() {
+    takeDeferred();
+    advance();
+  }
+
+  private void takeDeferred() {
+    for (Round later : deferred) {
+      var _ =
+          merge(waiting, later.changes, later.bytes)
+              .index
+              .whenComplete(
+                  (index, error) -> {
+                    var _ =
+                        error == null
+                            ? later.index.complete(index)
+                            : later.index.completeExceptionally(error);
+                  });
+    }
+    deferred.clear();
+  }
+
+  /// Adds changes to the last round of a queue, or to a new one if that is full.
+  private Round merge(Deque<Round> queue, List<Change> changes, long bytes) {
+    if (queue.isEmpty() || queue.getLast().bytes + bytes > MERGED_BYTES_MAX) {
+      queue.add(new Round());
+    }
+    Round round = queue.getLast();
+    round.changes.addAll(changes);
+    round.bytes += bytes;
+    return round;
   }
 
   @Override
@@ -175,6 +229,7 @@ final class Proposer implements Committer {
     Round round = new Round();
     round.changes.addAll(changes);
     round.foreign = true;
+    takeDeferred();
     waiting.add(round);
     awaitsForeign = true;
     advance();
@@ -188,13 +243,9 @@ final class Proposer implements Committer {
     }
     if (!changes.isEmpty()) {
       guard.accept(changes);
+      takeDeferred();
     }
-    if (waiting.isEmpty() || waiting.getLast().bytes + bytes > MERGED_BYTES_MAX) {
-      waiting.add(new Round());
-    }
-    Round round = waiting.getLast();
-    round.changes.addAll(changes);
-    round.bytes += bytes;
+    Round round = merge(waiting, changes, bytes);
     round.batches++;
     advance();
     return round.index;
@@ -269,7 +320,7 @@ final class Proposer implements Committer {
   }
 
   synchronized boolean isIdle() {
-    return active == null && waiting.isEmpty();
+    return active == null && waiting.isEmpty() && deferred.isEmpty();
   }
 
   /// Applies a committed entry through `write`, and returns whether the local shard evaluated it.
@@ -316,6 +367,7 @@ final class Proposer implements Committer {
         return;
       }
       sent = active;
+      takeDeferred();
       unsent = List.copyOf(waiting);
       active = null;
       waiting.clear();

@@ -183,7 +183,7 @@ public final class Replica implements AutoCloseable {
   ///
   /// @param quotas those of the other nodes that have a replica of this shard
   public void tick(boolean peerIsCatchingUp, List<Quota> quotas) {
-    proposer.advance();
+    proposer.flush();
     probeFreshness();
     boolean reclaiming = measureSpace(quotas);
     copies.sweep(false);
@@ -272,6 +272,7 @@ public final class Replica implements AutoCloseable {
     handingOver = true;
     try {
       listener.drain();
+      proposer.flush();
       return Waits.until(
               patience,
               () ->

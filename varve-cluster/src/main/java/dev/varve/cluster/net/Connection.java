@@ -35,6 +35,7 @@ final class Connection {
   private final Deque<ByteBuffer> queue = new ArrayDeque<>();
   private @Nullable ByteBuffer assembly;
   private boolean usesParts;
+  private boolean flushing;
   private long queuedBytes;
   private long partBytesEver;
   private int unacknowledged;
@@ -141,7 +142,21 @@ final class Connection {
         queue.remove();
       }
     }
-    channel.flush();
+    flushSoon();
+  }
+
+  /// The frames of one turn of the event loop share a TLS record and a system call.
+  private void flushSoon() {
+    if (!flushing) {
+      flushing = true;
+      channel
+          .eventLoop()
+          .execute(
+              () -> {
+                flushing = false;
+                channel.flush();
+              });
+    }
   }
 
   private static ByteBuf header(int type, int number, int bodyBytes) {

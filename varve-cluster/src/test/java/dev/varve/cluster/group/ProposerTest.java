@@ -6,13 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
+import dev.varve.Varve;
 import dev.varve.kv.Change;
+import dev.varve.kv.Store;
+import dev.varve.kv.WriteBatch;
 import dev.varve.server.shard.NotCommittedException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
@@ -132,5 +136,39 @@ final class ProposerTest implements Proposer.Consensus {
     assertFalse(second.isDone());
     applyNext();
     assertEquals(Future.State.SUCCESS, second.state());
+  }
+
+  private CompletableFuture<?> defer() {
+    try (Store store = Varve.inMemory()) {
+      return proposer.commitLater(
+          term, new WriteBatch().delete(store.keyspace("later"), new byte[1]));
+    }
+  }
+
+  @Test
+  void a_deferred_batch_lets_reads_pass_and_precedes_the_next_write() {
+    var later = defer();
+    var read = proposer.readBarrier(term, false);
+    checks.remove().accept(true);
+    assertTrue(read.isDone() && appended.isEmpty() && !proposer.isIdle());
+    write(1);
+    assertEquals(
+        List.of("later", "keyspace"),
+        appended.element().changes.stream().map(Change::keyspace).toList());
+    assertFalse(later.isDone());
+    applyNext();
+    assertEquals(Future.State.SUCCESS, later.state());
+  }
+
+  @Test
+  void a_deferred_batch_starts_at_a_flush_and_fails_with_its_term() {
+    var flushed = defer();
+    proposer.flush();
+    var lost = defer();
+    applyNext();
+    proposer.leaderStopped();
+    assertEquals(Future.State.SUCCESS, flushed.state());
+    assertTrue(lost.exceptionNow() instanceof NotCommittedException);
+    assertTrue(appended.isEmpty() && proposer.isIdle());
   }
 }

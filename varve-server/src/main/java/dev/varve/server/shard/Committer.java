@@ -30,6 +30,15 @@ public interface Committer {
     return commit(term, batch);
   }
 
+  /// Like [#commit], for a batch that nobody waits for. It may start only with the next batch that
+  /// writes, with [#flush] or after a short time, and [#readBarrier] does not wait for it.
+  default CompletableFuture<?> commitLater(long term, WriteBatch batch) {
+    return commit(term, batch);
+  }
+
+  /// Starts the batches of [#commitLater]. Any thread may call it.
+  default void flush() {}
+
   /// Starts a sorted run that [#commit] can adopt. Any thread may call it.
   ///
   /// @param submit commits the batches that carry the run to the replicas

@@ -95,14 +95,29 @@ final class ReplicatedStorage implements Storage, ShardLink {
   public CompletableFuture<Void> submit(WriteBatch batch) {
     requireCurrent();
     checkMemory(batch);
-    return timed(committer.commit(term, batch))
-        .handle(
-            (_, error) -> {
-              if (error != null) {
-                throw failed(error instanceof CompletionException ? error.getCause() : error);
-              }
-              return null;
-            });
+    return outcome(timed(committer.commit(term, batch)));
+  }
+
+  @Override
+  public CompletableFuture<Void> submitLater(WriteBatch batch) {
+    requireCurrent();
+    checkMemory(batch);
+    return outcome(committer.commitLater(term, batch));
+  }
+
+  @Override
+  public void flush() {
+    committer.flush();
+  }
+
+  private CompletableFuture<Void> outcome(CompletableFuture<?> round) {
+    return round.handle(
+        (_, error) -> {
+          if (error != null) {
+            throw failed(error instanceof CompletionException ? error.getCause() : error);
+          }
+          return null;
+        });
   }
 
   @Override

@@ -1,11 +1,13 @@
 package dev.varve.sql.shard;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /// A data shard's state machine for one term of its leader. It has no thread, clock or I/O.
@@ -36,7 +38,10 @@ public final class ApplyOrder<V> {
     Tick decision = NEVER;
   }
 
+  private record Unstored(Tick decision, Future<?> stored) {}
+
   private final Views<V> views;
+  private final List<Unstored> unstored = new ArrayList<>();
   private final Map<Tick, Intent> intents = new LinkedHashMap<>();
   private final Map<Tick, V> retained = new LinkedHashMap<>();
   private final NavigableMap<Tick, CompletableFuture<Boolean>> waiting = new TreeMap<>();
@@ -82,11 +87,13 @@ public final class ApplyOrder<V> {
     return intent.outcome;
   }
 
-  /// Notes that an intent's changes are durable and visible.
-  public synchronized void applied(Tick id) {
+  /// Notes that an intent's changes are visible.
+  ///
+  /// @param stored succeeds when the intent has been replaced by its changes
+  public synchronized void applied(Tick id, Future<?> stored) {
     Intent intent = intents.remove(id);
     if (intent != null) {
-      lastApplied = lastApplied.max(intent.decision);
+      unstored.add(new Unstored(intent.decision, stored));
       advance();
     }
   }
@@ -140,13 +147,26 @@ public final class ApplyOrder<V> {
     storedHorizon = storedHorizon.max(durable);
   }
 
-  /// Returns a tick up to which all decisions are applied. It never passes this leader's last
-  /// write, because a deposed leader does not know the intents of its successor.
+  /// Returns a tick up to which all decisions are stored. It never passes this leader's last write,
+  /// because a deposed leader does not know the intents of its successor.
   public synchronized Tick appliedThrough() {
     Tick first = firstUnapplied();
+    for (var each = unstored.iterator(); each.hasNext(); ) {
+      Unstored batch = each.next();
+      if (hasSucceeded(batch.stored)) {
+        lastApplied = lastApplied.max(batch.decision);
+        each.remove();
+      } else if (first.isAfter(batch.decision)) {
+        first = batch.decision;
+      }
+    }
     return first.isAfter(lastApplied)
         ? lastApplied
         : new Tick(first.generation(), first.number() - 1);
+  }
+
+  private static boolean hasSucceeded(Future<?> future) {
+    return future.state() == Future.State.SUCCESS;
   }
 
   /// Returns whether the shard keeps nothing for the coordinator.

@@ -1,6 +1,9 @@
 package dev.varve.sql.storage;
 
 import dev.varve.kv.WriteBatch;
+import dev.varve.sql.storage.row.PendingBatch;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// Fits a data shard's commit into the cluster's protocol. A step may wait, or throw to abort.
 ///
@@ -23,6 +26,14 @@ public interface CommitGate {
 
   /// Receives the finished batch under the commit lock. The batch is committed next.
   void finished(WriteBatch batch);
+
+  /// Returns the finished batch for reading, if it will take effect even after a crash.
+  default @Nullable PendingBatch promised(WriteBatch batch) {
+    return null;
+  }
+
+  /// Reports that such a batch is stored only when a future succeeds, possibly after [#ended].
+  default void storedLater(CompletableFuture<Void> stored) {}
 
   /// Reports that the commit has failed, while the transaction still has its locks.
   default void failed(Throwable cause) {}

@@ -15,6 +15,8 @@ import dev.varve.sql.storage.column.MergedEntries;
 import dev.varve.sql.storage.column.SeriesEntries;
 import dev.varve.sql.storage.column.SeriesView;
 import dev.varve.sql.storage.row.Entries;
+import dev.varve.sql.storage.row.OverlayView;
+import dev.varve.sql.storage.row.PendingBatch;
 import dev.varve.sql.txn.WriteSet;
 import java.util.BitSet;
 import java.util.Collection;
@@ -37,6 +39,7 @@ public final class ReadView {
 
   private final SqlStore store;
   final Snapshot snapshot;
+  private final List<PendingBatch> pending;
   private int users = 1;
   private Sequencer.@Nullable Snapshot numbered;
 
@@ -54,7 +57,9 @@ public final class ReadView {
       Schema schema,
       long commit,
       Map<Space, StagedCommit> staged,
+      List<PendingBatch> pending,
       Snapshot snapshot) {
+    this.pending = pending;
     this.staged = staged;
     this.store = store;
     this.schema = schema;
@@ -130,6 +135,12 @@ public final class ReadView {
   }
 
   public KeyspaceView atSnapshot(Keyspace keyspace) {
+    return pending.isEmpty()
+        ? storedIn(keyspace)
+        : OverlayView.of(keyspace, pending, this::storedIn);
+  }
+
+  private KeyspaceView storedIn(Keyspace keyspace) {
     try {
       return keyspace.at(snapshot);
     } catch (UsageException _) {
@@ -189,7 +200,7 @@ public final class ReadView {
       sharers = new AtomicInteger(1);
     }
     sharers.incrementAndGet();
-    ReadView other = new ReadView(store, schema, commit, staged, snapshot);
+    ReadView other = new ReadView(store, schema, commit, staged, pending, snapshot);
     other.sharers = sharers;
     other.numbered = numbered;
     return other;

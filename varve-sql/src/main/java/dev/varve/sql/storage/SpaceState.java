@@ -66,6 +66,7 @@ public final class SpaceState extends SharedSpace {
 
   private final StagedCommits staged;
   private final BorrowedSpaces borrowed;
+  private final SubmittedCommits pipeline;
 
   /// The first rows of the id ranges that transactions are [appending][AppendedRows] in.
   final NavigableSet<SeriesKey> fences = new ConcurrentSkipListSet<>(SeriesKey.ORDER);
@@ -77,6 +78,7 @@ public final class SpaceState extends SharedSpace {
     super(space, keyspace);
     staged = store.staged;
     borrowed = store.borrowed;
+    pipeline = store.pipeline;
     series =
         space.columnar()
             ? new SeriesView(store.columns, space, borrowed.latest(space, keyspace), false)
@@ -151,7 +153,9 @@ public final class SpaceState extends SharedSpace {
 
   @Override
   protected KeyspaceView latest() {
-    return borrowed.current.of(space.id()) == null ? keyspace : borrowed.latest(space, keyspace);
+    return borrowed.current.of(space.id()) == null
+        ? pipeline.latest(keyspace)
+        : borrowed.latest(space, keyspace);
   }
 
   @Override

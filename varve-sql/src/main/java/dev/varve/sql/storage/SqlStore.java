@@ -415,7 +415,9 @@ public final class SqlStore {
   /// Returns the latest stored entries of a space, with those that it borrows.
   public KeyspaceView latest(Space space) {
     Keyspace keyspace = keyspace(space.engine());
-    return borrowed.current.of(space.id()) == null ? keyspace : borrowed.latest(space, keyspace);
+    return borrowed.current.of(space.id()) == null
+        ? pipeline.latest(keyspace)
+        : borrowed.latest(space, keyspace);
   }
 
   public Keyspace keyspace(String name) {
@@ -489,7 +491,8 @@ public final class SqlStore {
   }
 
   private ReadView snapshot() {
-    return new ReadView(this, schema, commits(), staged.pending, storage.store().snapshot());
+    return new ReadView(
+        this, schema, commits(), staged.pending, pipeline.pending(), storage.store().snapshot());
   }
 
   /// Returns the spaces that the changes drop, and those of `created` that they do not use.
@@ -530,6 +533,11 @@ public final class SqlStore {
   public synchronized void validate(SqlTransaction transaction) {
     pipeline.drain();
     transaction.validateReads();
+  }
+
+  /// Waits until the batches of all commits are stored or have failed.
+  public synchronized void awaitStored() {
+    pipeline.drain();
   }
 
   /// Waits for the commit that holds the lock.
@@ -666,7 +674,7 @@ public final class SqlStore {
         transaction.gate.finished(batch);
       }
       changingSchema = changed != null || decision != null;
-      flight = pipelined ? pipeline.submit(number, batch) : null;
+      flight = pipelined ? pipeline.submit(number, batch, transaction) : null;
       CompletableFuture<Void> durable = flight;
       if (durable == null) {
         boolean alone = changed == null && writers.get() == 1 && lastDurable.isDone();

@@ -112,6 +112,14 @@ public interface Storage {
     throw new UnsupportedOperationException("this storage applies one batch at a time");
   }
 
+  /// Like [#submit], for a batch that may wait for the next one, or briefly for [#flush].
+  default CompletableFuture<Void> submitLater(WriteBatch batch) {
+    return submit(batch);
+  }
+
+  /// Starts the batches of [#submitLater].
+  default void flush() {}
+
   /// Applies a batch atomically. It is visible on return, and durable when the result completes.
   /// Calls never overlap.
   ///

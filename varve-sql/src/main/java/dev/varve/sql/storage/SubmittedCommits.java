@@ -3,14 +3,23 @@ package dev.varve.sql.storage;
 import dev.varve.kv.Change;
 import dev.varve.kv.DiskFullException;
 import dev.varve.kv.KeyRange;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.WriteBatch;
+import dev.varve.sql.storage.row.OverlayView;
+import dev.varve.sql.storage.row.PendingBatch;
 import dev.varve.sql.txn.WriteSet;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Numbers the commits, and tracks those that were [submitted][Storage#submit] but are not visible.
@@ -19,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 /// round of replication. Its batch must follow from its locked keys and the counters in memory. A
 /// commit that reads other stored data first [drains][#drain] the pipeline.
 ///
-/// @threads under the commit lock, except for [#visible] and [#await]
+/// A decided intent is durable without its batch. It is therefore visible as soon as the commits
+/// before it are: readers find its writes among the [#pending] batches.
+///
+/// @threads under the commit lock, except for [#visible], [#pending], [#latest] and [#await]
 final class SubmittedCommits {
   /// A larger batch counts as writing every key.
   private static final int COMPARED_KEYS_MAX = 256;
@@ -29,6 +41,8 @@ final class SubmittedCommits {
   private final Storage storage;
   private final AtomicLong visible = new AtomicLong();
   private final Queue<Flight> flights = new ConcurrentLinkedQueue<>();
+  private final AtomicReference<List<PendingBatch>> pending = new AtomicReference<>(List.of());
+  private CompletableFuture<Void> lastVisible = CompletableFuture.completedFuture(null);
   private long numbered;
 
   SubmittedCommits(Storage storage) {
@@ -64,6 +78,16 @@ final class SubmittedCommits {
     return visible.get();
   }
 
+  /// Returns the visible batches that may not be stored yet, oldest first.
+  List<PendingBatch> pending() {
+    return Objects.requireNonNull(pending.get());
+  }
+
+  /// Returns the latest state of a keyspace, for immediate use.
+  KeyspaceView latest(Keyspace keyspace) {
+    return OverlayView.of(keyspace, pending(), stored -> stored);
+  }
+
   /// Returns the number of the next commit, which [#submit] or [#ended] then takes.
   long upcoming() {
     return numbered + 1;
@@ -71,19 +95,48 @@ final class SubmittedCommits {
 
   /// Starts a commit. [#visible] includes it before the result completes. On a full disk, drains
   /// the pipeline and returns null, so that the caller can try [Removals#commit].
-  @Nullable CompletableFuture<Void> submit(long number, WriteBatch batch) {
+  @Nullable CompletableFuture<Void> submit(
+      long number, WriteBatch batch, SqlTransaction transaction) {
+    CommitGate gate = transaction.gate;
+    PendingBatch promised =
+        gate != null && isReadThroughViews(transaction) ? gate.promised(batch) : null;
     CompletableFuture<Void> applied;
     try {
-      applied = storage.submit(batch).thenRun(() -> visible.accumulateAndGet(number, Math::max));
+      applied = promised == null ? storage.submit(batch) : storage.submitLater(batch);
     } catch (DiskFullException _) {
       drain();
       return null;
     }
     numbered = number;
+    Runnable reveal = () -> visible.accumulateAndGet(number, Math::max);
+    if (gate == null || promised == null) {
+      lastVisible = applied = applied.thenRun(reveal);
+    } else {
+      gate.storedLater(applied);
+      lastVisible =
+          lastVisible.thenRun(() -> changePending(list -> list.add(promised))).thenRun(reveal);
+      applied =
+          applied.runAfterBoth(
+              lastVisible, () -> changePending(list -> list.removeIf(each -> each == promised)));
+    }
     Flight flight = new Flight(batch, applied);
     flights.add(flight);
     var _ = applied.whenComplete((_, _) -> flights.remove(flight));
-    return applied;
+    return lastVisible;
+  }
+
+  /// Derived indexes and copies of databases also read the keyspaces themselves.
+  private static boolean isReadThroughViews(SqlTransaction transaction) {
+    return !transaction.recordedChanges && transaction.store.borrowed.current.isEmpty();
+  }
+
+  private void changePending(Consumer<List<PendingBatch>> change) {
+    pending.updateAndGet(
+        old -> {
+          List<PendingBatch> copy = new ArrayList<>(old);
+          change.accept(copy);
+          return copy;
+        });
   }
 
   /// Records that a commit which is not in flight was applied or rejected.
@@ -96,6 +149,7 @@ final class SubmittedCommits {
   /// Waits until no commit is in flight. After a failure the storage rejects all later commits.
   void drain() {
     for (Flight flight = flights.peek(); flight != null; flight = flights.peek()) {
+      storage.flush();
       flight.applied.exceptionally(_ -> null).join();
       flights.remove(flight);
     }

@@ -73,6 +73,9 @@ public enum Shortcut {
   BATCHED_ROWS,
   /// A small commit across shards holds its key locks, instead of each shard's commit lock.
   KEYED_INTENTS,
+
+  /// Such a commit is visible as soon as it is decided, and its batch joins a later round.
+  PENDING_BATCHES,
   /// The copy of a database reads its template's entries until it has its own.
   BORROWED_TABLES,
   /// A lookup by key, or an insert of one row, runs without operators.

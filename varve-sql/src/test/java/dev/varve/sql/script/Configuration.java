@@ -96,12 +96,13 @@ enum Configuration {
   Set<Shortcut> disabled() {
     return switch (this) {
       case NO_INDEX_SCANS -> EnumSet.of(Shortcut.INDEX_SCAN);
-      // The last three need shards, a template and a spill, so their own tests turn them off.
+      // The last four need shards, a template and a spill, so their own tests turn them off.
       case NO_SHORTCUTS ->
           EnumSet.complementOf(
               EnumSet.of(
                   Shortcut.INDEX_SCAN,
                   Shortcut.KEYED_INTENTS,
+                  Shortcut.PENDING_BATCHES,
                   Shortcut.BORROWED_TABLES,
                   Shortcut.MERGED_STREAKS));
       default -> Set.of();

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,7 +83,7 @@ class CommitRaceTest implements ApplyOrder.Views<String> {
     deliver();
     var reached = order.reach(second);
     assertFalse(reached.isDone());
-    order.applied(first);
+    order.applied(first, CompletableFuture.completedFuture(true));
     assertTrue(reached.isDone());
   }
 
@@ -109,11 +110,11 @@ class CommitRaceTest implements ApplyOrder.Views<String> {
     Tick second = decided();
     ApplyOrder<String> deposed = new ApplyOrder<>(Tick.ZERO, this);
     deposed.follow(deliver());
-    order.applied(second);
+    order.applied(second, CompletableFuture.completedFuture(true));
     sequencer.acknowledge(1, order.appliedThrough());
     sequencer.acknowledge(1, deposed.appliedThrough());
     assertTrue(deliver().hasCommitted(first));
-    order.applied(first);
+    order.applied(first, CompletableFuture.completedFuture(true));
     sequencer.acknowledge(1, order.appliedThrough());
     assertEquals(List.of(first, second), sequencer.deciding(begin()));
   }

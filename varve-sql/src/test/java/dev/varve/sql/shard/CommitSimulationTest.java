@@ -44,6 +44,7 @@ class CommitSimulationTest {
     "a validated commit has one phase, CommitRound, hasTwoPhases, validates, 0",
     "views are never released, ApplyOrder, follow, isOpen, 1",
     "an intent overtakes a snapshot, ApplyOrder, advance, isAfter, 1",
+    "a pending batch is acknowledged, ApplyOrder, appliedThrough, hasSucceeded, 1",
     "recovery keeps the horizon, Agenda, horizonAfter, hasCommitted, 0",
     "recovery aborts an undecided intent, Agenda, resolves, hasDropped, 1"
   })

@@ -3,6 +3,7 @@ package dev.varve.sql.shard;
 import dev.varve.simulation.Node;
 import dev.varve.simulation.ReplicatedLog;
 import dev.varve.sql.type.SqlException;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -50,6 +51,10 @@ abstract class ModelLeader {
   boolean ended;
   boolean open;
 
+  /// The writes of decided intents that are visible before their entries are applied.
+  final Map<Tick, Map<Integer, List<Integer>>> pending = new TreeMap<>();
+
+  private final List<Runnable> deferred = new ArrayList<>();
   private CompletableFuture<?> lastWrite = CompletableFuture.completedFuture(true);
   private CompletableFuture<?> commitLock = lastWrite;
 
@@ -85,8 +90,27 @@ abstract class ModelLeader {
   }
 
   final CompletableFuture<?> submit(Consumer<State> entry) {
+    flush();
     lastWrite = log().propose(node, entry);
     return lastWrite;
+  }
+
+  /// Submits an entry before the next one, or at [#flush].
+  final void submitLater(Consumer<State> entry, CompletableFuture<Boolean> stored) {
+    deferred.add(() -> lastWrite = log().propose(node, entry).thenRun(() -> stored.complete(true)));
+  }
+
+  final void flush() {
+    while (!deferred.isEmpty()) {
+      deferred.removeFirst().run();
+    }
+  }
+
+  final Map<Integer, List<Integer>> rows() {
+    Map<Integer, List<Integer>> rows = new HashMap<>(state.rows);
+    pending.keySet().retainAll(state.intents.keySet());
+    pending.values().forEach(rows::putAll);
+    return rows;
   }
 
   final void confirm() {
@@ -137,12 +161,13 @@ abstract class ModelLeader {
   /// The caller holds the commit lock.
   final void validate(Part part) {
     if (!part.reads.isEmpty()) {
+      flush();
       drain();
       part.reads.forEach((key, value) -> require(isLatest(key, value)));
     }
   }
 
   private boolean isLatest(int key, List<Integer> value) {
-    return value.equals(state.rows.getOrDefault(key, List.of()));
+    return value.equals(rows().getOrDefault(key, List.of()));
   }
 }

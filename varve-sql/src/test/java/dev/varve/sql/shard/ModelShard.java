@@ -18,6 +18,7 @@ final class ModelShard extends ModelLeader
   private ApplyOrder<Map<Integer, List<Integer>>> order = new ApplyOrder<>(Tick.ZERO, this);
   private long generation;
   private int views;
+  private CompletableFuture<?> lastAlone = CompletableFuture.completedFuture(true);
 
   ModelShard(CommitScenario cluster, Node node, int shard, State state) {
     super(cluster, node, shard, state);
@@ -25,7 +26,7 @@ final class ModelShard extends ModelLeader
 
   @Override
   public Map<Integer, List<Integer>> take() {
-    return share(Map.copyOf(state.rows));
+    return share(rows());
   }
 
   @Override
@@ -54,6 +55,7 @@ final class ModelShard extends ModelLeader
     open = true;
     while (!ended) {
       node.sleep(SWEEP);
+      flush();
       if (!order.isIdle()) {
         attempt(() -> follow(ask()));
       }
@@ -142,12 +144,13 @@ final class ModelShard extends ModelLeader
 
   void commitAlone(Part part, Tick id) {
     reach(id);
-    write(
+    locked(
         () -> {
           validate(part);
           require(order.admit(id));
-          return entry(id, part.writes, order.horizon());
+          lastAlone = submit(entry(id, part.writes, order.horizon()));
         });
+    drain();
     order.replicated();
   }
 
@@ -156,13 +159,18 @@ final class ModelShard extends ModelLeader
       reach(agenda.at());
     }
     if (keyed) {
-      vote(part, id, vote, this::write);
+      vote(part, id, cluster.simulation.chance(0.9), vote, this::write);
     } else {
-      locked(() -> vote(part, id, vote, entry -> node.await(submit(entry.get()))));
+      locked(() -> vote(part, id, false, vote, entry -> node.await(submit(entry.get()))));
     }
   }
 
-  private void vote(Part part, Tick id, Runnable vote, Consumer<Supplier<Consumer<State>>> writer) {
+  private void vote(
+      Part part,
+      Tick id,
+      boolean early,
+      Runnable vote,
+      Consumer<Supplier<Consumer<State>>> writer) {
     writer.accept(
         () -> {
           validate(part);
@@ -172,8 +180,16 @@ final class ModelShard extends ModelLeader
     vote.run();
     if (node.await(outcome)) {
       cluster.dawdle(node);
-      writer.accept(() -> entry(id, part.writes, order.horizon()));
-      order.applied(id);
+      CompletableFuture<Boolean> stored = new CompletableFuture<>();
+      if (early) {
+        locked(() -> submitLater(entry(id, part.writes, order.horizon()), stored));
+        node.await(lastAlone);
+        pending.put(id, part.writes);
+      } else {
+        writer.accept(() -> entry(id, part.writes, order.horizon()));
+        stored.complete(true);
+      }
+      order.applied(id, stored);
       cluster.mayStrike();
     } else {
       writer.accept(() -> replica -> replica.intents.remove(id));

@@ -7,6 +7,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.RangeEstimate;
 import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.storage.row.SpaceView;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 

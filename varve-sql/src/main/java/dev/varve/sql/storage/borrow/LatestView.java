@@ -7,6 +7,7 @@ import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.RangeEstimate;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.Store;
+import dev.varve.sql.storage.row.SpaceView;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

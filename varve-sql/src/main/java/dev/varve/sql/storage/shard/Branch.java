@@ -221,10 +221,12 @@ final class Branch {
     return agenda == null ? out : out.code(state >> 8);
   }
 
-  /// Confirms the leadership before a snapshot is revealed. Changes leave that to their commit.
+  /// Confirms the leadership before a snapshot is revealed. Changes leave that to their commit, and
+  /// a restart to the next attempt.
   private boolean confirm(Counterpart counterpart) {
     if (counterpart.confirmed
         || confirmed
+        || counterpart.failure instanceof SqlTransaction.Restart
         || (counterpart.failure == null
             && !transaction.isEnded()
             && transaction.mark().writes() > counterpart.firstWrite)) {

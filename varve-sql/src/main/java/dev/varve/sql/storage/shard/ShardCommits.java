@@ -14,6 +14,8 @@ import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.remote.ShardCoordinator;
 import dev.varve.sql.storage.remote.SlotMap;
+import dev.varve.sql.storage.row.PendingBatch;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.List;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /// Connects a data shard's commits and snapshots to its [ApplyOrder].
 ///
@@ -157,6 +160,8 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
     /// Whether the intent is stored and the transaction's own batch is to delete it.
     boolean promised;
 
+    CompletableFuture<Void> stored = CompletableFuture.completedFuture(null);
+
     Vote(Tick id, Runnable reply) {
       this.id = id;
       this.reply = reply;
@@ -203,7 +208,7 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
     @Override
     public void ended() {
       if (promised) {
-        order.applied(id);
+        order.applied(id, stored);
       }
     }
   }
@@ -231,6 +236,18 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
         batch.markFreesSpace();
       }
       vote(new StoredIntent(true, id, CounterChange.of(transaction), batch));
+    }
+
+    @Override
+    public @Nullable PendingBatch promised(WriteBatch batch) {
+      return store.tuning.allows(Shortcut.PENDING_BATCHES)
+          ? PendingBatch.of(records(), StoredIntent.key(true, id), batch)
+          : null;
+    }
+
+    @Override
+    public void storedLater(CompletableFuture<Void> later) {
+      stored = later;
     }
 
     @Override

@@ -235,6 +235,8 @@ public final class ShardHost {
     while (tasks.get() > 0) {
       LockSupport.parkNanos(1_000_000);
     }
+    // The next term must not recover an intent whose batch is still on its way.
+    store.awaitStored();
     commits.order.close();
   }
 }

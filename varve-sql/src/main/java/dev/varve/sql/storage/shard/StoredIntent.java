@@ -40,6 +40,10 @@ record StoredIntent(boolean numbered, Tick id, List<CounterChange> counters, Wri
   }
 
   byte[] key() {
+    return key(numbered, id);
+  }
+
+  static byte[] key(boolean numbered, Tick id) {
     MessageWriter out = new MessageWriter().code(PREFIX);
     return (numbered ? id.writeTo(out) : out).toBytes();
   }

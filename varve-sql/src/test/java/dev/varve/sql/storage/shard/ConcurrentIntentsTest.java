@@ -7,6 +7,7 @@ import static dev.varve.sql.storage.shard.ShardTransactionTest.number;
 import static dev.varve.sql.storage.shard.ShardTransactionTest.run;
 import static dev.varve.sql.storage.shard.ShardTransactionTest.total;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.kv.Store;
@@ -36,7 +37,7 @@ class ConcurrentIntentsTest {
 
   @BeforeEach
   void create() {
-    shards.pipelines = true;
+
     createAccounts(session);
     run(session, "CREATE TABLE history (id int, n int) DISTRIBUTE BY (id)");
     run(session, "CREATE INDEX ON history (n)");
@@ -206,6 +207,38 @@ class ConcurrentIntentsTest {
       }
       assertEquals(10_000, total(own));
     }
+  }
+
+  @Test
+  void a_decided_commit_is_read_and_changed_before_its_batch_is_stored() {
+    int id = idOn(shards, 1);
+    run(session, "CREATE TABLE parts (id int, n int, PRIMARY KEY (id, n)) DISTRIBUTE BY (id)");
+    run(session, "INSERT INTO parts VALUES (?, 1), (?, 2), (?, 1)", id, id, idOn(shards, 2));
+    run(session, "UPDATE parts SET n = 3 WHERE n = 1");
+    assertEquals(8, number(session, "SELECT sum(n) FROM parts"));
+    assertEquals(
+        "23505",
+        assertThrows(SqlException.class, () -> run(session, "INSERT INTO parts VALUES (?, 3)", id))
+            .code());
+    session.begin();
+    run(session, "INSERT INTO parts VALUES (?, 1)", id);
+    run(session, "DELETE FROM parts WHERE id = ? AND n = 3", id);
+    assertEquals(1, shards.intents(1));
+    session.commit();
+    assertEquals(0, shards.intents(1));
+    assertEquals(6, number(session, "SELECT sum(n) FROM parts"));
+  }
+
+  @Test
+  void a_decision_is_kept_for_a_batch_that_was_read_but_not_stored() {
+    insertPair(session);
+    assertEquals(2, number(session, "SELECT count(*) FROM history"));
+    run(session, "INSERT INTO history VALUES (?, 1), (?, 1)", idOn(shards, 0), idOn(shards, 2));
+    assertEquals(4, number(session, "SELECT count(*) FROM history"));
+    assertEquals(1, shards.intents(1));
+    shards.elect(1);
+    shards.elect(2);
+    assertPairs(2);
   }
 
   @Test

@@ -22,9 +22,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -63,7 +65,7 @@ public final class TestShards implements AutoCloseable {
   volatile boolean numbersCommits;
 
   /// Whether batches become visible in the background, as with replication.
-  volatile boolean pipelines;
+  volatile boolean pipelines = true;
 
   /// Decides, by shard, whether a submitted batch exceeds a memory limit.
   volatile IntPredicate rejectsBatch = _ -> false;
@@ -184,6 +186,7 @@ public final class TestShards implements AutoCloseable {
   private void awaitIntents(int shard) {
     Leader leader = leaders.get(shard);
     while (intents(shard) > 0 && !leader.ended && !leaders.get(0).ended) {
+      leader.flush();
       LockSupport.parkNanos(1_000_000);
     }
     leader.host.store.awaitCommitLock();
@@ -259,6 +262,7 @@ public final class TestShards implements AutoCloseable {
 
   private final class Leader implements Storage, ShardLink {
     private final int shard;
+    private final Queue<CompletableFuture<Boolean>> held = new ConcurrentLinkedQueue<>();
     private Database database;
     private ShardHost host;
     private volatile boolean ended;
@@ -312,17 +316,40 @@ public final class TestShards implements AutoCloseable {
 
     @Override
     public CompletableFuture<Void> submit(WriteBatch batch) {
+      CompletableFuture<Void> stored = enqueue(batch, CompletableFuture.completedFuture(true));
+      flush();
+      return stored;
+    }
+
+    /// No timer starts these batches, so reads find them pending as often as possible.
+    @Override
+    public CompletableFuture<Void> submitLater(WriteBatch batch) {
+      CompletableFuture<Boolean> start = new CompletableFuture<>();
+      held.add(start);
+      return enqueue(batch, start);
+    }
+
+    @Override
+    public void flush() {
+      for (var start = held.poll(); start != null; start = held.poll()) {
+        start.complete(true);
+      }
+    }
+
+    private CompletableFuture<Void> enqueue(WriteBatch batch, CompletableFuture<Boolean> start) {
       confirmReads();
       if (rejectsBatch.test(shard)) {
         throw new LimitException("the tables are full");
       }
-      CompletableFuture<Void> next = submitted.thenComposeAsync(_ -> write(batch), workers);
+      CompletableFuture<Void> next =
+          submitted.thenCompose(_ -> start).thenComposeAsync(_ -> write(batch), workers);
       submitted = next;
       return next;
     }
 
     @Override
     public CompletableFuture<Void> commit(WriteBatch batch, boolean alone) {
+      flush();
       submitted.exceptionally(_ -> null).join();
       return write(batch);
     }

@@ -1,4 +1,4 @@
-package dev.varve.sql.storage.borrow;
+package dev.varve.sql.storage.row;
 
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.KeyspaceView;
@@ -7,8 +7,8 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A view of one space, whose other reads follow from `get` and `cursor`.
-interface SpaceView extends KeyspaceView {
+/// A view whose other reads follow from `get` and `cursor`.
+public interface SpaceView extends KeyspaceView {
   @Override
   default boolean contains(byte[] key) {
     return get(key) != null;
