@@ -12,6 +12,7 @@ import dev.varve.cluster.net.Lane;
 import dev.varve.cluster.net.Network;
 import dev.varve.cluster.storage.Member;
 import dev.varve.cluster.storage.Quota;
+import dev.varve.server.reply.Packet;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,7 +27,7 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /// Exchanges reports with the other nodes. They drive routing, status and joining; safety does not
-/// depend on them.
+/// depend on them. Each answer also says where the logs end, which bounds the replicas' staleness.
 ///
 /// @threads safe
 final class Peers {
@@ -105,14 +106,15 @@ final class Peers {
       sent = own;
       sentAt = System.nanoTime();
     }
-    byte[] request = own.toBytes();
+    byte[] request = own.toBytes(List.of());
+    long askedAt = System.nanoTime();
     return CompletableFuture.allOf(
         targets.stream()
             .map(
                 target ->
                     network
                         .call(target, Lane.CONTROL, REPORT, request, TIMEOUT)
-                        .thenAccept(answer -> answered(target, answer))
+                        .thenAccept(answer -> answered(target, answer, askedAt))
                         .exceptionally(
                             error -> {
                               failed(target, error);
@@ -150,7 +152,7 @@ final class Peers {
         : explain(requireNonNull(error.getCause()));
   }
 
-  private void answered(Address peer, byte[] answer) {
+  private void answered(Address peer, byte[] answer, long askedAt) {
     if (unreachable.remove(peer) != null) {
       LOG.log(System.Logger.Level.INFO, "Reached " + peer);
     }
@@ -158,8 +160,16 @@ final class Peers {
       removed = true;
       return;
     }
-    Report report = Report.parse(answer);
-    receive(report);
+    Packet.Reader in = new Packet.Reader(answer);
+    Report report = Report.parse(in);
+    if (receive(report)) {
+      for (Report.LogEnd end : Report.LogEnd.parse(in)) {
+        Replica local = replicas.get(end.shard());
+        if (local != null) {
+          local.logEnded(end.id(), end.index(), askedAt);
+        }
+      }
+    }
     if (!report.member().peerAddress().equals(peer)
         && recent().stream().anyMatch(other -> other.member().peerAddress().equals(peer))) {
       // The name belongs to one node, but a stale DNS record led to another.
@@ -168,8 +178,8 @@ final class Peers {
   }
 
   /// Takes a peer's report, unless that node is also running at another address. The first of the
-  /// two stays the member.
-  private void receive(Report report) {
+  /// two stays the member. Returns whether the report was taken.
+  private boolean receive(Report report) {
     Member node = report.member();
     Heard last = heard.get(node.id());
     if (last != null
@@ -187,13 +197,15 @@ final class Peers {
       report
           .groups()
           .forEach(group -> network.locate(node.seated(group.id()).peerId(), node.peerAddress()));
+      return true;
     }
+    return false;
   }
 
   /// Takes a peer's report and returns the response. A removed node must keep voting until the
   /// configuration without it is committed, and only the leader knows when that is.
   byte[] answer(byte[] request) {
-    Report report = Report.parse(request);
+    Report report = Report.parse(new Packet.Reader(request));
     Report own = requireNonNull(heard.get(self.id())).report;
     if (own.group(0)
         .map(Report.Group::lead)
@@ -202,7 +214,10 @@ final class Peers {
       return REMOVED;
     }
     receive(report);
-    return own.toBytes();
+    return own.toBytes(
+        replicas.all().stream()
+            .map(each -> new Report.LogEnd(each.shard(), each.self().id(), each.logEnd()))
+            .toList());
   }
 
   private void note(Report report) {

@@ -55,6 +55,16 @@ record Report(
   record Lead(
       List<Integer> voters, List<Integer> gone, long bytes, Partition.@Nullable Summary load) {}
 
+  /// Where the log of a replica ends. The answer to a report has a list of these after its own
+  /// report.
+  record LogEnd(int shard, int id, long index) {
+    static List<LogEnd> parse(Packet.Reader in) {
+      return in.hasMore()
+          ? in.list(() -> new LogEnd(in.integer(), in.integer(), in.number()))
+          : List.of();
+    }
+  }
+
   Optional<Group> group(int shard) {
     for (Group group : groups) {
       if (group.shard == shard) {
@@ -64,8 +74,7 @@ record Report(
     return Optional.empty();
   }
 
-  static Report parse(byte[] bytes) {
-    Packet.Reader in = new Packet.Reader(bytes);
+  static Report parse(Packet.Reader in) {
     Member member = Member.parse(in.text());
     String leader = in.text();
     List<Group> groups =
@@ -111,7 +120,7 @@ record Report(
             : null);
   }
 
-  byte[] toBytes() {
+  byte[] toBytes(List<LogEnd> ends) {
     Packet out = new Packet().text(member.toText()).text(leader);
     return out.list(groups, group -> write(out, group))
         .integer(supported)
@@ -122,6 +131,7 @@ record Report(
         .number(quota.boundBytes())
         .number(quota.usedBytes())
         .list(waits, wait -> out.text(wait.subject()).text(wait.cause()))
+        .list(ends, end -> out.integer(end.shard).integer(end.id).number(end.index))
         .toBytes();
   }
 

@@ -60,6 +60,7 @@ public final class Replica implements AutoCloseable {
   private final NodeImpl node;
   private volatile boolean handingOver;
   private final Freshness freshness;
+  private final Heartbeats heartbeats;
   private CompletableFuture<?> compaction = CompletableFuture.completedFuture(true);
   private CompletableFuture<?> runDeletion = compaction;
   private long compactedBelow;
@@ -95,6 +96,8 @@ public final class Replica implements AutoCloseable {
             proposer,
             listener,
             node::getLastAppliedLogIndex);
+    heartbeats = new Heartbeats(node);
+    machine.afterEntries = this::wake;
     copies = new SnapshotCopies(snapshots, machine, self.peerId().getEndpoint());
   }
 
@@ -260,9 +263,31 @@ public final class Replica implements AutoCloseable {
 
   private void probeFreshness() {
     long began = System.nanoTime();
+    if (leads() || leader() != null) {
+      freshness.logEnded(self.id(), log.end(), began);
+      freshness.prove(began, machine.appliedThrough(), machine.voters);
+    }
     if (freshness.beginProbe(began, data().applied())) {
       readIndex(succeeded -> freshness.endProbe(began, succeeded));
     }
+    var _ = heartbeats.setSlow(leads() && freshness.isQuiet(began));
+  }
+
+  /// The quorum check announces the commit ahead of the next slow heartbeat.
+  private void wake() {
+    if (heartbeats.setSlow(false)) {
+      catchUp(_ -> {});
+    }
+  }
+
+  /// See [RaftLog#end].
+  public long logEnd() {
+    return log.end();
+  }
+
+  /// Notes another member's [#logEnd], for which this node asked at a [System#nanoTime].
+  public void logEnded(int member, long index, long askedAt) {
+    freshness.logEnded(member, index, askedAt);
   }
 
   /// Finishes the admitted commands, asks `successor` to lead, and returns whether another node

@@ -2,6 +2,7 @@ package dev.varve.cluster.group;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.LeaderChangeContext;
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -55,6 +56,12 @@ final class ShardMachine extends StateMachineAdapter {
   volatile @Nullable PeerId leader;
   volatile Function<PeerId, Address> addresses = peer -> Address.of(peer.getEndpoint());
   volatile long snapshotBytes;
+
+  /// The ids of the voters as of the last applied entry, or none if they are unknown.
+  volatile List<Integer> voters = List.of();
+
+  volatile Runnable afterEntries = () -> {};
+
   volatile BiConsumer<List<Change>, Runnable> applier = (_, write) -> write.run();
 
   /// The bytes of the last snapshot that could not be linked.
@@ -101,6 +108,7 @@ final class ShardMachine extends StateMachineAdapter {
           apply(entries.getIndex(), entries.getData(), (Proposer.Round) entries.done());
         }
       }
+      afterEntries.run();
     } catch (RuntimeException | Error e) {
       listener.failed(e);
       throw e;
@@ -144,6 +152,15 @@ final class ShardMachine extends StateMachineAdapter {
       data.applyInPieces(index, changes);
     } else {
       data.apply(index, changes);
+    }
+  }
+
+  /// Returns the last applied index, which may be that of a configuration, or 0 after a stop.
+  long appliedThrough() {
+    try {
+      return appliedIndex.getAsLong();
+    } catch (IllegalStateException stopped) {
+      return 0;
     }
   }
 
@@ -191,6 +208,7 @@ final class ShardMachine extends StateMachineAdapter {
 
   @Override
   public boolean onSnapshotLoad(SnapshotReader snapshot) {
+    voters = List.of();
     try {
       long index = snapshot.load().getLastIncludedIndex();
       snapshotBytes =
@@ -219,6 +237,11 @@ final class ShardMachine extends StateMachineAdapter {
       listener.failed(e);
       return false;
     }
+  }
+
+  @Override
+  public void onConfigurationCommitted(Configuration committed) {
+    voters = committed.getPeers().stream().map(PeerId::getIdx).toList();
   }
 
   @Override

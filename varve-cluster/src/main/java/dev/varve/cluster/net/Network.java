@@ -56,6 +56,12 @@ public final class Network implements AutoCloseable {
 
   private record Target(Address peer, Lane lane) {}
 
+  private record Limited(CompletableFuture<?> work, long nanos, long began) {
+    void expire() {
+      work.completeExceptionally(new TimeoutException());
+    }
+  }
+
   private final EventLoopGroup loops =
       new MultiThreadIoEventLoopGroup(
           1, new DefaultThreadFactory("varve-peers", true), NioIoHandler.newFactory());
@@ -66,6 +72,7 @@ public final class Network implements AutoCloseable {
   private final Map<Target, Link> links = new ConcurrentHashMap<>();
   private final Map<String, Service> services = new ConcurrentHashMap<>();
   private final Map<String, Service> openServices = new ConcurrentHashMap<>();
+  private final Set<Limited> limited = ConcurrentHashMap.newKeySet();
   private final AtomicInteger ids = new AtomicInteger();
 
   /// The current addresses of the replicas whose Raft names hold an earlier one.
@@ -171,6 +178,11 @@ public final class Network implements AutoCloseable {
       slowTransferAt = now;
       List.copyOf(callers).forEach(Caller::askToWait);
     }
+    for (Limited each : limited) {
+      if (Math.min(now - each.began, now - slowTransferAt) > each.nanos) {
+        each.expire();
+      }
+    }
     links.forEach(
         (target, link) -> {
           if (link.isSpent(now)) {
@@ -274,18 +286,12 @@ public final class Network implements AutoCloseable {
   /// Gives local work the time limit of a call: it times out unless it may be waiting for a slow
   /// transfer. Returns `work`.
   public <T> CompletableFuture<T> limit(CompletableFuture<T> work, Duration limit) {
-    long began = System.nanoTime();
-    var _ =
-        work.handle((_, _) -> true)
-            .completeOnTimeout(false, limits.stretch(limit).toNanos(), TimeUnit.NANOSECONDS)
-            .thenAccept(
-                done -> {
-                  if (!done && slowTransferAt - began > 0) {
-                    var _ = limit(work, limit);
-                  } else if (!done) {
-                    work.completeExceptionally(new TimeoutException());
-                  }
-                });
+    Limited entry = new Limited(work, limits.stretch(limit).toNanos(), System.nanoTime());
+    limited.add(entry);
+    var _ = work.whenComplete((_, _) -> limited.remove(entry));
+    if (loops.isShuttingDown()) {
+      entry.expire();
+    }
     return work;
   }
 
@@ -347,5 +353,6 @@ public final class Network implements AutoCloseable {
     mute();
     var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     workers.shutdown();
+    limited.forEach(Limited::expire);
   }
 }

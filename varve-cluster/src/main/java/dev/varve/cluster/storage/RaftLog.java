@@ -32,6 +32,8 @@ public final class RaftLog implements LogStorage {
   /// JRaft reads the last entry for every heartbeat and linearizable read.
   private volatile @Nullable LogEntry newest;
 
+  private volatile long end = Long.MAX_VALUE;
+
   public RaftLog(RaftStore store, int group) {
     this.store = store;
     this.group = group;
@@ -53,7 +55,14 @@ public final class RaftLog implements LogStorage {
                       ? new Configuration()
                       : new Configuration(entry.getOldPeers(), entry.getOldLearners())));
     }
+    end = getLastLogIndex();
     return true;
+  }
+
+  /// Returns an index after which this replica holds no entry that it has acknowledged. Never
+  /// blocks.
+  public long end() {
+    return end;
   }
 
   @Override
@@ -116,6 +125,7 @@ public final class RaftLog implements LogStorage {
     store.write(batch);
     entries.forEach(entry -> large.add(entry, version));
     newest = entries.isEmpty() ? null : entries.getLast();
+    entries.forEach(entry -> end = entry.getId().getIndex());
     return entries.size();
   }
 

@@ -36,6 +36,11 @@ final class ConnectionTest {
     return new Connection(new EmbeddedChannel(), LIMITS, received::add);
   }
 
+  private ByteBuf nextOnWire() {
+    wire.runPendingTasks();
+    return wire.readOutbound();
+  }
+
   private static ByteBuffer frame(int type, int number, byte[] body) {
     ByteBuffer out = ByteBuffer.allocate(Frame.HEADER_BYTES + body.length);
     return Frame.putHeader(out, type, number, body.length).put(body).flip();
@@ -52,7 +57,7 @@ final class ConnectionTest {
       sent.add(new Frame(id, StringValue.of("x".repeat(size))));
       sender.send(sent.getLast().encode());
     }
-    for (ByteBuf next = wire.readOutbound(); next != null; next = wire.readOutbound()) {
+    for (ByteBuf next = nextOnWire(); next != null; next = nextOnWire()) {
       byte[] bytes = ByteBufUtil.getBytes(next);
       assertTrue(bytes.length <= 16_010);
       receiver.read(ByteBuffer.wrap(bytes));
@@ -68,6 +73,7 @@ final class ConnectionTest {
     byte[] large = new Frame(1, StringValue.of("x".repeat(100_000))).encode();
     sender.askToWait();
     sender.send(large);
+    wire.runPendingTasks();
     assertEquals(
         List.of(large.length),
         wire.outboundMessages().stream().map(each -> ((ByteBuf) each).readableBytes()).toList());
