@@ -16,6 +16,7 @@ import dev.varve.sql.storage.remote.ShardSession;
 import dev.varve.sql.txn.LockOwner;
 import dev.varve.sql.type.SqlException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// @threads safe
 public final class ShardHost {
   /// A request that takes longer is answered with what it waits for, and is then polled.
-  private static final long REPLY_MILLIS = 100;
+  private static final Duration REPLY_TIME = Duration.ofMillis(100);
 
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int SESSIONS_MAX = 256;
@@ -47,6 +48,7 @@ public final class ShardHost {
   final ShardLink link;
   final ShardCommits commits;
   final Function<Throwable, SqlException> errors;
+  private final ReplyTimer timer = new ReplyTimer(REPLY_TIME);
   private final Map<Long, Branch> branches = new ConcurrentHashMap<>();
   private final Map<String, ShardSession.Copy> sessions = new ConcurrentHashMap<>();
 
@@ -106,9 +108,8 @@ public final class ShardHost {
     if (reply == null) {
       return LOST;
     }
-    return reply
-        .copy()
-        .completeOnTimeout(ShardMessage.EMPTY, REPLY_MILLIS, TimeUnit.MILLISECONDS)
+    return timer
+        .limit(reply.copy())
         .thenApply(result -> result.length == 0 ? working(branch) : delivered(branch, result));
   }
 

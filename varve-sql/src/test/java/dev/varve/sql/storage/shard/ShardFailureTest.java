@@ -285,13 +285,19 @@ class ShardFailureTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, true", "true, false", "false, true"})
-  void every_read_sees_the_same_total_while_rows_move(boolean upgraded, boolean keyed)
-      throws Exception {
+  @CsvSource({
+    "true, true,",
+    "true, false,",
+    "true, true, KEYED_INTENTS",
+    "true, true, PENDING_BATCHES",
+    "false, true,"
+  })
+  void every_read_sees_the_same_total_while_rows_move(
+      boolean upgraded, boolean pipelines, Shortcut off) throws Exception {
     shards.close();
-    Tuning tuning = new Tuning(Map.of(), keyed ? Set.of() : Set.of(Shortcut.KEYED_INTENTS));
+    Tuning tuning = new Tuning(Map.of(), off == null ? Set.of() : Set.of(off));
     shards = new TestShards(3, Varve::inMemory, tuning, upgraded);
-    shards.pipelines = true;
+    shards.pipelines = pipelines;
     createAccounts(shards.session());
     AtomicBoolean stopped = new AtomicBoolean();
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
