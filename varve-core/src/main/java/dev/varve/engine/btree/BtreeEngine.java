@@ -223,10 +223,7 @@ public final class BtreeEngine implements Engine {
   public void fetch(byte[] key, int offset, int length) {
     Parts now = parts();
     if (!now.cache.isComplete()) {
-      Leaf leaf = now.tree.find(key, offset, length);
-      if (leaf.entries() == null) {
-        LeafEntries _ = now.loader.entries(leaf);
-      }
+      now.writer.fetch(key, offset, length);
     }
   }
 

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads the writer: whoever applies a commit, one at a time
 final class TreeWriter {
+  private static final int RESIDENT_FETCHES_MAX = 4096;
+
   /** A leaf with less than this part of the order of entries is joined with one beside it. */
   private static final int SPARSE_SHIFT = 2;
 
@@ -53,6 +55,9 @@ final class TreeWriter {
 
   /** The commit that is being applied, or [Long#MAX_VALUE] between two. */
   private long applying = Long.MAX_VALUE;
+
+  /// How many fetches in a row found their leaf in memory. A lost update only shifts a read.
+  private int residentFetches;
 
   TreeWriter(
       Tree tree,
@@ -104,6 +109,19 @@ final class TreeWriter {
 
   // Plans.
 
+  /// Reads a key's leaf before its writer takes a lane. After many needless calls that is left to
+  /// [#prepare], until a leaf is missing there. Any thread.
+  void fetch(byte[] key, int offset, int length) {
+    if (residentFetches < RESIDENT_FETCHES_MAX) {
+      Leaf leaf = tree.find(key, offset, length);
+      residentFetches++;
+      if (leaf.entries() == null) {
+        residentFetches = 0;
+        LeafEntries _ = loader.entries(leaf);
+      }
+    }
+  }
+
   /// Reads the leaf of a put or a delete, and counts what it is likely to keep in memory. Any
   /// thread.
   void prepare(MutationReader m, CommitMemory memory) {
@@ -118,6 +136,9 @@ final class TreeWriter {
       return;
     }
     LeafEntries resident = leaf.entries();
+    if (resident == null) {
+      residentFetches = 0;
+    }
     LeafEntries in = resident == null ? loader.entries(leaf) : resident;
     if (leaf.isCovered() || in.find(m.array(), m.keyOffset(), m.keyLength()) != 0) {
       memory.add(leaf, rebuiltBytes(in));

@@ -375,7 +375,7 @@ final class Backend {
   private SqlResult start(Command command, Arguments arguments, boolean last) {
     Statement statement = command.target().statement();
     // A change commits only after the rows that it returns have been sent.
-    boolean returning = statement.changesRows() && command.returnsRows();
+    boolean returning = command.target().changesRows() && command.returnsRows();
     if (returning || (!last && !client.standsAlone(statement))) {
       client.beginImplicit();
     }
@@ -505,8 +505,7 @@ final class Backend {
         .parameters()
         .forEach(type -> out.int32(PlanarPoints.described(type, client.settings()).oid()));
     out.end();
-    RowFormat.of(query.description().columns(), false)
-        .describe(out, query.isQuery(), client.settings());
+    query.textFormat().describe(out, query.isQuery(), client.settings());
   }
 
   private boolean namesPortal() {

@@ -344,6 +344,9 @@ final class MessageReader {
       }
     }
     int start = take(length + 1);
+    if (length == 0) {
+      return "";
+    }
     return encoding.equals(UTF_8)
         ? Utf8.decode(bytes, start, length)
         : new String(recoded(start, length), UTF_8);

@@ -13,6 +13,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +92,11 @@ final class MessageWriter {
     while (!attached.isEmpty() && attached.getLast().position > complete) {
       attached.removeLast();
     }
+  }
+
+  /// Returns a copy of the open message after its type and length.
+  byte[] body() {
+    return Arrays.copyOfRange(buffer.array(), complete + 5, buffer.position());
   }
 
   void end() {

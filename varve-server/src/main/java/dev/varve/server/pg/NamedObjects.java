@@ -154,15 +154,20 @@ final class NamedObjects {
 
   /// Returns null if there is no such portal, or SQL has closed its cursor.
   private @Nullable Portal findPortal(String name) {
-    if (hasLostCursor(name)) {
+    Portal portal = portals.get(name);
+    if (isLost(portal)) {
       drop(name);
+      return null;
     }
-    return portals.get(name);
+    return portal;
   }
 
   /// Returns whether SQL or a rollback has closed the cursor of a portal that is still listed.
   boolean hasLostCursor(String name) {
-    Portal portal = portals.get(name);
+    return isLost(portals.get(name));
+  }
+
+  private static boolean isLost(@Nullable Portal portal) {
     return portal != null && portal.cursor != null && !portal.cursor.getAsBoolean();
   }
 

@@ -64,7 +64,7 @@ final class Portal implements AutoCloseable {
               query, in, context, length -> store == null ? null : keep(in.spool(length, store)));
       arguments = new Arguments(values, query.types());
       List<ResultColumn> columns = query.description().columns();
-      format = new RowFormat(columns, formats(in, columns.size(), columns.isEmpty()));
+      format = query.textFormat().with(formats(in, columns.size(), columns.isEmpty()));
       in.finish();
     } catch (RuntimeException | Error e) {
       close();

@@ -25,19 +25,40 @@ import org.jspecify.annotations.Nullable;
 /// @param command null for an empty statement
 /// @param declared the parameter types that the client gave
 /// @param parameters the types in which parameters arrive
+/// @param types those of the parameters that the statement uses
 record PreparedQuery(
     String sql,
     @Nullable Command command,
     List<SqlType> declared,
     List<PgType> parameters,
     Description description,
-    Instant time) {
+    Instant time,
+    List<SqlType> types,
+    RowFormat textFormat) {
   private static final int UNKNOWN_OID = 705;
 
   /// The type of a parameter that stands for an output. Its value is null.
   private static final PgType VOID = new PgType(2278, "void", 4, SqlType.NULL);
 
   private static final int FIRST_USER_OID = 16_384;
+
+  private PreparedQuery(
+      String sql,
+      @Nullable Command command,
+      List<SqlType> declared,
+      List<PgType> parameters,
+      Description description,
+      Instant time) {
+    this(
+        sql,
+        command,
+        declared,
+        parameters,
+        description,
+        time,
+        typesOf(declared, parameters),
+        RowFormat.of(description.columns(), false));
+  }
 
   /// Reads the rest of a Parse message.
   static List<@Nullable PgType> readTypes(MessageReader in, SessionObjects objects) {
@@ -122,8 +143,7 @@ record PreparedQuery(
         : new PreparedQuery(sql, command, declared, current, description, time);
   }
 
-  /// Returns the types of the parameters that the statement uses.
-  List<SqlType> types() {
+  private static List<SqlType> typesOf(List<SqlType> declared, List<PgType> parameters) {
     SqlType[] types = new SqlType[declared.size()];
     for (int i = 0; i < types.length; i++) {
       PgType type = parameters.get(i);

@@ -12,16 +12,40 @@ import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.StreamedBytes;
 import dev.varve.sql.type.TypeContext;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The columns of a result, and whether each is sent in binary.
-record RowFormat(List<ResultColumn> columns, boolean[] binary) {
+final class RowFormat {
+  private final List<ResultColumn> columns;
+  private final boolean[] binary;
+
+  /// The fields of the last RowDescription, if they hold for as long as the client keeps its
+  /// encoding.
+  private byte @Nullable [] described;
+
+  private @Nullable Charset describedIn;
+
+  private RowFormat(List<ResultColumn> columns, boolean[] binary) {
+    this.columns = columns;
+    this.binary = binary;
+  }
+
   static RowFormat of(List<ResultColumn> columns, boolean binary) {
     boolean[] all = new boolean[columns.size()];
     Arrays.fill(all, binary);
     return new RowFormat(columns, all);
+  }
+
+  /// Returns the same columns in these formats.
+  RowFormat with(boolean[] wanted) {
+    return Arrays.equals(binary, wanted) ? this : new RowFormat(columns, wanted);
+  }
+
+  List<ResultColumn> columns() {
+    return columns;
   }
 
   /// Adds a RowDescription, or NoData for a statement without a result set. A query may have no
@@ -31,10 +55,17 @@ record RowFormat(List<ResultColumn> columns, boolean[] binary) {
       out.begin('n').end();
       return;
     }
-    out.begin('T').int16(columns.size());
+    out.begin('T');
+    if (described != null && out.encoding.equals(describedIn)) {
+      out.bytes(described).end();
+      return;
+    }
+    out.int16(columns.size());
+    boolean hasPoints = false;
     for (int i = 0; i < binary.length; i++) {
       ResultColumn column = columns.get(i);
       PgType type = PlanarPoints.described(PgType.of(column.type().base()), context);
+      hasPoints |= column.type().base().kind() == SqlType.Kind.POINT;
       out.string(column.name())
           .int32((int) column.tableOid())
           .int16(column.columnNumber())
@@ -43,6 +74,8 @@ record RowFormat(List<ResultColumn> columns, boolean[] binary) {
           .int32(PgType.modifier(column.type().base()))
           .int16(binary[i] ? 1 : 0);
     }
+    described = hasPoints ? null : out.body();
+    describedIn = out.encoding;
     out.end();
   }
 

@@ -178,6 +178,11 @@ public final class Command {
     return executes == null ? returnsRows : target().returnsRows;
   }
 
+  /// Returns whether the statement inserts, updates or deletes rows.
+  public boolean changesRows() {
+    return changesRows;
+  }
+
   /// Returns the command that runs: for `EXECUTE` the prepared statement if it exists, and
   /// otherwise this one.
   public Command target() {

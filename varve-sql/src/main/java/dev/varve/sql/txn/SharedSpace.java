@@ -296,8 +296,10 @@ public abstract class SharedSpace {
   private List<LockOwner> holders(WriteSet own, byte[] key, int locks) {
     List<LockOwner> holders = new ArrayList<>(0);
     int conflicting = WriteSet.conflicts(locks);
+    long bit = WriteSet.filterBit(key);
     for (WriteSet other : writers) {
-      if (other != own && (other.locks(key) & conflicting) != 0) {
+      assert other.mayLock(bit) || other.locks(key) == 0 : "the filter hides a lock";
+      if (other != own && other.mayLock(bit) && (other.locks(key) & conflicting) != 0) {
         holders.add(other.owner.session);
       }
     }

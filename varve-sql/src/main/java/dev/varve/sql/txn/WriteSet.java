@@ -128,6 +128,9 @@ public final class WriteSet {
   /// The number of keys that were written, once the nodes are [discarded][#discard]; -1 before.
   private int discardedChanges = -1;
 
+  /// The [#filterBit] of every node, so that other writers seldom search a small set.
+  private long filter;
+
   private final Node head = new Node(this, new byte[0], LEVELS - 1);
   private final Node[] tails = new Node[LEVELS];
   private final Node[] path = new Node[LEVELS];
@@ -247,6 +250,15 @@ public final class WriteSet {
     for (int entry = 0; packed != null && entry < packed.count(); entry++) {
       action.accept(packed.key(entry));
     }
+  }
+
+  static long filterBit(byte[] key) {
+    return 1L << ((Arrays.hashCode(key) * 0x9E3779B9) >>> 26);
+  }
+
+  /// Returns false if no key with this [#filterBit] has [#locks].
+  boolean mayLock(long bit) {
+    return (filter & bit) != 0 || staged != null || bulk != null || isDiscarded();
   }
 
   /// Returns the locks on a key. The caller holds the monitor of the space.
@@ -372,6 +384,9 @@ public final class WriteSet {
 
   private Node insert(byte[] key, Node[] before) {
     owner.hold(key.length + 72L);
+    if (filter != -1) {
+      filter |= filterBit(key);
+    }
     int height =
         Math.min(
             LEVELS - 1, Integer.numberOfTrailingZeros(ThreadLocalRandom.current().nextInt()) / 2);
