@@ -4,14 +4,7 @@
 #
 # Variables: SCALE, WARMUP, SECONDS_EACH, ROUNDS, PORT (the first of three for the nodes), CASES
 # (SCRIPT:NODE:CLIENTS, or none for only the loads), and those of postgresql-servers.sh.
-first_port=${PORT:-7400}
-start_varve() {
-  # The launcher would build its start-up cache during the measurement.
-  export VARVE_AOT=off VARVE_OPTS=${VARVE_OPTS:--Xms1g -Xmx1g}
-  exec "$varve" -q -d varve cluster local --port "$first_port" \
-    --http-port off --pg-port "${port[varve]}"
-}
-. "$(dirname "$0")/postgresql-servers.sh"
+. "$(dirname "$0")/cluster-servers.sh"
 
 scale=${SCALE:-10} seconds=${SECONDS_EACH:-2} rounds=${ROUNDS:-3} warmup=${WARMUP:-70}
 cases=${CASES:-$(echo tpcb-like:leader:{1,16} tpcb-like:forwarded:16 \
@@ -27,20 +20,6 @@ port[replica]=$(free_port)
 sql postgres -c "ALTER SYSTEM SET synchronous_standby_names = '*'" -c 'SELECT pg_reload_conf()' \
   > /dev/null
 until [ "$(sql postgres -c 'SELECT sync_state FROM pg_stat_replication')" = sync ]; do sleep 0.2; done
-
-# Sets the ports of the leader and of a follower, and fails unless there are both.
-find_roles() {
-  local node found=
-  for node in 0 1 2; do
-    port[node]=$((port[varve] + node))
-    case $(sql node -c 'SHOW in_hot_standby' 2> /dev/null) in
-      off) port[leader]=${port[node]} found+=l ;;
-      on) port[follower]=${port[node]} found+=f ;;
-    esac
-  done
-  [[ $found =~ ^(lff|flf|ffl)$ ]]
-}
-until find_roles; do kill -0 "$varve_pid" && sleep 0.2; done
 
 # tps SERVER [SECONDS]
 tps() {

@@ -1,0 +1,46 @@
+#!/usr/bin/env bash
+# Runs pgbench on distributed and on ordinary tables of one cluster, in alternating rounds, and
+# prints a Markdown table of the medians. The cluster has three nodes and three data shards.
+#
+# Variables: SCALE, WARMUP, SECONDS_EACH, ROUNDS, PORT (the first of three for the nodes), CASES
+# (SCRIPT:CLIENTS), and those of postgresql-servers.sh.
+shards=3
+. "$(dirname "$0")/cluster-servers.sh"
+
+scale=${SCALE:-10} seconds=${SECONDS_EACH:-4} rounds=${ROUNDS:-3} warmup=${WARMUP:-90}
+
+# within SCHEMA OPTION...
+within() { PGOPTIONS="-c search_path=$1" bench leader "${@:2}"; }
+
+# tps SCHEMA [SECONDS]
+tps() {
+  within "$1" -n -M prepared -b "$script" -c "$clients" -T "${2:-$seconds}" |
+    awk '$1 == "tps" {print $3}'
+}
+
+for schema in plain spread; do
+  sql leader -c "CREATE SCHEMA $schema"
+  within $schema -i -q -I tp
+done
+for each in accounts:aid tellers:tid branches:bid history:aid; do
+  sql leader -c "ALTER TABLE spread.pgbench_${each%:*} DISTRIBUTE BY (${each#*:})"
+done
+for schema in plain spread; do within $schema -i -q -I g -s "$scale"; done
+script=tpcb-like clients=16
+tps spread $((warmup * 3 / 4)) > /dev/null
+tps plain $((warmup / 4)) > /dev/null
+
+echo '| Workload | Clients | Distributed, tps | Ordinary, tps | Ratio |'
+echo '|---|--:|--:|--:|--:|'
+for each in ${CASES:-tpcb-like:1 tpcb-like:16 simple-update:16}; do
+  IFS=: read -r script clients <<< "$each"
+  rm -f ./*.tps
+  for _ in $(seq "$rounds"); do
+    for schema in spread plain; do tps $schema >> $schema.tps; done
+  done
+  awk -v row="$script | $clients" -v a="$(median spread.tps)" -v b="$(median plain.tps)" \
+    'BEGIN {printf "| %s | %.0f | %.0f | %.2f |\n", row, a, b, a / b}'
+done
+
+[ "$(sql leader -c 'SELECT sum(abalance) = (SELECT sum(delta) FROM spread.pgbench_history)
+  FROM spread.pgbench_accounts')" = t ] || { echo 'The balances do not match the history.' >&2 && exit 1; }
