@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -85,12 +86,21 @@ final class Spreading {
             call.entry.command().has(Flag.WRITE) ? session.requestId : null,
             session.resp3,
             true);
+    AtomicBoolean waited = new AtomicBoolean();
+    Runnable waits =
+        () -> {
+          waited.set(true);
+          service.stats().blockedClients.incrementAndGet();
+        };
     CompletableFuture<List<Reply>> replies =
-        coordinator.run(script, session.priority, session::hasLeft);
-    if (call.entry.command().has(Flag.BLOCKING)) {
-      service.stats().blockedClients.incrementAndGet();
-      var _ = replies.whenComplete((_, _) -> service.stats().blockedClients.decrementAndGet());
-    }
+        coordinator.run(script, session.priority, session::hasLeft, waits);
+    var _ =
+        replies.whenComplete(
+            (_, _) -> {
+              if (waited.get()) {
+                service.stats().blockedClients.decrementAndGet();
+              }
+            });
     return call.await(replies, List::getFirst);
   }
 

@@ -116,13 +116,21 @@ public final class Coordinator implements AutoCloseable {
 
   /// Runs a script atomically and returns one reply per line. A blocking command is polled until it
   /// has a result, its time is up, or the client has `left`.
+  ///
+  /// @param waits runs when the command first has to wait
+  public CompletableFuture<List<Reply>> run(
+      Script script, Priority priority, BooleanSupplier left, Runnable waits) {
+    return poll(script, priority, left, waits, System.nanoTime());
+  }
+
+  /// Runs a script whose waits are not reported.
   public CompletableFuture<List<Reply>> run(
       Script script, Priority priority, BooleanSupplier left) {
-    return poll(script, priority, left, System.nanoTime());
+    return run(script, priority, left, () -> {});
   }
 
   private CompletableFuture<List<Reply>> poll(
-      Script script, Priority priority, BooleanSupplier left, long since) {
+      Script script, Priority priority, BooleanSupplier left, Runnable waits, long since) {
     return submit(priority, () -> counted(script, since))
         .thenCompose(
             results -> {
@@ -133,6 +141,7 @@ public final class Coordinator implements AutoCloseable {
                 return CompletableFuture.completedFuture(
                     results.stream().map(Operation.Result::reply).toList());
               }
+              waits.run();
               Script.Line line = script.lines().getFirst();
               Args retry = new Args(results.getFirst().retry().toArray(byte[][]::new));
               Script next =
@@ -150,7 +159,7 @@ public final class Coordinator implements AutoCloseable {
                       gone ->
                           gone
                               ? CompletableFuture.completedFuture(List.of(Reply.NULL_ARRAY))
-                              : poll(next, priority, left, since));
+                              : poll(next, priority, left, () -> {}, since));
             });
   }
 
