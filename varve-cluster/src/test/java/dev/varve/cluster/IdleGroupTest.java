@@ -3,7 +3,6 @@ package dev.varve.cluster;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.Replicator;
@@ -15,10 +14,12 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Changes the membership of a group that no client writes to.
+/// Groups that no client writes to.
 final class IdleGroupTest {
   private final AtomicBoolean delayed = new AtomicBoolean();
 
@@ -28,12 +29,7 @@ final class IdleGroupTest {
     try (TestCluster cluster = new TestCluster(root)) {
       cluster.add(0, false);
       cluster.awaitHealthy(1);
-      int port = cluster.self(0).peerPort();
-      delayWaitForCatchUp(
-          NodeManager.getInstance().getNodesByGroupId("shard-0").stream()
-              .filter(node -> node.getNodeId().getPeerId().getPort() == port)
-              .findFirst()
-              .orElseThrow());
+      delayWaitForCatchUp(cluster.node(0).replicas.first().node());
 
       cluster.add(1, false);
 
@@ -42,8 +38,46 @@ final class IdleGroupTest {
     }
   }
 
+  @Test
+  void replicas_stay_fresh_without_quorum_checks_until_their_majority_is_gone(@TempDir Path root)
+      throws ReflectiveOperationException {
+    try (TestCluster cluster = new TestCluster(root)) {
+      cluster.add(0, false);
+      cluster.add(1, false);
+      cluster.awaitHealthy(2);
+      AtomicLong lastCheck = new AtomicLong(System.nanoTime());
+      for (int node = 0; node < 2; node++) {
+        intercept(
+            cluster.node(node).replicas.first().node(),
+            "sendHeartbeat",
+            (_, _) -> lastCheck.set(System.nanoTime()));
+      }
+      Nodes.await(
+          () -> "the checks go on",
+          () ->
+              System.nanoTime() - lastCheck.get() > TestCluster.QUICK.maxStaleness().toNanos()
+                  && cluster.node(0).replicas.first().isFresh()
+                  && cluster.node(1).replicas.first().isFresh());
+      cluster.stop(1);
+      Nodes.await(() -> "still fresh", () -> !cluster.node(0).replicas.first().isFresh());
+    }
+  }
+
   /// Acts as if the leader's thread were descheduled between probing a peer and waiting for it.
   private void delayWaitForCatchUp(Node leader) throws ReflectiveOperationException {
+    intercept(
+        leader,
+        "waitCaughtUp",
+        (group, arguments) -> {
+          if (!delayed.getAndSet(true)) {
+            ThreadId peer = group.getReplicator((PeerId) arguments[1]);
+            Waits.until(Duration.ofSeconds(1), () -> Replicator.getNextIndex(peer) > 0);
+          }
+        });
+  }
+
+  private void intercept(Node leader, String name, BiConsumer<ReplicatorGroup, Object[]> before)
+      throws ReflectiveOperationException {
     Field field = NodeImpl.class.getDeclaredField("replicatorGroup");
     field.setAccessible(true);
     ReplicatorGroup group = (ReplicatorGroup) field.get(leader);
@@ -53,9 +87,8 @@ final class IdleGroupTest {
             getClass().getClassLoader(),
             new Class<?>[] {ReplicatorGroup.class},
             (_, method, arguments) -> {
-              if (method.getName().equals("waitCaughtUp") && !delayed.getAndSet(true)) {
-                ThreadId peer = group.getReplicator((PeerId) arguments[1]);
-                Waits.until(Duration.ofSeconds(1), () -> Replicator.getNextIndex(peer) > 0);
+              if (method.getName().equals(name)) {
+                before.accept(group, arguments);
               }
               return method.invoke(group, arguments);
             }));

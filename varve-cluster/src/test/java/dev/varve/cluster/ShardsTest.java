@@ -143,6 +143,19 @@ final class ShardsTest {
                 store, ServerConfig.defaults().with("port", "0").with("http-port", "off"));
         RoutingClient reference = new RoutingClient(server.port())) {
       for (int round = 0; round < 900; round++) {
+        // With notifications, commands run on the node's evaluator instead of their shard's.
+        if (round == 300 || round == 600) {
+          for (int node = 0; node < 2; node++) {
+            assertEquals(
+                "OK",
+                Nodes.call(
+                    cluster.port(node),
+                    "CONFIG",
+                    "SET",
+                    "notify-keyspace-events",
+                    round == 300 ? "Kg" : ""));
+          }
+        }
         if (round % 100 == 50) {
           int slot = List.of(3300, 7365, 15495).get(random.nextInt(3));
           cluster.call(0, "CLUSTER MIGRATE " + slot + " " + slot + " " + random.nextInt(1, 4));
