@@ -137,9 +137,10 @@ public final class ApplyOrder<V> {
   }
 
   /// Returns whether the [#horizon] must be stored before a read is revealed. The next leader could
-  /// otherwise capture the same snapshot again, with one more commit.
+  /// otherwise capture the same snapshot again, with one more commit: one that was under way, or
+  /// one of a former coordinator.
   public synchronized boolean mustStoreHorizon() {
-    return raced.isAfter(storedHorizon);
+    return raced.isAfter(storedHorizon) || horizon.generation() > storedHorizon.generation();
   }
 
   /// Notes that a result of [#horizon] is durable.

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class CommitRaceTest implements ApplyOrder.Views<String> {
   private final BitSet shard = BitSet.valueOf(new long[] {2});
   private final Sequencer sequencer = new Sequencer(2);
-  private final ApplyOrder<String> order = new ApplyOrder<>(Tick.ZERO, this);
+  private final ApplyOrder<String> order = new ApplyOrder<>(new Tick(1, 0), this);
 
   @Override
   public String take() {
@@ -102,6 +102,20 @@ class CommitRaceTest implements ApplyOrder.Views<String> {
     ApplyOrder<String> successor = new ApplyOrder<>(order.horizon(), this);
     successor.follow(deliver());
     assertNull(successor.read(snapshot));
+  }
+
+  /// The next leader would otherwise accept a commit of the former coordinator, and capture the
+  /// snapshot again with it.
+  @Test
+  void a_new_coordinator_is_stored_before_its_first_read() {
+    sequencer.start(2, Map.of());
+    var _ = snapshot();
+    deliver();
+    assertTrue(order.mustStoreHorizon());
+    order.stored(order.horizon());
+    var _ = snapshot();
+    deliver();
+    assertFalse(order.mustStoreHorizon());
   }
 
   @Test

@@ -91,7 +91,7 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
     try {
       store.commitRecords(() -> putHorizon(new WriteBatch()).markFreesSpace());
     } catch (VarveException e) {
-      // The next term has revealed nothing, so it can read without this write.
+      // The next term has revealed nothing, so it may be able to read without this write.
       link.resign();
       throw new SqlException(SqlState.IO_ERROR, "cannot confirm a read: " + e.getMessage(), e);
     }
