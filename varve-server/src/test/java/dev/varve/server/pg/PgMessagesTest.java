@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.server.TestServer;
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -153,6 +156,28 @@ final class PgMessagesTest {
       assertEquals("23502", run(client, "SELECT $1", "positive", "NULL"));
       assertEquals("23514", run(client, "SELECT $1", "positive[]", "{0}"));
       assertEquals("23514", run(client, "SELECT $1", "pair", "(0,a)"));
+    }
+  }
+
+  @Test
+  void a_reused_statement_is_described_like_a_new_one() throws IOException {
+    for (String sql : List.of("SELECT 1 AS U&\"\\00e9\"", "SELECT point(1, 2)")) {
+      try (WireClient client = new WireClient(server)) {
+        assertEquals("1", client.parse("kept", sql).sync());
+        Set<String> seen = new HashSet<>();
+        for (String setting :
+            List.of("planar_points = off", "planar_points = on", "client_encoding = LATIN1")) {
+          client.query("SET " + setting);
+          for (boolean binary : List.of(false, true, false)) {
+            client.parse("", sql).bind("", "", binary).send('D', "P").sync();
+            String expected = client.description;
+            assertEquals("2 T", client.bind("", "kept", binary).send('D', "P").sync());
+            assertEquals(expected, client.description);
+            seen.add(expected);
+          }
+        }
+        assertEquals(4, seen.size());
+      }
     }
   }
 

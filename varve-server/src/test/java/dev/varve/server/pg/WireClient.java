@@ -21,6 +21,9 @@ final class WireClient implements AutoCloseable {
   private final DataInputStream in;
   private byte[] cancelKey = {};
 
+  /// The body of the last RowDescription.
+  String description = "";
+
   WireClient(TestServer server) throws IOException {
     socket = new Socket(InetAddress.getLoopbackAddress(), server.server.pgPort().orElseThrow());
     socket.setSoTimeout(90_000);
@@ -104,6 +107,7 @@ final class WireClient implements AutoCloseable {
     for (int type = in.read(); type >= 0; type = type == last ? -1 : in.read()) {
       ByteBuffer body = ByteBuffer.wrap(in.readNBytes(in.readInt() - Integer.BYTES));
       String text = new String(body.array(), ISO_8859_1);
+      description = type == 'T' ? text : description;
       switch (type) {
         case 'K' -> cancelKey = body.array();
         case 'S', 'N', 'Z' -> {}
