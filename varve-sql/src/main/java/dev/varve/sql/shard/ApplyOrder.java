@@ -68,6 +68,7 @@ public final class ApplyOrder<V> {
       return;
     }
     agenda = next;
+    horizon = horizon.max(next.tick(0));
     for (var each = retained.entrySet().iterator(); each.hasNext(); ) {
       Map.Entry<Tick, V> entry = each.next();
       if (!agenda.isOpen(entry.getKey())) {
@@ -140,7 +141,13 @@ public final class ApplyOrder<V> {
   /// otherwise capture the same snapshot again, with one more commit: one that was under way, or
   /// one of a former coordinator.
   public synchronized boolean mustStoreHorizon() {
-    return raced.isAfter(storedHorizon) || horizon.generation() > storedHorizon.generation();
+    return raced.isAfter(storedHorizon) || mustFence();
+  }
+
+  /// Returns whether the next leader would still accept a former coordinator. The [#horizon] must
+  /// then be stored before an agenda is answered.
+  public synchronized boolean mustFence() {
+    return horizon.generation() > storedHorizon.generation();
   }
 
   /// Notes that a result of [#horizon] is durable.

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,9 @@ public final class Sequencer {
   /// The stored decisions that no shard needs any more.
   private final List<Tick> obsolete = new ArrayList<>();
 
+  /// For each shard that a former coordinator knows, the last number before it was fenced.
+  private final Map<Integer, Long> fencedAt = new TreeMap<>();
+
   private long generation;
   private long now;
   private boolean halted;
@@ -71,6 +75,22 @@ public final class Sequencer {
           inherited.decision = 0;
           commits.add(inherited);
         });
+  }
+
+  /// Notes the shards on which a former coordinator may still commit in one phase.
+  public synchronized void inherit(BitSet shards) {
+    shards.stream().forEach(shard -> fencedAt.put(shard, Long.MAX_VALUE));
+  }
+
+  /// Returns whether a snapshot may read a shard. Before the shard has stored this generation, it
+  /// could capture the snapshot after a commit that began later.
+  public synchronized boolean covers(long snapshot, int shard) {
+    return fencedAt.getOrDefault(shard, 0L) < snapshot;
+  }
+
+  /// Returns whether the next snapshot [#covers] a shard.
+  public synchronized boolean isFenced(int shard) {
+    return covers(now + 1, shard);
   }
 
   /// Extends a snapshot of shard 0 to all shards. The caller holds this object's monitor from
@@ -147,8 +167,10 @@ public final class Sequencer {
     return new Agenda(new Tick(generation, ++now), List.copyOf(snapshots), unfinished);
   }
 
-  /// Takes note of a shard's [ApplyOrder#appliedThrough].
+  /// Takes note of a shard's [ApplyOrder#appliedThrough], which it sends only when it has stored
+  /// this generation.
   public synchronized void acknowledge(int shard, Tick through) {
+    fencedAt.replace(shard, Long.MAX_VALUE, now);
     if (through.generation() != generation) {
       return;
     }

@@ -2,6 +2,7 @@ package dev.varve.sql.shard;
 
 import dev.varve.simulation.Node;
 import dev.varve.sql.shard.History.Outcome;
+import java.time.Duration;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
@@ -31,7 +32,24 @@ final class ModelCoordinator extends ModelLeader {
     long generation = Math.max(state.horizon.generation() + 1, node.currentTimeMillis());
     write(() -> replica -> replica.horizon = new Tick(generation, 0));
     sequencer.start(generation, state.decisions);
+    BitSet shards = dataShards(List.of(1, 2));
+    sequencer.inherit(shards);
     open = true;
+    while (!ended && !shards.stream().allMatch(sequencer::isFenced)) {
+      shards.stream().forEach(this::announce);
+      node.sleep(Duration.ofMillis(50));
+    }
+  }
+
+  private void announce(int target) {
+    Agenda agenda = agenda(target);
+    var _ =
+        cluster
+            .<Tick>call(
+                node,
+                target,
+                (leader, reply) -> reply.complete(((ModelShard) leader).answer(agenda)))
+            .thenAccept(through -> sequencer.acknowledge(target, through));
   }
 
   Agenda agenda(int target) {
@@ -96,6 +114,7 @@ final class ModelCoordinator extends ModelLeader {
       if (target == 0) {
         return access(record.id, view, key, writes);
       }
+      require(sequencer.covers(snapshot.number(), target));
       Agenda agenda = agenda(target);
       return node.await(
           cluster.<List<Integer>>call(
@@ -223,14 +242,7 @@ final class ModelCoordinator extends ModelLeader {
 
     @Override
     public void announce(int target) {
-      Agenda agenda = agenda(target);
-      var _ =
-          cluster
-              .<Tick>call(
-                  node,
-                  target,
-                  (leader, reply) -> reply.complete(((ModelShard) leader).follow(agenda)))
-              .thenAccept(through -> sequencer.acknowledge(target, through));
+      ModelCoordinator.this.announce(target);
     }
   }
 }

@@ -90,11 +90,18 @@ final class ModelShard extends ModelLeader
     };
   }
 
-  Tick follow(Agenda agenda) {
+  Tick answer(Agenda agenda) {
+    follow(agenda);
+    if (order.mustFence()) {
+      storeHorizon();
+    }
+    return order.appliedThrough();
+  }
+
+  void follow(Agenda agenda) {
     generation = Math.max(generation, agenda.at().generation());
     require(generation == agenda.at().generation());
     order.follow(agenda);
-    return order.appliedThrough();
   }
 
   private void reach(Tick tick) {
@@ -111,13 +118,17 @@ final class ModelShard extends ModelLeader
     release(view);
     List<Integer> value = access(transaction, view, key, writes);
     if (!writes && order.mustStoreHorizon()) {
-      Tick horizon = order.horizon();
-      write(() -> entry(Tick.ZERO, Map.of(), order.horizon()));
-      order.stored(horizon);
+      storeHorizon();
     } else if (!writes) {
       confirm();
     }
     return value;
+  }
+
+  private void storeHorizon() {
+    Tick horizon = order.horizon();
+    write(() -> entry(Tick.ZERO, Map.of(), order.horizon()));
+    order.stored(horizon);
   }
 
   void end(int transaction) {

@@ -167,7 +167,7 @@ final class BranchCommit implements CommitRound.Effects {
 
   @Override
   public void announce(int shard) {
-    coordinator.announce(shard);
+    var _ = coordinator.announce(shard);
   }
 
   /// Tells the readers whose snapshots have no number what they may have missed.

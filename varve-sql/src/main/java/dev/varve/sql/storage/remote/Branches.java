@@ -326,6 +326,20 @@ public final class Branches implements Participant {
         .toList();
   }
 
+  /// Waits until a shard rejects former coordinators.
+  void fence(int shard) {
+    RemoteBranch branch = on(shard);
+    for (long start = System.nanoTime(); ; pause()) {
+      var _ = await(coordinator.announce(shard), true);
+      if (coordinator.sequencer.isFenced(shard)) {
+        return;
+      }
+      if (System.nanoTime() - start > RemoteBranch.PATIENCE_NANOS) {
+        throw branch.unavailable();
+      }
+    }
+  }
+
   private void pause() {
     transaction.session().check();
     if (!coordinator.link.isCurrent()) {

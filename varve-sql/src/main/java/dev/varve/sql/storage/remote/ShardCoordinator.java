@@ -64,6 +64,7 @@ public final class ShardCoordinator implements Feature, ShardWork.Source {
   public volatile SlotMap slots;
   private final Map<Long, ShardOrder.Turn> holds = new ConcurrentHashMap<>();
   private final Map<Integer, MessageWriter> finished = new ConcurrentHashMap<>();
+  private final Fencing fencing = new Fencing(this);
   private volatile long generation;
   private volatile boolean numbered;
 
@@ -73,6 +74,7 @@ public final class ShardCoordinator implements Feature, ShardWork.Source {
     this.link = link;
     slotLocks = new SlotLocks(store.lockWaits);
     slots = SlotMap.read(store.storage.store());
+    sequencer.inherit(slots.dataShards());
     // The node can learn the cluster version later than it applies a decision of that version.
     numbered = link.numbersCommits() || !Decisions.read(store.storage.store()).isEmpty();
   }
@@ -97,16 +99,16 @@ public final class ShardCoordinator implements Feature, ShardWork.Source {
   }
 
   /// Sends a shard its agenda. If that is lost, the next message brings one, or the shard asks.
-  void announce(int shard) {
+  CompletableFuture<?> announce(int shard) {
     MessageWriter request = new MessageWriter().code(ShardMessage.AGENDA);
-    var _ =
-        transmit(shard, request.bytes(sequencer.agenda(shard).encode()).toBytes())
-            .thenAccept(
-                reply -> {
-                  if (reply.length > 0) {
-                    sequencer.acknowledge(shard, Tick.read(new MessageReader(reply)));
-                  }
-                });
+    return transmit(shard, request.bytes(sequencer.agenda(shard).encode()).toBytes())
+        .thenAccept(
+            reply -> {
+              if (reply.length > 0) {
+                sequencer.acknowledge(shard, Tick.read(new MessageReader(reply)));
+              }
+            })
+        .exceptionally(_ -> null);
   }
 
   @Override
@@ -194,6 +196,9 @@ public final class ShardCoordinator implements Feature, ShardWork.Source {
         return view;
       }
       view.release();
+    }
+    if (!Thread.holdsLock(store)) {
+      fencing.beforeSnapshot();
     }
     while (true) {
       synchronized (sequencer) {

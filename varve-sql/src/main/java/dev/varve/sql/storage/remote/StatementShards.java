@@ -137,12 +137,22 @@ public final class StatementShards implements ShardAccess {
         shards.cardinality() == 1 && first && !context.borrows() && branches.wantedCut.isEmpty();
     shards.clear(LOCAL);
     shards.andNot(declared);
+    shards.stream().forEach(this::requireCovered);
     if (snapshot == null && !branches.fixed && !single && !shards.isEmpty()) {
       cutStatement(wanted, first);
       shards = opened;
     }
     declared.or(shards);
     hasRead = true;
+  }
+
+  private void requireCovered(int shard) {
+    if (snapshot != null && !coordinator.sequencer.covers(snapshot.number(), shard)) {
+      branches.fence(shard);
+      throw context.borrows() || branches.fixed || transaction.isEnded()
+          ? lostSnapshot()
+          : transaction.conflict();
+    }
   }
 
   private void cutStatement(BitSet wanted, boolean first) {

@@ -123,6 +123,9 @@ public final class ShardHost {
             NOTHING,
             () -> {
               commits.follow(agenda);
+              if (commits.order.mustFence()) {
+                commits.confirmReads();
+              }
               commits.order.appliedThrough().writeTo(reply);
             })
         .thenApply(_ -> reply.toBytes());

@@ -250,4 +250,26 @@ class ConcurrentIntentsTest {
       insertPair(session);
     }
   }
+
+  @Test
+  void a_snapshot_reads_only_the_shards_that_knew_its_coordinator() {
+    shards.losesRoute = shard -> shard == 1;
+    shards.elect(0);
+    Session early = shards.session();
+    run(early, "BEGIN ISOLATION LEVEL REPEATABLE READ");
+    assertEquals(0, number(early, "SELECT count(*) FROM history WHERE id = " + idOn(shards, 2)));
+    shards.losesRoute = _ -> false;
+    assertEquals("40001", assertThrows(SqlException.class, () -> total(early)).code());
+  }
+
+  @Test
+  void a_statement_runs_again_once_a_shard_knows_its_coordinator() {
+    shards.losesRoute = _ -> true;
+    shards.elect(0);
+    Session next = shards.session();
+    long before = shards.refusals.get();
+    shards.losesRoute = _ -> shards.refusals.get() < before + 8;
+    assertEquals(10_000, total(next));
+    assertTrue(shards.refusals.get() >= before + 8);
+  }
 }
