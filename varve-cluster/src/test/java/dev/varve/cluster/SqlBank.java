@@ -58,7 +58,9 @@ final class SqlBank implements AutoCloseable {
         INSERT INTO accounts SELECT g / %d, g, 0 FROM generate_series(0, %d) g
         """
             .formatted(ACCOUNTS, BRANCHES * ACCOUNTS - 1));
-    for (Work work : List.<Work>of(this::transfer, this::transfer, this::transfer, this::audit)) {
+    for (Work work :
+        List.<Work>of(
+            this::transfer, this::transfer, this::transfer, this::transferOnAnyNode, this::audit)) {
       Random random = new Random(seed + clients.size());
       clients.add(Thread.ofPlatform().start(() -> serve(work, random)));
     }
@@ -96,6 +98,23 @@ final class SqlBank implements AutoCloseable {
           }
         });
     return outcome.get();
+  }
+
+  static Connection connectTo(int port) throws SQLException {
+    return DriverManager.getConnection(
+        "jdbc:postgresql://"
+            + Nodes.HOST
+            + ":"
+            + port
+            + "/varve?user=default&sslmode=disable&options=-c%20follower_coordination=on");
+  }
+
+  /// A new session on any node coordinates its transfer, until that leaves its first account's
+  /// branch.
+  private void transferOnAnyNode(Connection unused, Random random) throws SQLException {
+    try (Connection own = connectTo(ports.get(random.nextInt(ports.size())))) {
+      transfer(own, random);
+    }
   }
 
   private void serve(Work work, Random random) {

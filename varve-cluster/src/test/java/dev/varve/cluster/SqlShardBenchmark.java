@@ -41,7 +41,7 @@ final class SqlShardBenchmark {
           new Case("the three in one transaction", List.of(UPDATE, SELECT, INSERT)));
 
   /// A table, and the keys that a client chooses from.
-  private record Target(String table, int[] keys) {}
+  private record Target(Connection client, String table, int[] keys) {}
 
   private final ProcessCluster cluster;
   private final List<Integer> ports;
@@ -93,11 +93,10 @@ final class SqlShardBenchmark {
     }
   }
 
-  /// Returns the keys whose shards the coordinator's own node leads, or those of the others.
-  private int[] keys(boolean local) {
-    int coordinator = cluster.awaitHealthy();
+  /// Returns the keys whose shards a node leads, or those of the others.
+  private int[] keys(int node, boolean local) {
     Set<Integer> led =
-        cluster.view(coordinator).stream()
+        cluster.view(node).stream()
             .filter(replica -> replica.self() && replica.isLeader())
             .map(ReplicaStatus::shard)
             .collect(Collectors.toSet());
@@ -114,30 +113,39 @@ final class SqlShardBenchmark {
         .toArray();
   }
 
-  /// All cases take turns, so that compilation and noise affect them alike.
   private void latency() throws SQLException {
-    int[] remote = keys(false);
-    List<Target> targets =
-        List.of(
-            new Target("plain", remote),
-            new Target("spread", keys(true)),
-            new Target("spread", remote));
+    int leader = cluster.awaitHealthy();
+    int other = (leader + 1) % cluster.members.size();
+    try (Connection central = SqlBank.connect(ports);
+        Connection deputy = SqlBank.connectTo(ports.get(other));
+        Connection forwarded = SqlBank.connectTo(ports.get(other))) {
+      SqlNodes.run(forwarded, "SET follower_coordination = off");
+      latency(
+          List.of(
+              new Target(central, "plain", keys(leader, false)),
+              new Target(central, "spread", keys(leader, true)),
+              new Target(central, "spread", keys(leader, false)),
+              new Target(deputy, "spread", keys(other, true)),
+              new Target(forwarded, "spread", keys(other, true))));
+    }
+  }
+
+  /// All cases take turns, so that compilation and noise affect them alike.
+  private void latency(List<Target> targets) throws SQLException {
     Map<List<Object>, List<Long>> times = new HashMap<>();
     Random random = new Random(1);
     long from = System.nanoTime() + TimeUnit.SECONDS.toNanos(WARMUP_SECONDS);
-    try (Connection connection = SqlBank.connect(ports)) {
-      while (System.nanoTime() - from < TimeUnit.SECONDS.toNanos(SECONDS)) {
-        for (Case work : CASES) {
-          for (Target target : targets) {
-            for (int i = 0; i < 10; i++) {
-              int key = target.keys[random.nextInt(target.keys.length)];
-              long began = System.nanoTime();
-              run(connection, work, target.table, key);
-              if (began - from > 0) {
-                times
-                    .computeIfAbsent(List.of(work, target), _ -> new ArrayList<>())
-                    .add(System.nanoTime() - began);
-              }
+    while (System.nanoTime() - from < TimeUnit.SECONDS.toNanos(SECONDS)) {
+      for (Case work : CASES) {
+        for (Target target : targets) {
+          for (int i = 0; i < 10; i++) {
+            int key = target.keys[random.nextInt(target.keys.length)];
+            long began = System.nanoTime();
+            run(target.client, work, target.table, key);
+            if (began - from > 0) {
+              times
+                  .computeIfAbsent(List.of(work, target), _ -> new ArrayList<>())
+                  .add(System.nanoTime() - began);
             }
           }
         }
@@ -145,22 +153,18 @@ final class SqlShardBenchmark {
     }
     System.out.println(
         "| median latency | undistributed | shard led by the coordinator's node | by another node"
-            + " |\n|---|--:|--:|--:|");
+            + " | client on that node | the same, forwarded |\n|---|--:|--:|--:|--:|--:|");
     for (Case work : CASES) {
       double[] millis =
           targets.stream()
               .map(target -> times.get(List.of(work, target)).stream().sorted().toList())
               .mapToDouble(sorted -> sorted.get(sorted.size() / 2) / 1e6)
               .toArray();
-      System.out.printf(
-          Locale.ROOT,
-          "| %s | %.2f ms | %.2f ms (%.2f ×) | %.2f ms (%.2f ×) |%n",
-          work.name,
-          millis[0],
-          millis[1],
-          millis[1] / millis[0],
-          millis[2],
-          millis[2] / millis[0]);
+      System.out.printf(Locale.ROOT, "| %s | %.2f ms |", work.name, millis[0]);
+      for (int i = 1; i < millis.length; i++) {
+        System.out.printf(Locale.ROOT, " %.2f ms (%.2f ×) |", millis[i], millis[i] / millis[0]);
+      }
+      System.out.println();
     }
   }
 }

@@ -24,7 +24,14 @@ import org.junit.jupiter.api.io.TempDir;
 final class SqlShardFaultTest {
   private static final String ANY_TIME = "any time";
   private static final List<String> STEPS =
-      List.of("sql-intent", "sql-prepared", "sql-decided", "sql-resolving", "sql-moved", ANY_TIME);
+      List.of(
+          "sql-intent",
+          "sql-prepared",
+          "sql-decided",
+          "sql-resolving",
+          "sql-moved",
+          "sql-permitted",
+          ANY_TIME);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;

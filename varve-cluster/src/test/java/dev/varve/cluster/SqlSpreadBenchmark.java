@@ -32,20 +32,27 @@ final class SqlSpreadBenchmark {
   private static final int CLIENTS = 8;
 
   /// A statement whose parameter is a random key, and how often each client runs it in a round.
-  private record Operation(String name, String sql, int count) {}
+  ///
+  /// @param anyNode whether the clients connect to all nodes in turn, and not to the leader of
+  ///   shard 0
+  private record Operation(String name, String sql, int count, boolean anyNode) {}
+
+  private static final String UPDATE = "UPDATE accounts SET balance = balance + 1 WHERE id = ?";
 
   private static final List<Operation> OPERATIONS =
       List.of(
-          new Operation(
-              "`UPDATE` by key", "UPDATE accounts SET balance = balance + 1 WHERE id = ?", 250),
+          new Operation("`UPDATE` by key", UPDATE, 250, false),
+          new Operation("the same, on all nodes", UPDATE, 250, true),
           new Operation(
               "`INSERT` of 100 rows",
               "INSERT INTO history SELECT ?, g, md5(random()::text) FROM generate_series(1, 100) g",
-              50),
+              50,
+              false),
           new Operation(
               "aggregate of all rows",
               "SELECT id % 10, sum(balance), max(filler) FROM accounts WHERE id <> ? GROUP BY 1",
-              4));
+              4,
+              false));
 
   /// The bytes that a node has read from sockets and files, and its CPU time.
   private record Cost(double bytes, double nanos) {}
@@ -178,15 +185,20 @@ final class SqlSpreadBenchmark {
   }
 
   private void load(Operation operation) {
-    Stream.generate(
-            () -> CompletableFuture.runAsync(() -> repeat(operation), Thread.ofPlatform()::start))
-        .limit(CLIENTS)
+    IntStream.range(0, CLIENTS)
+        .mapToObj(
+            client ->
+                CompletableFuture.runAsync(
+                    () -> repeat(operation, client), Thread.ofPlatform()::start))
         .toList()
         .forEach(CompletableFuture::join);
   }
 
-  private void repeat(Operation operation) {
-    try (Connection connection = SqlBank.connect(ports);
+  private void repeat(Operation operation, int client) {
+    try (Connection connection =
+            operation.anyNode
+                ? SqlBank.connectTo(ports.get(client % cluster.members.size()))
+                : SqlBank.connect(ports);
         PreparedStatement statement = connection.prepareStatement(operation.sql)) {
       for (int done = 0; done < operation.count; ) {
         try {

@@ -1,6 +1,7 @@
 package dev.varve.server.pg;
 
 import dev.varve.server.config.Setting;
+import dev.varve.server.reply.Packet;
 import dev.varve.server.session.ExternalSession;
 import dev.varve.server.session.Service;
 import dev.varve.server.sql.SessionObjects;
@@ -84,16 +85,37 @@ final class Backend {
       in.streamFrom(SpooledBytes.bytesMin(service.store()));
     }
     names = new NamedObjects(memory, client, handover);
+    client.movesTransactions(true);
   }
 
   /// Makes this a replication connection, or throws if the role may not have one.
   void replicate() {
     replication = new Replication(client, input, in, out, service.sql().workers());
     handover.replicates = true;
+    client.movesTransactions(false);
   }
 
-  /// Creates the statements and portals of a session that has moved here, from its next messages.
-  void restore(int messages) throws IOException {
+  /// Continues a session that has moved here, from the rest of its tunnel's opening.
+  void restore(Packet.Reader opening) throws IOException {
+    int messages = opening.integer();
+    // A node of release 0.2.0 sends nothing more.
+    boolean replicates = opening.hasMore() && opening.flag();
+    byte[] transaction = opening.hasMore() ? opening.bytes() : new byte[0];
+    if (transaction.length > 0) {
+      client.deputy().resume(transaction);
+    }
+    repeat(messages);
+    if (opening.hasMore()) {
+      names.compareWith(opening.list(opening::text));
+    }
+    if (replicates) {
+      replicate();
+    }
+    ready = transaction.length > 0;
+  }
+
+  /// Creates its statements and portals from its next messages.
+  private void repeat(int messages) throws IOException {
     for (int i = 0; i < messages; i++) {
       try {
         handle(in.next());
@@ -128,7 +150,7 @@ final class Backend {
         handle(type);
       } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
         SqlException error = Failures.translate(e);
-        Handover.Moved moved = handover.attempt(error, text, names.portals());
+        Handover.Moved moved = handover.attempt(error, text, names);
         if (moved != null) {
           return moved;
         }
@@ -143,6 +165,10 @@ final class Backend {
       memory.settle();
       if (type == 'Q' || type == 'S' || type == 'F') {
         ready();
+        Handover.Moved idle = handover.awaitClient(input, names);
+        if (idle != null) {
+          return idle;
+        }
       } else {
         out.flushIfFull();
       }
@@ -174,6 +200,7 @@ final class Backend {
       case 'F' -> {
         requireUsable(null);
         requireNotFailed();
+        client.leaveDeputy();
         functions.call(in, out);
       }
       default ->
@@ -395,6 +422,7 @@ final class Backend {
           throw new SqlException(
               SqlState.FEATURE_NOT_SUPPORTED, "USE is not available here; connect to the database");
       case Statement.Copy copy -> {
+        client.leaveDeputy();
         if (!last || !client.standsAlone(copy)) {
           client.beginImplicit();
         }
@@ -444,7 +472,7 @@ final class Backend {
             : null;
     requireUsable(command);
     findNamed(command);
-    PreparedQuery query = PreparedQuery.describe(client::describe, text, command, given);
+    PreparedQuery query = PreparedQuery.describe(client::describeForClient, text, command, given);
     releaseText();
     names.add(name, query);
     out.begin('1').end();
@@ -462,6 +490,10 @@ final class Backend {
     String statement = in.string();
     PreparedQuery query = names.statement(statement);
     requireUsable(query.command());
+    names.requireCurrent(query);
+    if (!name.isEmpty()) {
+      client.leaveDeputy();
+    }
     names.clearPortal(name);
     findNamed(query.command());
     // Only the unnamed portal has files, which bounds their number.
@@ -552,6 +584,10 @@ final class Backend {
     offset = 0;
     // A statement that is alone commits by itself, which lets CREATE INDEX build online.
     boolean alone = !client.inTransaction() && in.peek() == 'S';
+    names.requireCurrent(portal.query);
+    if (limit > 0 && !alone && command.returnsRows()) {
+      client.leaveDeputy();
+    }
     boolean outside =
         alone
             || portal.cursor != null
@@ -563,6 +599,7 @@ final class Backend {
     try {
       client.resume(portal.cancellation).countFrom(began);
       run(name, portal, command, limit, alone && !client.inTransaction());
+      portal.messages = List.of();
       succeeded = true;
     } finally {
       session.record(command.sql(), began, !succeeded);
@@ -585,6 +622,10 @@ final class Backend {
     if (first) {
       portal.tag = Tags.counting(command.target().statement());
       portal.result = portal.cursor == null ? start(command, portal.arguments, last) : null;
+      if (client.isDeputy()) {
+        // Its catalog may have been behind when the portal was bound.
+        portal.checkColumns(client.describe(command, portal.query.declared()));
+      }
     }
     SqlResult rows =
         portal.cursor == null ? portal.result : objects.readCursor(name, portal.cancellation);

@@ -7,24 +7,28 @@ import dev.varve.server.sql.SessionState;
 import dev.varve.server.sql.SqlClient;
 import dev.varve.server.sql.SqlService;
 import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.type.SqlException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Moves a follower's session to the leader, at the first message that it cannot answer itself.
 ///
-/// The leader gets the session's state, and repeats the messages that created its statements and
-/// portals without answering them. It then runs the message that failed here.
+/// The leader gets the session's state and a deputy's open transaction, and repeats the messages
+/// that created its statements and portals without answering them. It then runs the message that
+/// failed here.
 final class Handover {
   /// A tunnel to the leader, and the messages with which its input starts.
   record Moved(Tunnel tunnel, List<byte[]> messages) {}
+
+  private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
   private final SqlService service;
   private final SqlClient client;
@@ -95,23 +99,58 @@ final class Handover {
   /// Returns null unless the error calls for the leader, and the leader accepts the session.
   ///
   /// @param text that of the current Query message
-  @Nullable Moved attempt(SqlException error, String text, Collection<Portal> portals)
-      throws IOException {
+  @Nullable Moved attempt(SqlException error, String text, NamedObjects names) throws IOException {
     byte[] failed = message;
-    SessionState state = failed != null && client.needsLeader(error) ? client.state() : null;
-    if (failed == null || state == null || !out.rewind(outputStart)) {
+    if (failed == null || !client.needsLeader(error) || !out.rewind(outputStart)) {
+      return null;
+    }
+    return move(names, failed[0] == 'Q' && done > 0 ? rest(text) : failed);
+  }
+
+  /// Waits for the next message. If a deputy's transaction idles with locks, moves it to the leader
+  /// instead, where an operator can find and end it.
+  @Nullable Moved awaitClient(InterruptibleInput input, NamedObjects names) throws IOException {
+    if (!client.isDeputy() || !client.deputy().holdsLocks()) {
+      return null;
+    }
+    long since = System.nanoTime();
+    input.checkWith(
+        () -> {
+          if (System.nanoTime() - since > IDLE_NANOS_MAX) {
+            throw ShardRole.needsLeader();
+          }
+        });
+    try {
+      var _ = in.peek();
+      return null;
+    } catch (SqlException idle) {
+      return client.needsLeader(idle) ? move(names, new byte[0]) : null;
+    } finally {
+      input.checkWith(null);
+    }
+  }
+
+  private @Nullable Moved move(NamedObjects names, byte[] next) throws IOException {
+    SessionState state = client.state();
+    if (state == null) {
       return null;
     }
     out.flush();
     List<byte[]> messages = new ArrayList<>();
-    portals.forEach(portal -> messages.addAll(portal.messages));
+    names.portals().forEach(portal -> messages.addAll(portal.messages));
     messages.addAll(parses.values());
-    byte[] opening = state.write(new Packet()).integer(messages.size()).flag(replicates).toBytes();
-    Tunnel tunnel = service.forward(Tunnels.Kind.POSTGRESQL, opening);
+    Packet opening = state.write(new Packet()).integer(messages.size()).flag(replicates);
+    opening
+        .bytes(client.transactionToMove())
+        .list(List.copyOf(names.bySignature().keySet()), opening::text);
+    Tunnel tunnel = service.forward(Tunnels.Kind.POSTGRESQL, opening.toBytes());
     if (tunnel == null) {
       return null;
     }
-    messages.add(failed[0] == 'Q' && done > 0 ? rest(text) : failed);
+    if (client.isDeputy()) {
+      client.deputy().moved();
+    }
+    messages.add(next);
     messages.add(in.unread());
     return new Moved(tunnel, messages);
   }

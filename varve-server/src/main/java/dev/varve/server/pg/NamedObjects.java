@@ -33,6 +33,10 @@ final class NamedObjects {
   /// The named portals that were bound outside a transaction, and have neither run nor a cursor.
   private final Map<String, Portal> waiting = new LinkedHashMap<>();
 
+  /// The statements that have moved here, and whose types are not those that the client was told
+  /// of.
+  private List<PreparedQuery> outdated = List.of();
+
   NamedObjects(RequestMemory memory, SqlClient client, Handover handover) {
     this.memory = memory;
     this.client = client;
@@ -189,6 +193,29 @@ final class NamedObjects {
   boolean isBinaryCursor(String name) {
     return client.activity().cursors().stream()
         .anyMatch(cursor -> cursor.binary() && cursor.name().equals(name));
+  }
+
+  /// Returns the statements, and those of the portals, by their names and types.
+  Map<String, PreparedQuery> bySignature() {
+    Map<String, PreparedQuery> all = new HashMap<>();
+    statements.forEach((name, query) -> all.put("S" + name + query.signature(), query));
+    portals.forEach((name, portal) -> all.put("P" + name + portal.query.signature(), portal.query));
+    return all;
+  }
+
+  /// Compares the statements with their signatures on the node from which they have moved.
+  void compareWith(List<String> signatures) {
+    Map<String, PreparedQuery> changed = bySignature();
+    signatures.forEach(changed::remove);
+    outdated = List.copyOf(changed.values());
+  }
+
+  void requireCurrent(PreparedQuery query) {
+    for (PreparedQuery each : outdated) {
+      if (each == query) {
+        throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, Portal.STALE);
+      }
+    }
   }
 
   Collection<Portal> portals() {

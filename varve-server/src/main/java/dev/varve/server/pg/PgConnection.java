@@ -265,11 +265,7 @@ final class PgConnection {
         from.onCancel(opened::cancel);
         from.onAbandon(this::abort);
         Backend serving = backend(session, opened);
-        serving.restore(opening.integer());
-        // A node of release 0.2.0 sends no flag.
-        if (opening.hasMore() && opening.flag()) {
-          serving.replicate();
-        }
+        serving.restore(opening);
         var _ = serving.run();
       }
     }

@@ -160,7 +160,7 @@ final class Portal implements AutoCloseable {
     }
   }
 
-  private static List<String> types(Description description) {
+  static List<String> types(Description description) {
     return description.columns().stream()
         .map(column -> column.name() + " " + column.type())
         .toList();

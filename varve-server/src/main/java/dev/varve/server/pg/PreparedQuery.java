@@ -155,6 +155,13 @@ record PreparedQuery(
     return List.of(types);
   }
 
+  /// Returns the types on which the client relies.
+  String signature() {
+    return parameters.stream().map(PgType::oid).toList()
+        + " "
+        + (command != null && command.refersByName() ? "" : Portal.types(description));
+  }
+
   /// Estimates the memory of the text and the description. The SQL session accounts for the plan.
   long bytes() {
     return 1024 + Values.size(sql) + 64L * (parameters.size() + description.columns().size());

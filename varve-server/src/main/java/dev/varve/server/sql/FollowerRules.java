@@ -1,13 +1,14 @@
 package dev.varve.server.sql;
 
+import dev.varve.kv.Isolation;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.SettingTable.FollowerReads;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Statement;
 
-/// Decides which statements a follower runs itself. A session can move to the leader only between
-/// transactions, so a transaction of several statements starts here only if it is read-only.
+/// Decides which statements a follower runs itself. Only a deputy's transaction can move to the
+/// leader, so any other of several statements starts here only if it is read-only.
 final class FollowerRules {
   private FollowerRules() {}
 
@@ -68,6 +69,24 @@ final class FollowerRules {
         .filter(mode -> mode.setting().equals(SettingTable.TRANSACTION_READ_ONLY.name()))
         .map(mode -> mode.value().equals("on"))
         .reduce(settings.get(SettingTable.TRANSACTION_READ_ONLY), (_, later) -> later);
+  }
+
+  /// Returns whether a session's next transaction may start as a deputy's.
+  static boolean allowsDeputy(Settings settings) {
+    return settings.get(SettingTable.FOLLOWER_COORDINATION)
+        && settings.get(SettingTable.FOLLOWER_READS) == FollowerReads.OFF
+        && settings.get(SettingTable.TRANSACTION_ISOLATION) == Isolation.READ_COMMITTED;
+  }
+
+  /// Returns whether a statement leaves nothing in a deputy's transaction that could not move.
+  static boolean suitsDeputy(Statement statement, Settings settings) {
+    return switch (statement) {
+      case Statement.Begin begin ->
+          begin.modes().stream()
+              .allMatch(mode -> mode.value().equalsIgnoreCase(settings.show(mode.setting())));
+      case Query _, Statement.Dml _, Statement.Commit _, Statement.Rollback _ -> true;
+      default -> false;
+    };
   }
 
   /// Returns whether a statement leaves something that cannot move to another node.

@@ -3,6 +3,8 @@ package dev.varve.server.sql;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.server.cluster.Cluster;
+import dev.varve.server.partition.Request;
+import dev.varve.sql.shard.DeputyLink;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.FollowedLog;
 import dev.varve.sql.storage.Storage;
@@ -14,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// This node's copy of the tables, for reading while it does not lead or its site is a standby.
 ///
 /// @threads safe
-final class FollowerStorage implements Storage {
+final class FollowerStorage implements Storage, DeputyLink {
+  private static final int CATCH_UP_MILLIS = 5000;
+
   private final Store store;
   private final Cluster cluster;
   private final LogTap tap;
@@ -39,7 +43,8 @@ final class FollowerStorage implements Storage {
   }
 
   /// Returns whether the open database can still serve statements.
-  boolean isCurrent() {
+  @Override
+  public boolean isCurrent() {
     FollowedLog current = log;
     return current != null
         && !current.hasEnded()
@@ -79,5 +84,36 @@ final class FollowerStorage implements Storage {
   @Override
   public CompletableFuture<Void> commit(WriteBatch batch, boolean alone) {
     throw new SqlException(SqlState.READ_ONLY_SQL_TRANSACTION, "only the leader can write");
+  }
+
+  /// Returns whether every node serves deputies, and this site can write.
+  boolean allowsDeputies() {
+    return cluster.sharding().version() >= 3
+        && cluster.sharding().isSharded()
+        && cluster.sharding().writeRefusal() == null;
+  }
+
+  @Override
+  public DeputyLink deputyLink() {
+    return this;
+  }
+
+  @Override
+  public CompletableFuture<byte[]> send(int shard, byte[] request) {
+    return Request.sendSql(cluster.sharding(), shard, request);
+  }
+
+  @Override
+  public void catchUp() {
+    if (!tap.catchUp(CATCH_UP_MILLIS)) {
+      throw ShardRole.needsLeader();
+    }
+  }
+
+  /// Bounds the age of the server's users, which no permit covers.
+  void catchUpIfStale() {
+    if (!cluster.isFresh()) {
+      catchUp();
+    }
   }
 }

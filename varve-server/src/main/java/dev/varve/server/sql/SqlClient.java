@@ -5,9 +5,11 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.varve.sql.catalog.Accounts;
 import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.session.Command;
+import dev.varve.sql.session.DeputySession;
 import dev.varve.sql.session.Description;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SettingStatements;
@@ -77,6 +79,9 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
 
   private boolean keepsObjects;
 
+  /// Whether the client's protocol can move an open transaction, as a deputy must.
+  private boolean movesTransactions;
+
   /// On a follower, whether the copy has caught up since the current request arrived.
   private volatile boolean caughtUp;
 
@@ -123,14 +128,14 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   public boolean needsLeader(SqlException error) {
     return error.state() == SqlState.READ_ONLY_SQL_TRANSACTION
         && mayMove()
-        && !pinned
+        && isMovable()
         && !isBroken()
         && (service.forwards() || isLeader());
   }
 
   /// Returns what the leader needs to continue the session, or null if it cannot move now.
   public @Nullable SessionState state() {
-    if (!mayMove() || pinned) {
+    if (!mayMove() || !isMovable()) {
       return null;
     }
     return new SessionState(
@@ -142,6 +147,58 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
         requireNonNullElse(activity.cipher(), ""),
         database,
         settings.image());
+  }
+
+  private boolean isMovable() {
+    return !pinned || (isDeputy() && deputy().canMove());
+  }
+
+  /// Returns the transaction that moves along with the [#state], or no bytes. Throws if it was
+  /// lost.
+  public byte[] transactionToMove() {
+    return pinned ? deputy().describe() : new byte[0];
+  }
+
+  /// Sets whether the caller moves a transaction along with the [#state].
+  public void movesTransactions(boolean value) {
+    movesTransactions = value;
+  }
+
+  /// Returns the session's part as a deputy.
+  public DeputySession deputy() {
+    return new DeputySession(session != null ? session : session());
+  }
+
+  /// Returns whether the open transaction, or else the last statement, is a deputy's.
+  public boolean isDeputy() {
+    return session != null && deputy().isEnabled();
+  }
+
+  /// Decides, outside a transaction, whether a follower starts the next as a deputy.
+  private boolean actsAsDeputy(Session open, boolean suits) {
+    if (!open.inTransaction()) {
+      deputy()
+          .enable(
+              suits
+                  && movesTransactions
+                  && !keepsObjects
+                  && FollowerRules.allowsDeputy(settings)
+                  && copy().allowsDeputies()
+                  && requireNonNull(requireNonNull(tables).database().deputy()).hasWork());
+    }
+    return isDeputy();
+  }
+
+  private FollowerStorage copy() {
+    return requireNonNull(requireNonNull(tables).copy());
+  }
+
+  /// Precedes something that a deputy could not take along later, and makes it move now.
+  public void leaveDeputy() {
+    Session open = session();
+    if (mayMove() && actsAsDeputy(open, true) && isMovable()) {
+      throw service.notLeader();
+    }
   }
 
   /// Notes that input has arrived. A query in it must see every commit acknowledged before now.
@@ -226,6 +283,16 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   private Session session(Statement statement) {
     Session open = session();
     if (mayMove()) {
+      boolean suits = FollowerRules.suitsDeputy(statement, settings);
+      if (actsAsDeputy(open, suits)) {
+        if (!suits) {
+          throw service.notLeader();
+        }
+        if (FollowerRules.readsData(statement)) {
+          copy().catchUpIfStale();
+        }
+        return open;
+      }
       if (FollowerRules.needsLeader(statement, settings)) {
         requireLeader(open);
       }
@@ -301,6 +368,25 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
       unconfirmed = true;
       throw e;
     }
+  }
+
+  /// Like [#describe], for a description that the client will get. A deputy first updates its
+  /// catalog.
+  public Description describeForClient(Command command, List<SqlType> declared) {
+    Description first = describe(command, declared);
+    return (command.returnsRows() || command.parameterCount() > 0) && isDeputy() && updateDeputy()
+        ? describe(command, declared)
+        : first;
+  }
+
+  /// Returns false if the copy has already caught up since the request arrived.
+  private boolean updateDeputy() {
+    if (caughtUp) {
+      return false;
+    }
+    copy().catchUp();
+    caughtUp = true;
+    return true;
   }
 
   /// Returns the cancellation of a new statement, and makes [#cancel] apply to it.
@@ -380,7 +466,10 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     boolean earlier = unconfirmed || shardQuery != null;
     unconfirmed = true;
     var _ = open.takeShardQuery();
-    SqlResult result = open.execute(command, values, cancellation, null);
+    SqlResult result =
+        isDeputy()
+            ? runAsDeputy(open, command, values)
+            : open.execute(command, values, cancellation, null);
     // A commit through Raft confirms the reads before it, and a change without rows can wait for
     // it.
     unconfirmed =
@@ -390,6 +479,23 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     unconfirmed &= shardQuery == null;
     changed = open.inTransaction() && result.updateCount() > 0;
     return result;
+  }
+
+  /// Leaves a statement that has had no effect to the leader, if its error may be this node's
+  /// alone.
+  private SqlResult runAsDeputy(Session open, Command command, @Nullable Object[] values) {
+    Catalog catalog = open.schema().catalog();
+    try {
+      return open.execute(command, values, cancellation, null);
+    } catch (SqlException e) {
+      boolean outdated =
+          e.code().matches("(2[1-3]|42|44|0A|55)...")
+              && updateDeputy()
+              && open.schema().catalog() != catalog;
+      throw outdated || (e.state() == SqlState.QUERY_CANCELED && hasEnded())
+          ? service.notLeader()
+          : e;
+    }
   }
 
   private SqlResult control(Statement.Control control, Command command) {
@@ -413,7 +519,9 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   /// Returns null if the subject is not a setting.
   private @Nullable SqlResult show(Statement.Show show) {
     Settings shown = settings;
-    if (show.subject().text().equals("transaction_read_only") && !isLeader()) {
+    if (show.subject().text().equals("transaction_read_only")
+        && !isLeader()
+        && !(isDeputy() && inTransaction())) {
       shown = new Settings();
       shown.set(SettingTable.TRANSACTION_READ_ONLY, true, true);
     }
@@ -423,7 +531,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   /// Starts a transaction for the statements of one request, unless one is open.
   public void beginImplicit() {
     Session open = session();
-    if (mayMove() && FollowerRules.transactionNeedsLeader(settings)) {
+    if (mayMove() && !actsAsDeputy(open, true) && FollowerRules.transactionNeedsLeader(settings)) {
       requireLeader(open);
     }
     pinned |= mayMove();

@@ -17,12 +17,14 @@ import dev.varve.sql.catalog.Role;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.Storage;
+import dev.varve.sql.storage.remote.Deputy;
 import dev.varve.sql.storage.shard.RowMover;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -143,8 +145,13 @@ public final class SqlService implements AutoCloseable {
       vitals.watch(
           "varve-sql-tunnels",
           tunnelTimer.scheduleWithFixedDelay(
-              tunnels::tick, 0, Tunnels.TICK_MILLIS, TimeUnit.MILLISECONDS));
+              this::keepAlive, 0, Tunnels.TICK_MILLIS, TimeUnit.MILLISECONDS));
     }
+  }
+
+  private void keepAlive() {
+    requireNonNull(tunnels).tick();
+    Optional.ofNullable(tables).map(open -> open.database().deputy()).ifPresent(Deputy::keepAlive);
   }
 
   private synchronized void refresh() {

@@ -23,16 +23,19 @@ import dev.varve.sql.plan.Streaming;
 import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Write;
 import dev.varve.sql.plan.bind.Binder;
+import dev.varve.sql.plan.distribute.DeputyPlans;
 import dev.varve.sql.plan.distribute.Distributor;
 import dev.varve.sql.plan.optimize.Folding;
 import dev.varve.sql.plan.optimize.Optimizer;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.remote.Deputy;
 import dev.varve.sql.storage.statistics.TableStatistics;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.tuning.Tuning;
+import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -41,6 +44,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -110,6 +114,10 @@ public final class Prepared {
 
   private final List<SqlType> parameterTypes;
   private final List<Table> tables;
+
+  /// What the statement claims. Empty unless a deputy has planned it.
+  private final Map<Integer, LockMode> claimed;
+
   private final List<Rel.Scan> keyed;
   private final @Nullable CurrentRow currentRow;
   private final List<Size> sizes = new ArrayList<>();
@@ -184,6 +192,8 @@ public final class Prepared {
               Execution.hasSideEffects(bound, schema.catalog()),
               each -> StatementTriggers.mayFire(each.change(), schema.catalog()));
     }
+    claimed =
+        context.transaction().isOnDeputy() ? DeputyPlans.tables(bound, binder, schema) : Map.of();
     command = optimizer.optimize(bound);
     currentRow = binder.currentRow();
     bytes = BASE_BYTES + binder.bytes();
@@ -264,6 +274,11 @@ public final class Prepared {
       Folding.@Nullable Tests known) {
     try {
       return new Prepared(statement, context, binders, runs, known);
+    } catch (SqlException e) {
+      // A deputy's catalog may be behind, and it lacks the leader's files.
+      throw context.transaction().isOnDeputy() && e.state() != SqlState.QUERY_CANCELED
+          ? ShardRole.needsLeader()
+          : e;
     } catch (StackOverflowError _) {
       // The limits on nesting apply one by one; views can combine them, and a thread's stack may be
       // small.
@@ -464,6 +479,9 @@ public final class Prepared {
   /// Runs the statement. Changes are complete on return; a query's rows are computed as they are
   /// read. The parameters must not change until the result is closed.
   public Result execute(StatementContext context, @Nullable Object[] parameters) {
+    if (context.transaction().isOnDeputy()) {
+      Deputy.admit(context, claimed);
+    }
     awaitTables(context);
     if (unpopulated != null && (explain == null || explain.analyze())) {
       throw new SqlException(

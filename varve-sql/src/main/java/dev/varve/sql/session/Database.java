@@ -27,6 +27,7 @@ import dev.varve.sql.storage.TableVerifier;
 import dev.varve.sql.storage.changes.ChangeLog;
 import dev.varve.sql.storage.outbox.Outbox;
 import dev.varve.sql.storage.outbox.SyncFlag;
+import dev.varve.sql.storage.remote.Deputy;
 import dev.varve.sql.storage.remote.ShardCoordinator;
 import dev.varve.sql.storage.series.RollUps;
 import dev.varve.sql.storage.shard.RowMover;
@@ -187,6 +188,11 @@ public final class Database implements AutoCloseable {
   /// Returns the coordinator of the distributed tables, or null unless this leads a cluster.
   public @Nullable ShardCoordinator coordinator() {
     return shared.tables.findFeature(ShardCoordinator.class);
+  }
+
+  /// Returns what coordinates transactions on a follower, or null on other nodes.
+  public @Nullable Deputy deputy() {
+    return shared.tables.findFeature(Deputy.class);
   }
 
   /// Returns what moves rows to the shards of their slots, or null unless this leads a cluster.

@@ -2,11 +2,13 @@ package dev.varve.sql.session;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.shard.DeputyLink;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.changes.ChangeLog;
 import dev.varve.sql.storage.outbox.Outboxes;
+import dev.varve.sql.storage.remote.Deputy;
 import dev.varve.sql.storage.remote.ShardCoordinator;
 import dev.varve.sql.storage.series.SeriesUpkeep;
 import dev.varve.sql.storage.shard.RowMover;
@@ -27,6 +29,10 @@ final class Features {
       ShardCoordinator coordinator = new ShardCoordinator(tables, requireNonNull(storage.link()));
       tables.install(coordinator);
       tables.install(new RowMover(coordinator));
+    }
+    DeputyLink link = storage.deputyLink();
+    if (link != null) {
+      tables.install(new Deputy(tables, link));
     }
   }
 }

@@ -202,6 +202,10 @@ public final class SettingTable {
   public static final Setting<FollowerReads> FOLLOWER_READS =
       add("follower_reads", FollowerReads.OFF, oneOf(FollowerReads.class), SERVER);
 
+  /// Whether such a node coordinates the transactions that stay on one distribution value.
+  public static final Setting<Boolean> FOLLOWER_COORDINATION =
+      add("follower_coordination", false, FLAG, SERVER);
+
   /// Whether the node to which the client is connected does not lead.
   public static final Setting<Boolean> IN_HOT_STANDBY =
       add("in_hot_standby", false, FLAG, READ_ONLY, REPORTED);

@@ -1,10 +1,12 @@
 package dev.varve.sql.shard;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -40,7 +42,11 @@ public final class ApplyOrder<V> {
 
   private record Unstored(Tick decision, Future<?> stored) {}
 
+  private record Capture<V>(Tick at, CompletableFuture<V> view) {}
+
   private final Views<V> views;
+  private final Queue<Capture<V>> captures = new ArrayDeque<>();
+  private final List<CompletableFuture<?>> permitted = new ArrayList<>();
   private final List<Unstored> unstored = new ArrayList<>();
   private final Map<Tick, Intent> intents = new LinkedHashMap<>();
   private final Map<Tick, V> retained = new LinkedHashMap<>();
@@ -53,6 +59,7 @@ public final class ApplyOrder<V> {
   private Tick raced = Tick.ZERO;
 
   private Tick lastApplied = Tick.ZERO;
+  private Tick revoked = Tick.ZERO;
   private int replicating;
 
   /// Starts a term, with the last [#horizon] that the shard has stored.
@@ -126,6 +133,48 @@ public final class ApplyOrder<V> {
     return true;
   }
 
+  /// Captures a view at the latest agenda for a deputy's statement, which releases it. The latest
+  /// state would not do, since it can have a commit without one that was decided before.
+  public synchronized CompletableFuture<V> capture() {
+    Capture<V> capture = new Capture<>(agenda.at(), new CompletableFuture<>());
+    captures.add(capture);
+    advance();
+    return capture.view;
+  }
+
+  /// Returns whether a [Permit] that this leader has asked for and followed is still valid.
+  public synchronized boolean permits(Tick permit) {
+    return isOfCoordinator(permit) && permit.isAfter(revoked);
+  }
+
+  private boolean isOfCoordinator(Tick permit) {
+    return permit.generation() == agenda.at().generation();
+  }
+
+  /// Starts a deputy's commit whose permit was [reached][#reach], unless it needs a new one.
+  ///
+  /// @param ended completes when the commit is visible or has failed
+  public synchronized boolean enter(Tick permit, CompletableFuture<?> ended) {
+    permitted.removeIf(CompletableFuture::isDone);
+    return permits(permit) && permitted.add(ended);
+  }
+
+  /// Like [#admit], for a commit that has [entered][#enter].
+  public synchronized boolean admitEntered(Tick permit) {
+    if (!isOfCoordinator(permit)) {
+      return false;
+    }
+    replicating++;
+    return true;
+  }
+
+  /// Voids the permits up to a tick. The result completes when their commits have ended.
+  public synchronized CompletableFuture<Boolean> revoke(Tick through) {
+    revoked = revoked.max(through);
+    return CompletableFuture.allOf(permitted.toArray(CompletableFuture<?>[]::new))
+        .thenApply(_ -> true);
+  }
+
   /// Notes that an admitted commit is visible or has failed.
   public synchronized void replicated() {
     replicating--;
@@ -185,6 +234,7 @@ public final class ApplyOrder<V> {
   /// Releases the views, and ignores later agendas. Intents stay undecided.
   public synchronized void close() {
     intents.clear();
+    captures.clear();
     waiting.clear();
     follow(new Agenda(NEVER, List.of(), Map.of()));
   }
@@ -200,7 +250,7 @@ public final class ApplyOrder<V> {
   private void advance() {
     intents.entrySet().removeIf(each -> resolve(each.getKey(), each.getValue()));
     Tick first = firstUnapplied();
-    Tick nextSnapshot = captureBefore(first);
+    Tick nextSnapshot = captureBefore(first).min(captureForDeputies(first));
     for (Intent intent : intents.values()) {
       if (nextSnapshot.isAfter(intent.decision)) {
         horizon = horizon.max(intent.decision);
@@ -239,5 +289,13 @@ public final class ApplyOrder<V> {
       }
     }
     return NEVER;
+  }
+
+  /// Like [#captureBefore], for the calls of [#capture].
+  private Tick captureForDeputies(Tick limit) {
+    while (!captures.isEmpty() && limit.isAfter(captures.element().at)) {
+      captures.remove().view.complete(views.take());
+    }
+    return captures.isEmpty() ? NEVER : captures.element().at;
   }
 }

@@ -99,6 +99,17 @@ public final class Sequencer {
   /// @param hasDecision tests whether that snapshot contains a commit's decision, which can be
   ///   visible before its writer calls [#committed]
   public synchronized Snapshot open(Predicate<Tick> hasDecision) {
+    boolean races = observe(hasDecision);
+    snapshots.add(++now);
+    if (snapshots.size() > snapshotsMax) {
+      snapshots.removeFirst();
+    }
+    return new Snapshot(this, now, races);
+  }
+
+  /// Numbers the decisions in a snapshot of shard 0, as [#open] does, and returns whether it lacks
+  /// one that is being stored.
+  public synchronized boolean observe(Predicate<Tick> hasDecision) {
     boolean races = false;
     for (Commit commit : commits) {
       if (commit.deciding && hasDecision.test(commit.id)) {
@@ -106,11 +117,7 @@ public final class Sequencer {
       }
       races |= commit.deciding;
     }
-    snapshots.add(++now);
-    if (snapshots.size() > snapshotsMax) {
-      snapshots.removeFirst();
-    }
-    return new Snapshot(this, now, races);
+    return races;
   }
 
   /// Returns the last number that was given out.

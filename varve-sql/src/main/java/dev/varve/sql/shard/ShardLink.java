@@ -1,23 +1,14 @@
 package dev.varve.sql.shard;
 
 import dev.varve.kv.WriteBatch;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /// What the database of a shard's leader needs from its cluster, for one term as the leader.
 ///
 /// @threads safe
-public interface ShardLink {
+public interface ShardLink extends ShardCalls {
   /// Returns the shard that this database leads.
   int shard();
-
-  /// Passes a request to the leader of a shard: to the `ShardCoordinator` for shard 0, and
-  /// otherwise to a `ShardHost`. The reply is empty if the request was certainly not delivered. If
-  /// the future fails, it may have been.
-  CompletableFuture<byte[]> send(int shard, byte[] request);
-
-  /// Returns whether this node has led without a break, as far as it knows.
-  boolean isCurrent();
 
   /// Throws unless a majority confirms that no other node had become the leader before this call.
   void confirmReads();

@@ -12,11 +12,18 @@ public final class ShardMessage {
   public static final int NUMBERED_RUN = 8;
   public static final int AGENDA = 9;
 
+  // `NUMBERED_RUN` that takes over a deputy's branch, whose id it has in place of the modes.
+  public static final int ADOPT = 10;
+
+  /// The generation in a deputy's requests.
+  public static final long DEPUTY = 0;
+
   // Requests to the coordinator.
   public static final int RESOLVE = 4;
   public static final int ALIVE = 5;
   public static final int HOLD = 6;
   public static final int RELEASE = 7;
+  public static final int PERMIT = 11;
 
   // The steps of `RUN`. A step with a result is the last one.
   public static final int SNAPSHOT = 1;
@@ -37,6 +44,11 @@ public final class ShardMessage {
   public static final int ADVANCE_TO = 14;
   public static final int PREPARE = 15;
   public static final int COMMIT = 16;
+  public static final int AWAIT_CLAIMS = 17;
+
+  // Only from a deputy.
+  public static final int OPEN_PERMITTED = 18;
+  public static final int COMMIT_PERMITTED = 19;
 
   // The first byte of a reply to `RUN` or `POLL`.
   public static final int DONE = 1;

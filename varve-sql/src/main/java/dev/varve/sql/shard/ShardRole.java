@@ -7,7 +7,7 @@ import dev.varve.sql.type.SqlState;
 public enum ShardRole {
   /// It is embedded or a single server. A distributed table is an ordinary one.
   STANDALONE,
-  /// It leads shard 0 of a cluster, and runs statements on the shards that hold their rows.
+  /// It runs statements on the shards that hold their rows, as the leader of shard 0 or its deputy.
   COORDINATOR,
   /// It leads a data shard, and runs only the coordinator's requests.
   DATA_SHARD,
@@ -20,5 +20,11 @@ public enum ShardRole {
       throw new SqlException(
           SqlState.READ_ONLY_SQL_TRANSACTION, "only the leader reads a distributed table");
     }
+  }
+
+  /// Returns the error at which a deputy's session moves to the leader of shard 0.
+  public static SqlException needsLeader() {
+    return new SqlException(
+        SqlState.READ_ONLY_SQL_TRANSACTION, "only the leader runs this statement");
   }
 }

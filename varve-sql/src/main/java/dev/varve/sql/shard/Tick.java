@@ -22,6 +22,10 @@ public record Tick(long generation, long number) implements Comparable<Tick> {
     return compareTo(other) > 0;
   }
 
+  Tick min(Tick other) {
+    return isAfter(other) ? other : this;
+  }
+
   Tick max(Tick other) {
     return isAfter(other) ? this : other;
   }

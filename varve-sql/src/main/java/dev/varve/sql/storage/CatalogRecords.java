@@ -1,7 +1,9 @@
 package dev.varve.sql.storage;
 
+import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.DatabaseSettings;
@@ -14,6 +16,8 @@ import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntSupplier;
@@ -57,6 +61,19 @@ record CatalogRecords(Keyspace keyspace) {
     return keyspace.get(HEADER) == null
         ? released
         : released.with(DatabaseSettings.ID, DatabaseSettings.RELEASED.entry()).committed();
+  }
+
+  /// Returns a digest of the entries, which is the same on every replica.
+  static byte[] digest(KeyspaceView records) {
+    try (Cursor entries = records.cursor(range('e'))) {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      for (boolean more = entries.seekToFirst(); more; more = entries.next()) {
+        digest.update(entries.value());
+      }
+      return digest.digest();
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   /// Reads one role, without decoding the other entries.

@@ -64,6 +64,9 @@ public final class Interrupts implements LockOwner {
   /// The number of open statement contexts, each of which holds a snapshot and its cursors.
   int contexts;
 
+  /// Whether a follower's next transactions are those of a deputy, instead of reading its copy.
+  public boolean deputy;
+
   private @Nullable Predicate<FaultPoint> faults;
 
   /// Creates the state of an idle session with the default settings.

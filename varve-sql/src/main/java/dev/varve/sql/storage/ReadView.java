@@ -99,6 +99,11 @@ public final class ReadView {
     return lastTable;
   }
 
+  /// Computes a digest of the stored catalog.
+  public byte[] catalogDigest() {
+    return CatalogRecords.digest(catalog());
+  }
+
   KeyspaceView catalog() {
     return atSnapshot(store.catalog().keyspace);
   }

@@ -334,6 +334,7 @@ public final class RowRules {
       Column column,
       @Nullable Object given,
       Purpose purpose) {
+    context.transaction.leaveDeputy();
     Object value = given;
     if (value == Column.DEFAULT || (value == null && purpose == Purpose.INSERT)) {
       context.generatedId =

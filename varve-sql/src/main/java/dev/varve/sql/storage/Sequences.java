@@ -19,6 +19,7 @@ public record Sequences(StatementContext context) implements SequenceAccess {
   /// Returns the transaction's own definition if it has changed it, and otherwise the latest.
   @SuppressWarnings("ReferenceEquality") // An unchanged entry keeps its instance.
   private Entry entry(int id) {
+    context.transaction.leaveDeputy();
     Schema changed = context.transaction.changedSchema;
     Entry entry =
         changed != null && changed.catalog().find(id) != changed.catalog().base().find(id)

@@ -3,6 +3,7 @@ package dev.varve.sql.storage;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.shard.ShardAccess;
+import dev.varve.sql.txn.LockMode;
 
 /// What one statement of the coordinator does on data shards.
 ///
@@ -18,6 +19,12 @@ public interface ShardWork {
 
     /// Returns whether other shards may have rows, and so commits that this store does not count.
     boolean isSharded();
+
+    /// Precedes a lock on the table in a space, and extends it to the transactions that other nodes
+    /// coordinate. Returns what ends that.
+    default Runnable exclude(SqlTransaction transaction, Space rows, LockMode mode, boolean wait) {
+      return () -> {};
+    }
   }
 
   /// Returns the shards.

@@ -80,7 +80,7 @@ public final class SqlStore {
   final SubmittedCommits pipeline;
   public final PreparedTransactions prepared = new PreparedTransactions(this);
 
-  /// Null unless the role is [ShardRole#COORDINATOR].
+  /// Null unless this node can coordinate transactions on data shards.
   volatile ShardWork.@Nullable Source shards;
 
   volatile List<Feature> features = List.of();
@@ -278,7 +278,10 @@ public final class SqlStore {
   /// Starts a transaction. Its snapshot is taken by its first statement.
   public SqlTransaction begin(Isolation isolation, boolean readOnly, Interrupts interrupts) {
     return new SqlTransaction(
-        this, isolation.effective(), readOnly || followed != null, interrupts);
+        this,
+        isolation.effective(),
+        readOnly || (followed != null && !interrupts.deputy),
+        interrupts);
   }
 
   /// Makes the next [#awaitDurable] of a session wait for every visible commit.

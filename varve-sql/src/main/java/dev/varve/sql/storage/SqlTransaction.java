@@ -13,6 +13,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.LargeObjects;
 import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.txn.BulkSink;
@@ -123,6 +124,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   private final Isolation isolation;
   private final boolean readOnly;
+  private final boolean deputy;
   final OpenTables tables = new OpenTables(this);
   private @Nullable ReadView view;
   @Nullable Instant now;
@@ -140,6 +142,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     this.store = store;
     this.isolation = isolation;
     this.readOnly = readOnly;
+    deputy = interrupts.deputy;
     this.interrupts = interrupts;
     memory = store.memory().of(interrupts);
     reads = isolation == Isolation.SERIALIZABLE && !readOnly ? new ReadSet() : null;
@@ -278,6 +281,18 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   /// Returns whether the transaction was read-only from its start.
   public boolean beganReadOnly() {
     return readOnly;
+  }
+
+  /// Returns whether a follower coordinates the transaction.
+  public boolean isOnDeputy() {
+    return deputy;
+  }
+
+  /// Precedes a use of sequences, routines or other sessions, which a deputy leaves to the leader.
+  void leaveDeputy() {
+    if (deputy) {
+      throw ShardRole.needsLeader();
+    }
   }
 
   /// Returns the isolation level.

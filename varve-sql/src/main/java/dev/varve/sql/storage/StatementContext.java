@@ -170,7 +170,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
 
   /// Returns what the database does with distributed tables.
   public ShardRole role() {
-    return transaction.store.storage.role();
+    return transaction.isOnDeputy() ? ShardRole.COORDINATOR : transaction.store.storage.role();
   }
 
   /// Returns the cluster's shards. The role must be [ShardRole#COORDINATOR].
@@ -275,6 +275,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
 
   /// Returns what runs the users' routines.
   public Routines routines() {
+    transaction.leaveDeputy();
     flushRemoteRows();
     return transaction.interrupts.routines(transaction.store);
   }
@@ -432,6 +433,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
 
   @Override
   public SessionAccess session() {
+    transaction.leaveDeputy();
     return new LiveState(this);
   }
 
@@ -525,6 +527,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
 
   @Override
   public SequenceAccess sequences() {
+    transaction.leaveDeputy();
     return new Sequences(this);
   }
 

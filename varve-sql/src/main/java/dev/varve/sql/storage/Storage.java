@@ -6,6 +6,7 @@ import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.SortedRun;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
+import dev.varve.sql.shard.DeputyLink;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardLink;
 import dev.varve.sql.shard.ShardRole;
@@ -89,6 +90,11 @@ public interface Storage {
 
   /// Returns the cluster of a shard's leader, or null.
   default @Nullable ShardLink link() {
+    return null;
+  }
+
+  /// Returns the cluster of a follower that can act as a deputy, or null.
+  default @Nullable DeputyLink deputyLink() {
     return null;
   }
 

@@ -1,5 +1,6 @@
 package dev.varve.sql.storage;
 
+import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.LockMode;
@@ -25,6 +26,9 @@ public final class TransactionLocks {
 
   private boolean blocksReaders;
 
+  /// Ends the exclusion of other nodes' transactions.
+  private List<Runnable> exclusions = Lazy.list();
+
   TransactionLocks(SqlTransaction transaction) {
     this.transaction = transaction;
   }
@@ -41,6 +45,7 @@ public final class TransactionLocks {
       }
       return false;
     }
+    excludeDeputies(state.space, mode, wait);
     blockReaders(mode);
     if (find(state, mode) == null && acquire(state, mode, wait) == null) {
       throw LockWaits.notAvailable("relation " + Names.quote(table.name()));
@@ -54,6 +59,14 @@ public final class TransactionLocks {
       transaction.waits = waits;
     }
     return isCurrent(table);
+  }
+
+  /// Precedes a strong lock on a table, and keeps the conflicting transactions of other nodes out.
+  public void excludeDeputies(Space rows, LockMode mode, boolean wait) {
+    ShardWork.Source shards = transaction.store.shards;
+    if (shards != null && mode.conflictsWith(LockMode.ROW_EXCLUSIVE)) {
+      exclusions = Lazy.add(exclusions, shards.exclude(transaction, rows, mode, wait));
+    }
   }
 
   private boolean isCurrent(Table table) {
@@ -130,6 +143,7 @@ public final class TransactionLocks {
 
   /// Takes a lock from a holder that is about to release it.
   void inherit(SpaceState table, LockMode mode) {
+    excludeDeputies(table.space, mode, false);
     blockReaders(mode);
     holds = Lazy.add(holds, table.tableLock.inherit(transaction.interrupts, mode));
   }
@@ -168,6 +182,7 @@ public final class TransactionLocks {
   /// Releases all locks when the transaction ends.
   void release() {
     rollbackTo(Mark.NONE);
+    exclusions.forEach(Runnable::run);
     if (blocksReaders) {
       transaction.store.readBlockers.decrementAndGet();
     }

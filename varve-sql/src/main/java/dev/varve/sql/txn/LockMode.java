@@ -20,7 +20,7 @@ public enum LockMode {
 
   /// Returns whether two sessions cannot hold these modes at once.
   @SuppressWarnings("EnumOrdinal") // The masks are in the order of the constants.
-  boolean conflictsWith(LockMode other) {
+  public boolean conflictsWith(LockMode other) {
     return (excluded >> other.ordinal() & 1) != 0;
   }
 }

@@ -48,6 +48,7 @@ final class CommitScenario {
   private final Nemesis nemesis;
   private final int keys;
   private final double dawdling;
+  private final double deputies;
   private Duration timeout;
   private boolean healed;
 
@@ -58,6 +59,7 @@ final class CommitScenario {
     keys = SHARDS * simulation.random().nextInt(1, 6);
     dawdling = simulation.pick(List.of(0.0, 0.1, 0.3));
     timeout = simulation.millis(30, 2000);
+    deputies = simulation.pick(List.of(0.0, 0.3, 1.0));
   }
 
   static int shardOf(int key) {
@@ -148,6 +150,7 @@ final class CommitScenario {
               .boxed()
               .toList();
       int writes = simulation.pick(List.of(0, 1, chosen.size()));
+      IntStream.range(1, SHARDS).forEach(shard -> startOnDeputy(new Seat(node, shard)));
       if (leaders.get(new Seat(node, 0)) instanceof ModelCoordinator leader && leader.open) {
         node.spawn(
             () -> {
@@ -157,6 +160,22 @@ final class CommitScenario {
     }
     if (!healed) {
       simulation.after(simulation.millis(1, 150), this::startTransactions);
+    }
+  }
+
+  private void startOnDeputy(Seat seat) {
+    if (leaders.get(seat) instanceof ModelShard leader
+        && leader.open
+        && simulation.chance(deputies)) {
+      boolean writes = simulation.chance(0.4);
+      List<Integer> chosen =
+          simulation
+              .random()
+              .ints(writes ? 1 : 4, 0, keys / SHARDS)
+              .distinct()
+              .mapToObj(index -> index * SHARDS + seat.shard)
+              .toList();
+      seat.node.spawn(() -> leader.transact(chosen, writes));
     }
   }
 

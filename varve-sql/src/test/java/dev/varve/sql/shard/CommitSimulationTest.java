@@ -35,7 +35,7 @@ class CommitSimulationTest {
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "a snapshot misses a decision that shard 0 shows, Sequencer, open, test, 0",
+    "a snapshot misses a decision that shard 0 shows, Sequencer, observe, test, 0",
     "a new coordinator forgets decisions, Sequencer, start, add, 0",
     "one acknowledgment deletes a decision, Sequencer, acknowledge, isEmpty, 1",
     "a rejected decision counts as committed, CommitRound, findOutcome, hasDecision, 1",
@@ -45,6 +45,8 @@ class CommitSimulationTest {
     "views are never released, ApplyOrder, follow, isOpen, 1",
     "an intent overtakes a snapshot, ApplyOrder, advance, isAfter, 1",
     "a pending batch is acknowledged, ApplyOrder, appliedThrough, hasSucceeded, 1",
+    "a validation ignores earlier permits, ApplyOrder, enter, permits, 1",
+    "a deputy reads before a decided commit, ApplyOrder, captureForDeputies, isAfter, 1",
     "recovery keeps the horizon, Agenda, horizonAfter, hasCommitted, 0",
     "recovery aborts an undecided intent, Agenda, resolves, hasDropped, 1"
   })

@@ -56,6 +56,22 @@ final class ModelCoordinator extends ModelLeader {
     return Agenda.decode(sequencer.agenda(target).encode());
   }
 
+  /// Answers as `Permits` does.
+  Agenda permit(int target) {
+    boolean races;
+    Agenda agenda;
+    try (ShardOrder.Turn turn =
+        turns.request(ShardOrder.Kind.ONE_PHASE, dataShards(List.of(target)))) {
+      node.await(turn.granted);
+      races = sequencer.observe(state.decisions::containsKey);
+      agenda = agenda(target);
+    }
+    if (races) {
+      confirm();
+    }
+    return agenda;
+  }
+
   /// Reads some keys and writes the first few of them. Returns whether that has committed.
   boolean transact(List<Integer> keys, int writes) {
     Run run = new Run();

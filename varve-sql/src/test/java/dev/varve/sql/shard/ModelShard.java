@@ -2,9 +2,12 @@ package dev.varve.sql.shard;
 
 import dev.varve.simulation.Node;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -16,6 +19,7 @@ final class ModelShard extends ModelLeader
   private static final Duration SWEEP = Duration.ofMillis(300);
 
   private ApplyOrder<Map<Integer, List<Integer>>> order = new ApplyOrder<>(Tick.ZERO, this);
+  private final Set<Integer> ofDeputies = new HashSet<>();
   private long generation;
   private int views;
   private CompletableFuture<?> lastAlone = CompletableFuture.completedFuture(true);
@@ -41,7 +45,12 @@ final class ModelShard extends ModelLeader
   }
 
   boolean isIdle() {
-    return open && views == 0 && order.isIdle() && state.intents.isEmpty() && parts.isEmpty();
+    return open
+        && views == 0
+        && order.isIdle()
+        && state.intents.isEmpty()
+        && parts.isEmpty()
+        && ofDeputies.isEmpty();
   }
 
   @Override
@@ -60,7 +69,7 @@ final class ModelShard extends ModelLeader
         attempt(() -> follow(ask()));
       }
       List.copyOf(parts.keySet()).stream()
-          .filter(id -> !cluster.running.contains(id))
+          .filter(id -> !cluster.running.contains(id) && !ofDeputies.contains(id))
           .forEach(this::end);
     }
   }
@@ -117,12 +126,68 @@ final class ModelShard extends ModelLeader
     }
     release(view);
     List<Integer> value = access(transaction, view, key, writes);
-    if (!writes && order.mustStoreHorizon()) {
-      storeHorizon();
-    } else if (!writes) {
-      confirm();
+    if (!writes) {
+      confirmReads();
     }
     return value;
+  }
+
+  private void confirmReads() {
+    if (order.mustStoreHorizon()) {
+      storeHorizon();
+    } else {
+      confirm();
+    }
+  }
+
+  /// Reads or writes some keys in one statement of a deputy, as `PermittedWork` does.
+  void transact(List<Integer> keys, boolean writes) {
+    History.Transaction record = cluster.history.begin();
+    CompletableFuture<Boolean> finished = new CompletableFuture<>();
+    ofDeputies.add(record.id);
+    try {
+      boolean committed =
+          attempt(
+              () -> {
+                Tick permit = permit();
+                Map<Integer, List<Integer>> view = node.await(order.capture());
+                release(view);
+                keys.forEach(key -> record.reads.put(key, access(record.id, view, key, writes)));
+                if (writes) {
+                  record.writes.addAll(keys);
+                  finish(record.id, keys.size(), part -> commitPermitted(part, permit, finished));
+                } else {
+                  confirmReads();
+                }
+              });
+      cluster.history.end(record, committed ? History.Outcome.COMMITTED : History.Outcome.UNKNOWN);
+    } finally {
+      ofDeputies.remove(record.id);
+      parts.remove(record.id);
+      finished.complete(true);
+    }
+  }
+
+  private Tick permit() {
+    Agenda agenda =
+        node.await(
+            cluster.<Agenda>call(
+                node,
+                0,
+                (leader, reply) -> reply.complete(((ModelCoordinator) leader).permit(shard))));
+    follow(agenda);
+    cluster.dawdle(node);
+    return agenda.at();
+  }
+
+  private void commitPermitted(Part part, Tick permit, CompletableFuture<Boolean> finished) {
+    reach(permit);
+    if (order.enter(permit, finished)) {
+      cluster.dawdle(node);
+      commitAlone(part, () -> order.admitEntered(permit));
+    } else {
+      commitPermitted(part, permit(), finished);
+    }
   }
 
   private void storeHorizon() {
@@ -148,6 +213,7 @@ final class ModelShard extends ModelLeader
   }
 
   void validateOnly(Part part, Agenda agenda) {
+    node.await(order.revoke(agenda.at()));
     reach(agenda.at());
     locked(() -> validate(part));
     confirm();
@@ -155,17 +221,24 @@ final class ModelShard extends ModelLeader
 
   void commitAlone(Part part, Tick id) {
     reach(id);
+    commitAlone(part, () -> order.admit(id));
+  }
+
+  private void commitAlone(Part part, BooleanSupplier admission) {
     locked(
         () -> {
           validate(part);
-          require(order.admit(id));
-          lastAlone = submit(entry(id, part.writes, order.horizon()));
+          require(admission.getAsBoolean());
+          lastAlone = submit(entry(Tick.ZERO, part.writes, order.horizon()));
         });
     drain();
     order.replicated();
   }
 
   void prepare(Part part, Tick id, boolean keyed, Agenda agenda, Runnable vote) {
+    if (!part.reads.isEmpty()) {
+      node.await(order.revoke(agenda.at()));
+    }
     if (!keyed || !part.reads.isEmpty()) {
       reach(agenda.at());
     }

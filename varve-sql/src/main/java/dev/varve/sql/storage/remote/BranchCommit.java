@@ -22,7 +22,7 @@ final class BranchCommit implements CommitRound.Effects {
   /// Adds the decision to the batch of shard 0.
   @Nullable Consumer<WriteBatch> decision;
 
-  private final Branches branches;
+  private final LeaderBranches branches;
   private final ShardCoordinator coordinator;
   private final SqlTransaction transaction;
   private final Supplier<CompletableFuture<Void>> local;
@@ -33,10 +33,10 @@ final class BranchCommit implements CommitRound.Effects {
   private CompletableFuture<Void> durable = CompletableFuture.completedFuture(null);
 
   /// @param local commits on shard 0
-  BranchCommit(Branches branches, Supplier<CompletableFuture<Void>> local) {
+  BranchCommit(LeaderBranches branches, Supplier<CompletableFuture<Void>> local) {
     this.branches = branches;
     this.local = local;
-    coordinator = branches.coordinator;
+    coordinator = branches.leader;
     transaction = branches.transaction;
     writers = branches.having(ShardMessage.CHANGED);
     involved = branches.having(ShardMessage.CHANGED | ShardMessage.DEPENDS);

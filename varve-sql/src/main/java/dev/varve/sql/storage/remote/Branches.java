@@ -1,7 +1,6 @@
 package dev.varve.sql.storage.remote;
 
 import dev.varve.kv.Isolation;
-import dev.varve.kv.WriteBatch;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.ShardMessage;
@@ -9,8 +8,6 @@ import dev.varve.sql.shard.ShardOrder;
 import dev.varve.sql.shard.Tick;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.Participant;
-import dev.varve.sql.storage.PreparedTransactions;
-import dev.varve.sql.storage.ReadView;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.txn.LockOwner;
@@ -19,47 +16,32 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
-/// The branches of one transaction on data shards, and their commit.
+/// The branches of one transaction on data shards.
 ///
 /// @threads the transaction's, except where a field is volatile or concurrent
-public final class Branches implements Participant {
+public abstract sealed class Branches implements Participant
+    permits LeaderBranches, DeputyBranches {
   private static final long POLL_MILLIS = 20;
 
-  final ShardCoordinator coordinator;
+  final Coordinator coordinator;
   final SqlTransaction transaction;
   final byte[] modes;
   final Queue<Notice> notices = new ConcurrentLinkedQueue<>();
 
   /// Whether all statements read one cut.
   final boolean fixed;
-
-  /// The shards whose snapshots were inconsistent in an attempt of a statement that is repeated.
-  final BitSet wantedCut = new BitSet();
-
-  /// The slot map that the commit stores.
-  public @Nullable SlotMap changedSlots;
-
-  /// Whether a transaction with a fixed snapshot has taken its cut.
-  boolean hasCut;
-
-  /// Whether a snapshot of the transaction lacks a decision that was being stored.
-  boolean racesDecision;
 
   /// The number of steps that may have changed something. A rollback names one of them.
   long position;
@@ -69,28 +51,22 @@ public final class Branches implements Participant {
 
   long floor;
 
-  /// Whether a commit of cluster version 2 is between its first intent and its decision.
-  volatile boolean deciding;
-
   /// The open statements, oldest first.
   final List<StatementShards> openStatements = new ArrayList<>(2);
 
-  private final long id;
-  private final Map<Integer, RemoteBranch> branches = new TreeMap<>();
+  final long id;
+  private final Map<Integer, RemoteBranch> branches = new ConcurrentSkipListMap<>();
   private long generation;
   private int statements;
 
-  private boolean locksSlots;
   private boolean ended;
   private byte[] checkedConstraints = ShardMessage.EMPTY;
-  private @Nullable BranchCommit commit;
   private volatile boolean abandoned;
 
-  /// Creates the branches of a transaction, or of one statement that runs after its end.
-  Branches(ShardCoordinator coordinator, SqlTransaction transaction) {
+  Branches(Coordinator coordinator, SqlTransaction transaction, long id) {
     this.coordinator = coordinator;
     this.transaction = transaction;
-    id = coordinator.lastId.incrementAndGet();
+    this.id = id;
     fixed = transaction.hasFixedSnapshot() && !transaction.isEnded();
     modes =
         new MessageWriter()
@@ -98,15 +74,6 @@ public final class Branches implements Participant {
             .flag(transaction.isEnded() || transaction.beganReadOnly())
             .time(transaction.now())
             .toBytes();
-  }
-
-  /// Returns the branches of a transaction that has not ended.
-  public static Branches of(SqlTransaction transaction) {
-    return transaction.participant(Role.SHARDS) instanceof Branches known
-        ? known
-        : transaction.join(
-            Role.SHARDS,
-            new Branches(transaction.store().feature(ShardCoordinator.class), transaction));
   }
 
   @Override
@@ -117,7 +84,7 @@ public final class Branches implements Participant {
   }
 
   RemoteBranch on(int shard) {
-    if (generation == 0) {
+    if (branches.isEmpty()) {
       generation = coordinator.generation();
       coordinator.active.put(id, this);
     }
@@ -145,7 +112,7 @@ public final class Branches implements Participant {
     return abandoned;
   }
 
-  private boolean any(int flags) {
+  boolean any(int flags) {
     for (RemoteBranch branch : branches.values()) {
       if (branch.is(flags)) {
         return true;
@@ -156,15 +123,7 @@ public final class Branches implements Participant {
 
   @Override
   public boolean hasChanges() {
-    return changedSlots != null || any(ShardMessage.CHANGED);
-  }
-
-  @Override
-  public void save(Consumer<byte[]> pieces) {
-    if (hasChanges() || locksSlots || any(ShardMessage.DEPENDS | ShardMessage.LOCKS)) {
-      throw PreparedTransactions.unsupported(
-          "changed, locked or serializably read a distributed table");
-    }
+    return any(ShardMessage.CHANGED);
   }
 
   @Override
@@ -186,16 +145,6 @@ public final class Branches implements Participant {
     openStatements.remove(statement);
     if (openStatements.isEmpty() && ended) {
       leave();
-    }
-  }
-
-  public void lockSlots(BitSet slots, boolean exclusive) {
-    transaction.requireOpen();
-    locksSlots = true;
-    if (exclusive) {
-      coordinator.slotLocks.exclude(transaction.session(), slots);
-    } else {
-      coordinator.slotLocks.share(transaction.session(), slots);
     }
   }
 
@@ -260,94 +209,6 @@ public final class Branches implements Participant {
         .toList();
   }
 
-  /// Serves a reader whose snapshot has no number, as at cluster version 2.
-  ///
-  /// Takes snapshots on data shards while nothing commits on them, and returns a local one of the
-  /// same instant. A fixed snapshot covers all shards, but fails only for those of `slots`.
-  ///
-  /// @param statement the statement whose counterparts get the snapshots, unless they are fixed
-  ReadView cut(BitSet slots, @Nullable StatementShards statement) {
-    for (long start = System.nanoTime(); ; ) {
-      SlotMap map = coordinator.slots;
-      BitSet needed = map.shardsOf(slots);
-      BitSet shards = fixed ? map.dataShards() : map.shardsOf(slots);
-      shards.or(wantedCut);
-      shards.and(map.dataShards());
-      if (statement != null) {
-        statement.removeOpened(shards);
-      }
-      List<RemoteBranch> members = shards.stream().mapToObj(this::on).toList();
-      members.forEach(branch -> await(branch.idle(), true));
-      List<RemoteBranch> failed;
-      ReadView view;
-      try (var _ = coordinator.order.take(ShardOrder.Kind.CUT, shards, transaction.session())) {
-        if (coordinator.slots != map) {
-          continue;
-        }
-        failed = takeSnapshots(members, statement);
-        view = transaction.store().view();
-      }
-      RemoteBranch missing =
-          failed.stream().filter(each -> !fixed || needed.get(each.shard)).findAny().orElse(null);
-      if (missing == null && coordinator.slotsAt(view) == map) {
-        failed.forEach(RemoteBranch::abandon);
-        wantedCut.clear();
-        hasCut = fixed;
-        if (statement != null) {
-          statement.opened(shards);
-        }
-        return view;
-      }
-      view.release();
-      if (missing != null) {
-        if (missing.isLost() || System.nanoTime() - start > RemoteBranch.PATIENCE_NANOS) {
-          throw missing.unavailable();
-        }
-        pause();
-      }
-    }
-  }
-
-  /// Returns the branches that could not take a snapshot.
-  private List<RemoteBranch> takeSnapshots(
-      List<RemoteBranch> members, @Nullable StatementShards statement) {
-    List<CompletableFuture<Boolean>> replies = new ArrayList<>();
-    for (RemoteBranch branch : members) {
-      if (statement == null) {
-        branch.step(ShardMessage.SNAPSHOT);
-      } else {
-        statement.addOpen(branch);
-      }
-      replies.add(branch.send(RemoteBranch.Delivery.ONCE, null).handle((_, e) -> e == null));
-    }
-    return IntStream.range(0, members.size())
-        .filter(i -> !await(replies.get(i), true))
-        .mapToObj(members::get)
-        .toList();
-  }
-
-  /// Waits until a shard rejects former coordinators.
-  void fence(int shard) {
-    RemoteBranch branch = on(shard);
-    for (long start = System.nanoTime(); ; pause()) {
-      var _ = await(coordinator.announce(shard), true);
-      if (coordinator.sequencer.isFenced(shard)) {
-        return;
-      }
-      if (System.nanoTime() - start > RemoteBranch.PATIENCE_NANOS) {
-        throw branch.unavailable();
-      }
-    }
-  }
-
-  private void pause() {
-    transaction.session().check();
-    if (!coordinator.link.isCurrent()) {
-      coordinator.link.confirmReads();
-    }
-    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RemoteBranch.RETRY_MILLIS));
-  }
-
   @Override
   public void rollBack(long[] marked, int statement, boolean releasesLocks) {
     long mark = marked.length == 0 ? 0 : marked[0];
@@ -402,30 +263,18 @@ public final class Branches implements Participant {
         having(ShardMessage.DEFERRED),
         branch -> branch.step(ShardMessage.CHECK),
         RemoteBranch.Delivery.PATIENT);
-    commit = new BranchCommit(this, local);
-    return commit.run();
+    return commitChecked(local);
   }
 
-  /// Adds the decision and the slot map to the batch of shard 0.
-  @Override
-  public void addRecords(WriteBatch batch) {
-    if (commit != null && commit.decision != null) {
-      commit.decision.accept(batch);
-    }
-    if (changedSlots != null) {
-      batch.put(coordinator.records(), SlotMap.KEY, changedSlots.encoded);
-    }
-  }
+  /// Commits once the shards have run their deferred checks.
+  abstract CompletableFuture<Void> commitChecked(Supplier<CompletableFuture<Void>> local);
 
   /// Rolls back the branches that have not committed. Open results stay readable.
   @Override
   public void close() {
     ended = true;
     abandoned = true;
-    if (locksSlots) {
-      locksSlots = false;
-      coordinator.slotLocks.release(transaction.session());
-    }
+
     for (RemoteBranch branch : branches.values()) {
       if (branch.is(ShardMessage.LIVE) || !branch.idle().isDone()) {
         branch.step(ShardMessage.END);

@@ -55,6 +55,7 @@ final class RemoteBranch {
 
   // Used by one message at a time.
   private int sequence;
+  private long adoptedId;
   private byte[] sentSession = ShardMessage.EMPTY;
 
   RemoteBranch(Branches owner, int shard) {
@@ -69,6 +70,12 @@ final class RemoteBranch {
 
   boolean isLost() {
     return lost;
+  }
+
+  /// Makes the first message take over a deputy's branch, which counts as changed until its reply.
+  void adopt(long id) {
+    adoptedId = id;
+    state = ShardMessage.LIVE | ShardMessage.CHANGED;
   }
 
   /// Makes all later messages fail.
@@ -143,10 +150,7 @@ final class RemoteBranch {
       this.statement = statement;
       session = owner.session();
       constraints = owner.constraints();
-      agenda =
-          owner.coordinator.isNumbered()
-              ? owner.coordinator.sequencer.agenda(shard).encode()
-              : null;
+      agenda = owner.coordinator.agenda(shard);
     }
 
     CompletableFuture<byte[]> start() {
@@ -157,12 +161,11 @@ final class RemoteBranch {
       if (begins && delivery == Delivery.CLEANUP) {
         return CompletableFuture.completedFuture(ShardMessage.EMPTY);
       }
-      MessageWriter out =
-          owner
-              .request(agenda == null ? ShardMessage.RUN : ShardMessage.NUMBERED_RUN)
-              .number(++sequence);
+      boolean adopts = adoptedId != 0 && sequence == 0;
+      int kind = agenda == null ? ShardMessage.RUN : ShardMessage.NUMBERED_RUN;
+      MessageWriter out = owner.request(adopts ? ShardMessage.ADOPT : kind).number(++sequence);
       out.bytes(owner.coordinator.takeFinished(shard));
-      out.bytes(begins ? owner.modes : null);
+      var _ = adopts ? out.number(adoptedId) : out.bytes(begins ? owner.modes : null);
       if (agenda != null) {
         out.bytes(agenda);
       }
@@ -238,7 +241,7 @@ final class RemoteBranch {
 
     private void retry() {
       if ((begins && isCancelled())
-          || !owner.coordinator.link.isCurrent()
+          || !owner.coordinator.calls.isCurrent()
           || System.nanoTime() - lastHeard > patienceNanos()) {
         giveUp();
       } else {

@@ -4,18 +4,19 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.ShardWork;
 import dev.varve.sql.storage.StatementContext;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Holds a statement's counterparts and its changes for other shards, once it has asked for them.
 final class RemoteWork implements ShardWork {
   private final StatementContext context;
-  private final ShardCoordinator coordinator;
+  private final Supplier<StatementShards> factory;
   @Nullable StatementShards shards;
   private @Nullable RemoteRows rows;
 
-  RemoteWork(StatementContext context, ShardCoordinator coordinator) {
+  RemoteWork(StatementContext context, Supplier<StatementShards> factory) {
     this.context = context;
-    this.coordinator = coordinator;
+    this.factory = factory;
   }
 
   static RemoteWork of(StatementContext context) {
@@ -25,7 +26,7 @@ final class RemoteWork implements ShardWork {
   @Override
   public StatementShards access() {
     if (shards == null) {
-      shards = new StatementShards(context, coordinator);
+      shards = factory.get();
     }
     return shards;
   }

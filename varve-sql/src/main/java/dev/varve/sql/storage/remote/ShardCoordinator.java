@@ -3,6 +3,7 @@ package dev.varve.sql.storage.remote;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.Space;
 import dev.varve.sql.shard.MessageReader;
 import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.Sequencer;
@@ -11,7 +12,6 @@ import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.shard.ShardOrder;
 import dev.varve.sql.shard.SlotLocks;
 import dev.varve.sql.shard.Tick;
-import dev.varve.sql.storage.Feature;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.ReadView;
 import dev.varve.sql.storage.ShardWork;
@@ -19,8 +19,8 @@ import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.Storage;
+import dev.varve.sql.txn.LockMode;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +28,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// What the leader of shard 0 knows about the transactions on data shards.
 ///
 /// @threads safe
-public final class ShardCoordinator implements Feature, ShardWork.Source {
+public final class ShardCoordinator extends Coordinator {
   private static final byte[] GENERATION = {'g'};
 
   /// A cut for a backup or a standby site keeps commits out for at most this long.
@@ -44,14 +46,11 @@ public final class ShardCoordinator implements Feature, ShardWork.Source {
   /// Bounds the views that a data shard retains, and the size of an agenda.
   private static final int SNAPSHOTS_MAX = 10_000;
 
-  public final SqlStore store;
   public final ShardLink link;
   final ShardOrder order = new ShardOrder();
   final Sequencer sequencer = new Sequencer(SNAPSHOTS_MAX);
   final SlotLocks slotLocks;
-
-  /// The transactions that have branches or open results, by id.
-  final Map<Long, Branches> active = new ConcurrentHashMap<>();
+  final Permits permits = new Permits(this);
 
   /// For each data shard, a local commit number that covers its last joint commit with the catalog,
   /// the slot map or a table that is not distributed.
@@ -61,19 +60,17 @@ public final class ShardCoordinator implements Feature, ShardWork.Source {
   final AtomicLong lastRemote = new AtomicLong();
 
   final AtomicLong lastId = new AtomicLong();
-  public volatile SlotMap slots;
   private final Map<Long, ShardOrder.Turn> holds = new ConcurrentHashMap<>();
-  private final Map<Integer, MessageWriter> finished = new ConcurrentHashMap<>();
   private final Fencing fencing = new Fencing(this);
   private volatile long generation;
   private volatile boolean numbered;
 
   /// Creates the coordinator of a store.
   public ShardCoordinator(SqlStore store, ShardLink link) {
-    this.store = store;
+    super(store, link);
     this.link = link;
     slotLocks = new SlotLocks(store.lockWaits);
-    slots = SlotMap.read(store.storage.store());
+
     sequencer.inherit(slots.dataShards());
     // The node can learn the cluster version later than it applies a decision of that version.
     numbered = link.numbersCommits() || !Decisions.read(store.storage.store()).isEmpty();
@@ -88,14 +85,6 @@ public final class ShardCoordinator implements Feature, ShardWork.Source {
   public boolean isSharded() {
     // A slot map is visible shortly before it is assigned here.
     return generation != 0 || slots.shards().size() > 1;
-  }
-
-  CompletableFuture<byte[]> transmit(int shard, byte[] request) {
-    try {
-      return link.send(shard, request);
-    } catch (RuntimeException e) {
-      return CompletableFuture.failedFuture(e);
-    }
   }
 
   /// Sends a shard its agenda. If that is lost, the next message brings one, or the shard asks.
@@ -113,15 +102,22 @@ public final class ShardCoordinator implements Feature, ShardWork.Source {
 
   @Override
   public ShardWork open(StatementContext context) {
-    return new RemoteWork(context, this);
+    return new RemoteWork(context, () -> new LeaderStatement(context, this));
   }
 
-  Keyspace records() {
-    return store.keyspace(SlotMap.KEYSPACE);
+  @Override
+  byte @Nullable [] agenda(int shard) {
+    return numbered ? sequencer.agenda(shard).encode() : null;
+  }
+
+  @Override
+  public Runnable exclude(SqlTransaction transaction, Space rows, LockMode mode, boolean wait) {
+    return permits.exclude(transaction, rows, mode, wait);
   }
 
   /// Returns a number above that of every earlier coordinator. It follows the clock where it can,
   /// so that it also rises after shard 0 was restored.
+  @Override
   long generation() {
     if (generation == 0) {
       synchronized (store) {
@@ -162,32 +158,9 @@ public final class ShardCoordinator implements Feature, ShardWork.Source {
     return batch.put(records, GENERATION, new MessageWriter().number(value).toBytes());
   }
 
-  /// Notes a transaction whose branch a shard can drop.
-  void finished(int shard, long id) {
-    finished.compute(shard, (_, ids) -> (ids == null ? new MessageWriter() : ids).number(id));
-  }
-
-  byte[] takeFinished(int shard) {
-    MessageWriter ids = finished.remove(shard);
-    return ids == null ? ShardMessage.EMPTY : ids.toBytes();
-  }
-
-  /// Returns the slot map of a snapshot.
-  SlotMap slotsAt(ReadView view) {
-    SlotMap latest = slots;
-    byte[] stored = view.atSnapshot(records()).get(SlotMap.KEY);
-    return Arrays.equals(stored, latest.encoded) ? latest : SlotMap.decode(stored);
-  }
-
   @Override
   public ReadView view(SqlTransaction transaction) {
-    // The holder of a turn may be waiting for the commit lock.
-    if (!numbered && link.numbersCommits() && !Thread.holdsLock(store)) {
-      try (var _ = order.take(ShardOrder.Kind.EXCLUSIVE, allShards(), transaction.session())) {
-        numbered = true;
-      }
-    }
-    if (!numbered) {
+    if (!startsNumbering(transaction.session())) {
       return unnumberedView(transaction);
     }
     if (!isSharded()) {
@@ -200,17 +173,39 @@ public final class ShardCoordinator implements Feature, ShardWork.Source {
     if (!Thread.holdsLock(store)) {
       fencing.beforeSnapshot();
     }
+    return atNextTick(
+        view -> {
+          view.numbered(sequencer.open(decisionsIn(view)));
+          return view;
+        });
+  }
+
+  /// Switches to numbers if the cluster has been upgraded, and returns [#isNumbered].
+  boolean startsNumbering(Interrupts session) {
+    // The holder of a turn may be waiting for the commit lock.
+    if (!numbered && link.numbersCommits() && !Thread.holdsLock(store)) {
+      try (var _ = order.take(ShardOrder.Kind.EXCLUSIVE, allShards(), session)) {
+        numbered = true;
+      }
+    }
+    return numbered;
+  }
+
+  /// Passes a new snapshot of shard 0 to an action, under the sequencer's monitor.
+  <T> T atNextTick(Function<ReadView, T> action) {
     while (true) {
       synchronized (sequencer) {
         ReadView view = store.tryView();
         if (view != null) {
-          view.numbered(
-              sequencer.open(id -> view.atSnapshot(records()).contains(Decisions.key(id))));
-          return view;
+          return action.apply(view);
         }
       }
       store.awaitCommitLock();
     }
+  }
+
+  Predicate<Tick> decisionsIn(ReadView view) {
+    return id -> view.atSnapshot(records()).contains(Decisions.key(id));
   }
 
   /// Most transactions with a fixed snapshot take their cut when they first need it, which can
@@ -221,7 +216,7 @@ public final class ShardCoordinator implements Feature, ShardWork.Source {
         && slots.shards().size() > 1
         && session.identity(store).isLoggedIn()
         && (transaction.isReadOnly() || ShardSession.of(session).cutsEarly)) {
-      return Branches.of(transaction).cut(new BitSet(), null);
+      return LeaderBranches.of(transaction).cut(new BitSet(), null);
     }
     return store.view();
   }
@@ -244,6 +239,7 @@ public final class ShardCoordinator implements Feature, ShardWork.Source {
         // A deposed coordinator knows nothing of its successor's transactions.
         link.confirmReads();
       }
+      case ShardMessage.PERMIT -> out.raw(permits.issue(in.integer()));
       case ShardMessage.HOLD -> out.number(hold());
       case ShardMessage.RELEASE -> {
         out.flag(release(in.number()));
@@ -270,7 +266,7 @@ public final class ShardCoordinator implements Feature, ShardWork.Source {
 
   private int resolve(int shard, long asked, long id) {
     Branches running = asked == generation ? active.get(id) : null;
-    if (running != null && running.deciding) {
+    if (running instanceof LeaderBranches own && own.deciding) {
       return ShardMessage.UNDECIDED;
     }
     // This fails after a commit with an unknown outcome, so no record can appear later.

@@ -1,14 +1,11 @@
 package dev.varve.sql.storage.remote;
 
 import dev.varve.sql.shard.MessageWriter;
-import dev.varve.sql.shard.Sequencer;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.storage.Participant;
-import dev.varve.sql.storage.ReadView;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.BitSet;
@@ -18,37 +15,26 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /// One statement's counterparts on the shards.
-///
-/// They read the statement's numbered snapshot. Without one, a statement on one data shard takes
-/// its snapshot there with its first call. That agrees with the local snapshot unless a later
-/// commit has changed both; it then runs again on a cut.
-public final class StatementShards implements ShardAccess {
+public abstract sealed class StatementShards implements ShardAccess
+    permits LeaderStatement, DeputyStatement {
   private static final int MESSAGE_BYTES_MAX = 48 << 20;
-  private static final BitSet ALL_SLOTS = new BitSet();
-
-  static {
-    ALL_SLOTS.set(0, HashSlots.COUNT);
-  }
 
   /// Whether a counterpart only collects its locks.
   private volatile boolean stale;
 
   volatile boolean closed;
 
-  private final StatementContext context;
-  private final SqlTransaction transaction;
+  final StatementContext context;
+  final SqlTransaction transaction;
   private final Branches branches;
-  private final ShardCoordinator coordinator;
   private final int number;
-  private final Sequencer.@Nullable Snapshot snapshot;
 
   /// The data shards that were declared, have had a counterpart, and still have it.
-  private final BitSet declared = new BitSet();
+  final BitSet declared = new BitSet();
 
-  private final BitSet opened = new BitSet();
+  final BitSet opened = new BitSet();
   private final BitSet live = new BitSet();
 
   /// The shards whose first reply may still restart the statement.
@@ -60,147 +46,24 @@ public final class StatementShards implements ShardAccess {
   /// The last call to each shard. It fails if an earlier one has.
   private final Map<Integer, CompletableFuture<byte[]>> lastCalls = new HashMap<>(4);
 
-  private @Nullable SlotMap slots;
-  private @Nullable Handler local;
-  private boolean hasRead;
-  private boolean writes;
+  boolean writes;
 
   /// Whether the result is being read, so that the statement cannot run again.
   private boolean streams;
 
-  StatementShards(StatementContext context, ShardCoordinator coordinator) {
+  StatementShards(StatementContext context, Branches branches) {
     this.context = context;
-    this.coordinator = coordinator;
+    this.branches = branches;
     transaction = context.transaction();
-    branches =
-        transaction.isEnded() ? new Branches(coordinator, transaction) : Branches.of(transaction);
     number = branches.statementOpened(this);
-    snapshot = context.view().numbered();
-    branches.racesDecision |= snapshot != null && snapshot.racesDecision();
     context.cleanups().add(this::close);
   }
 
+  /// Returns the slot map of the statement's snapshot.
+  abstract SlotMap slots();
+
   public static StatementShards of(StatementContext context) {
     return RemoteWork.of(context).access();
-  }
-
-  private SlotMap slots() {
-    if (slots == null) {
-      if (needsCut()) {
-        cutTransaction(new BitSet());
-      }
-      slots = coordinator.slotsAt(context.view());
-    }
-    return slots;
-  }
-
-  private boolean needsCut() {
-    return snapshot == null && branches.fixed && !branches.hasCut;
-  }
-
-  /// Takes the one cut of a transaction whose local snapshot is older.
-  private void cutTransaction(BitSet wanted) {
-    if (transaction.hasImportedSnapshot() && coordinator.slots.shards().size() > 1) {
-      throw new SqlException(
-          SqlState.FEATURE_NOT_SUPPORTED,
-          "the imported snapshot does not cover distributed tables");
-    }
-    ReadView view = branches.cut(wanted, null);
-    if (!transaction.hasRead() && !context.isNested() && view.schema == context.view().schema) {
-      transaction.replaceView(view.retain());
-      replaceView(view);
-      return;
-    }
-    view.release();
-    if (coordinator.lastRemote.get() > context.view().commit) {
-      ShardSession.of(transaction.session()).cutsEarly = true;
-      branches.hasCut = false;
-      throw transaction.conflict();
-    }
-  }
-
-  private void replaceView(ReadView view) {
-    context.cleanups().add(context.view()::release);
-    context.view(view);
-    slots = coordinator.slotsAt(view);
-  }
-
-  @Override
-  public void read(BitSet wanted) {
-    if (needsCut()) {
-      cutTransaction(wanted);
-    }
-    BitSet shards = slots().shardsOf(wanted);
-    boolean first = !hasRead && opened.isEmpty() && local == null;
-    // Nothing can repeat a function that is called while a result is being read.
-    boolean single =
-        shards.cardinality() == 1 && first && !context.borrows() && branches.wantedCut.isEmpty();
-    shards.clear(LOCAL);
-    shards.andNot(declared);
-    shards.stream().forEach(this::requireCovered);
-    if (snapshot == null && !branches.fixed && !single && !shards.isEmpty()) {
-      cutStatement(wanted, first);
-      shards = opened;
-    }
-    declared.or(shards);
-    hasRead = true;
-  }
-
-  private void requireCovered(int shard) {
-    if (snapshot != null && !coordinator.sequencer.covers(snapshot.number(), shard)) {
-      branches.fence(shard);
-      throw context.borrows() || branches.fixed || transaction.isEnded()
-          ? lostSnapshot()
-          : transaction.conflict();
-    }
-  }
-
-  private void cutStatement(BitSet wanted, boolean first) {
-    ReadView view = branches.cut(wanted, this);
-    if (first && view.schema == context.view().schema) {
-      replaceView(view);
-      return;
-    }
-    view.release();
-    if (first
-        || hasRead
-        || opened.stream().anyMatch(this::hasChangedJointly)
-        || !slots().agrees(coordinator.slots, wanted)) {
-      throw restartOnCut();
-    }
-  }
-
-  private boolean hasChangedJointly(int shard) {
-    return coordinator.lastMixed.getOrDefault(shard, 0L) > context.view().commit;
-  }
-
-  private RuntimeException restartOnCut() {
-    branches.wantedCut.or(opened);
-    return context.borrows()
-        ? new SqlException(
-            SqlState.SERIALIZATION_FAILURE,
-            "the schema or the place of rows changed during the statement, which can be retried")
-        : transaction.conflict();
-  }
-
-  @Override
-  public void write(BitSet wanted) {
-    if (needsCut()) {
-      cutTransaction(wanted);
-    }
-    branches.lockSlots(wanted, false);
-    writes = true;
-    if (!slots().agrees(coordinator.slots, wanted)) {
-      throw transaction.conflict();
-    }
-  }
-
-  @Override
-  public void writeAll() {
-    write(ALL_SLOTS);
-    if (!slots().shards().equals(coordinator.slots.shards())) {
-      throw transaction.conflict();
-    }
   }
 
   @Override
@@ -213,30 +76,20 @@ public final class StatementShards implements ShardAccess {
     return slots().shards();
   }
 
-  void removeOpened(BitSet shards) {
-    shards.andNot(opened);
-  }
-
-  void opened(BitSet shards) {
-    opened.or(shards);
-  }
-
   /// Adds the step that creates the counterpart, or replaces one that has not been called.
-  void addOpen(RemoteBranch branch) {
+  abstract void addOpen(RemoteBranch branch);
+
+  /// Adds the fields that all such steps have.
+  final MessageWriter addOpen(RemoteBranch branch, int step) {
     live.set(branch.shard);
-    MessageWriter out =
-        branch
-            .step(snapshot == null ? ShardMessage.OPEN : ShardMessage.OPEN_AT)
-            .number(number)
-            .number(++branches.position)
-            .number(branches.pinned)
-            .number(branches.floor)
-            .flag(context.isNested())
-            .time(context.statementStart());
-    if (snapshot != null) {
-      out.number(snapshot.number()).number(context.statement()).flag(context.borrows());
-      out.flag(context.isNested() || context.borrows() || transaction.hasReaders());
-    }
+    return branch
+        .step(step)
+        .number(number)
+        .number(++branches.position)
+        .number(branches.pinned)
+        .number(branches.floor)
+        .flag(context.isNested())
+        .time(context.statementStart());
   }
 
   private RemoteBranch open(int shard) {
@@ -256,17 +109,6 @@ public final class StatementShards implements ShardAccess {
     return branch;
   }
 
-  @Override
-  public CompletableFuture<byte[]> call(int shard, byte[] request, boolean last) {
-    if (shard != LOCAL) {
-      return callRemote(shard, request, last);
-    }
-    if (local == null) {
-      local = transaction.store().newHandler(context);
-    }
-    return CompletableFuture.completedFuture(local.handle(request));
-  }
-
   /// Returns a request or a reply, or throws if the transport would drop it.
   public static byte[] requireSendable(byte[] message) {
     if (message.length > MESSAGE_BYTES_MAX) {
@@ -277,7 +119,7 @@ public final class StatementShards implements ShardAccess {
     return message;
   }
 
-  private CompletableFuture<byte[]> callRemote(int shard, byte[] request, boolean last) {
+  final CompletableFuture<byte[]> callRemote(int shard, byte[] request, boolean last) {
     requireSendable(request);
     RemoteBranch branch = open(shard);
     branch
@@ -332,14 +174,12 @@ public final class StatementShards implements ShardAccess {
     for (int shard = unchecked.nextSetBit(0); shard >= 0; shard = unchecked.nextSetBit(shard + 1)) {
       CompletableFuture<byte[]> call = lastCalls.get(shard);
       unchecked.set(shard, call == null || !call.isDone());
-      // Rows that are only added depend on the schema alone.
-      if (snapshot == null
-          && hasChangedJointly(shard)
-          && (hasRead || context.view().schema != transaction.store().schema())) {
-        throw restartOnCut();
-      }
+      compareSnapshot(shard);
     }
   }
+
+  /// Throws if a shard's snapshot may not agree with the local one, and the shard cannot tell.
+  void compareSnapshot(int shard) {}
 
   /// Makes a branch run the checks that are due when this statement ends.
   void check(RemoteBranch branch) {
@@ -350,7 +190,7 @@ public final class StatementShards implements ShardAccess {
   /// neither be restarted later nor be allowed to see later statements.
   void settle(boolean staysOpen) {
     if (staysOpen && !declared.isEmpty()) {
-      ShardSession.of(transaction.session()).queried = branches.racesDecision ? null : transaction;
+
       declared.stream().filter(shard -> !opened.get(shard)).forEach(this::openIdle);
     }
     lastCalls.forEach(
@@ -383,7 +223,7 @@ public final class StatementShards implements ShardAccess {
   void advance() {
     for (int shard = live.nextSetBit(0); shard >= 0; shard = live.nextSetBit(shard + 1)) {
       RemoteBranch branch = branches.on(shard);
-      if (snapshot == null) {
+      if (context.view().numbered() == null) {
         branch.step(ShardMessage.ADVANCE).number(number);
       } else {
         branch
@@ -394,11 +234,8 @@ public final class StatementShards implements ShardAccess {
     }
   }
 
-  private void close() {
+  void close() {
     closed = true;
-    if (local != null) {
-      local.close();
-    }
     for (int shard = live.nextSetBit(0); shard >= 0; shard = live.nextSetBit(shard + 1)) {
       RemoteBranch branch = branches.on(shard);
       branch.step(ShardMessage.CLOSE).number(number);

@@ -37,6 +37,7 @@ import dev.varve.sql.storage.Violations;
 import dev.varve.sql.storage.remote.RemoteRows;
 import dev.varve.sql.storage.remote.RowOperation;
 import dev.varve.sql.storage.row.SeriesKey;
+import dev.varve.sql.txn.LockMode;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -178,6 +179,7 @@ public final class SchemaEditor {
     transaction.nesting().requireUnused(table);
     transaction.deferred().settleBeforeAltering(context, table);
     locks.exclusive(table.id(), false);
+    transaction.locks().excludeDeputies(table.space(), LockMode.EXCLUSIVE, true);
     SpaceState state = SpaceState.of(transaction.state(table.space()).lockExclusive(transaction));
     Sequencer.Snapshot snapshot = context.view().numbered();
     if ((ignoresRefresh ? state.lastRollUpChange : state.lastCommit) > context.view().commit

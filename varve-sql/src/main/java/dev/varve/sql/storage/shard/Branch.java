@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.kv.Isolation;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.shard.Agenda;
+import dev.varve.sql.shard.Barrier;
+import dev.varve.sql.shard.Claim;
 import dev.varve.sql.shard.MessageReader;
 import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.ShardAccess;
@@ -65,10 +67,13 @@ final class Branch {
     }
   }
 
-  final long generation;
-  final long id;
+  /// Both change when the leader of shard 0 adopts the branch of a deputy.
+  volatile long generation;
+
+  volatile long id;
   final Interrupts session = new Interrupts();
   volatile long lastHeard = System.nanoTime();
+  int silentSweeps;
 
   private final ShardHost host;
   private final SqlTransaction transaction;
@@ -90,6 +95,7 @@ final class Branch {
 
   private byte[] constraints = ShardMessage.EMPTY;
   private boolean confirmed;
+  private boolean adopted;
 
   /// The agenda of the running message, or null at cluster version 2.
   private @Nullable Agenda agenda;
@@ -101,6 +107,18 @@ final class Branch {
     MessageReader in = new MessageReader(modes);
     transaction = host.store.begin(in.choice(Isolation.class), in.flag(), session);
     transaction.now(in.time());
+  }
+
+  boolean isOfDeputy() {
+    return generation == ShardMessage.DEPUTY;
+  }
+
+  /// Passes an idle branch to the leader of shard 0, whose first message follows.
+  void rename(long leader, long newId) {
+    generation = leader;
+    id = newId;
+    sequence = 0;
+    adopted = true;
   }
 
   /// Starts a message unless it is a repetition, and returns its reply.
@@ -119,6 +137,7 @@ final class Branch {
   /// Returns the reply to the last message, or null if that has another number.
   @Nullable CompletableFuture<byte[]> poll(int number, boolean cancel) {
     lastHeard = System.nanoTime();
+    silentSweeps = 0;
     if (cancel && number == sequence) {
       cancellation.cancel();
     }
@@ -150,6 +169,10 @@ final class Branch {
         agenda = numbered ? Agenda.decode(in.bytes()) : null;
         if (agenda != null) {
           host.commits.follow(agenda);
+        }
+        if (adopted) {
+          adopted = false;
+          PermittedWork.of(host, transaction).adopted(generation);
         }
         adopt(in.optionalBytes(), in.bytes());
         while (in.hasMore()) {
@@ -255,7 +278,9 @@ final class Branch {
                 ? ShardMessage.DEPENDS
                 : 0)
             | (transaction.deferred().hasUnchecked() ? ShardMessage.DEFERRED : 0)
-            | (transaction.writeSets().isEmpty() ? 0 : ShardMessage.LOCKS)
+            | (transaction.writeSets().isEmpty() && host.claims.of(session).isEmpty()
+                ? 0
+                : ShardMessage.LOCKS)
             | (called == null || called.context.isSettled() ? 0 : ShardMessage.UNSETTLED)
             | (transaction.isLarge() ? ShardMessage.LARGE : 0);
     if (flags == 0 && !failed && counterparts.isEmpty() && !transaction.hasFixedSnapshot()) {
@@ -273,7 +298,10 @@ final class Branch {
         catchUp();
         transaction.replaceView(host.store.view());
       }
-      case ShardMessage.OPEN, ShardMessage.OPEN_AT -> open(in, step == ShardMessage.OPEN_AT);
+      case ShardMessage.OPEN, ShardMessage.OPEN_AT, ShardMessage.OPEN_PERMITTED -> open(in, step);
+      case ShardMessage.AWAIT_CLAIMS -> {
+        return awaitClaims(Barrier.read(in), in.flag());
+      }
       case ShardMessage.CALL -> {
         return call(in);
       }
@@ -290,6 +318,7 @@ final class Branch {
         transaction.runDeferred();
       }
       case ShardMessage.VALIDATE -> {
+        excludeDeputies();
         catchUp();
         host.store.validate(transaction);
         host.link.confirmReads();
@@ -298,8 +327,10 @@ final class Branch {
       case ShardMessage.COMMIT -> {
         Tick commit = new Tick(generation, in.number());
         host.commits.reach(commit);
-        commit(host.commits.new Alone(commit));
+        commit(host.commits.new Alone(() -> host.commits.order.admit(commit)));
       }
+      case ShardMessage.COMMIT_PERMITTED ->
+          commit(PermittedWork.of(host, transaction).commit(in.flag()));
       case ShardMessage.UNNUMBERED_PREPARE ->
           commit(host.commits.new Unnumbered(new Tick(generation, id), vote(out)));
       case ShardMessage.UNNUMBERED_COMMIT -> {
@@ -320,7 +351,19 @@ final class Branch {
     host.commits.reach(agenda == null ? Tick.ZERO : agenda.at());
   }
 
-  private void open(MessageReader in, boolean numbered) {
+  private void excludeDeputies() {
+    if (agenda != null && transaction.validatesReads()) {
+      host.commits.revoke(agenda.at());
+    }
+  }
+
+  private byte[] awaitClaims(Barrier barrier, boolean wait) {
+    long outdated = host.claims.await(session, barrier, requireNonNull(agenda).at(), wait);
+    host.link.confirmReads();
+    return new MessageWriter().number(outdated).toBytes();
+  }
+
+  private void open(MessageReader in, int step) {
     int number = in.integer();
     long position = in.number();
     forgetPoints(in.number(), in.number());
@@ -328,7 +371,7 @@ final class Branch {
     Instant start = in.time();
     close(number);
     pause();
-    if (!numbered && !transaction.hasFixedSnapshot()) {
+    if (step == ShardMessage.OPEN && !transaction.hasFixedSnapshot()) {
       catchUp();
     }
     SqlTransaction.Mark mark = transaction.mark();
@@ -337,7 +380,11 @@ final class Branch {
     StatementContext routine =
         outer == null ? null : transaction.nesting().enter(outer.getValue().context);
     Counterpart opened =
-        numbered ? openAt(in, mark) : new Counterpart(transaction.context(0), mark.writes());
+        switch (step) {
+          case ShardMessage.OPEN_AT -> openAt(in, mark);
+          case ShardMessage.OPEN_PERMITTED -> openPermitted(in.bytes(), Claim.read(in), mark);
+          default -> new Counterpart(transaction.context(0), mark.writes());
+        };
     opened.context.statementStart(start);
     if (routine != null) {
       transaction.nesting().leave(routine);
@@ -375,6 +422,22 @@ final class Branch {
       counterpart.failure =
           transaction.hasFixedSnapshot() ? StatementShards.lostSnapshot() : transaction.conflict();
     }
+    return counterpart;
+  }
+
+  /// Returns the counterpart of a deputy's statement. Its calls fail if it gets no permit.
+  private Counterpart openPermitted(byte[] catalog, Claim claim, SqlTransaction.Mark mark) {
+    ReadView view;
+    SqlException refusal = null;
+    try {
+      view = PermittedWork.of(host, transaction).open(catalog, claim);
+    } catch (SqlException e) {
+      view = host.commits.take();
+      refusal = e;
+    }
+    Counterpart counterpart =
+        new Counterpart(transaction.context(view, Integer.MAX_VALUE), mark.writes());
+    counterpart.failure = refusal;
     return counterpart;
   }
 
@@ -486,6 +549,7 @@ final class Branch {
 
   /// Commits, and replies as soon as the intent is stored.
   private void prepare(Tick commit, boolean keyed, CompletableFuture<byte[]> out) {
+    excludeDeputies();
     // Earlier intents need the commit lock, and a validation must see their changes.
     if (!keyed || transaction.validatesReads()) {
       catchUp();

@@ -15,7 +15,7 @@ import dev.varve.sql.storage.Feature;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.storage.remote.Branches;
+import dev.varve.sql.storage.remote.LeaderBranches;
 import dev.varve.sql.storage.remote.RemoteRows;
 import dev.varve.sql.storage.remote.RowOperation;
 import dev.varve.sql.storage.remote.ShardCoordinator;
@@ -233,14 +233,14 @@ public final class RowMover implements Feature {
     waitMillis = Math.min(WAIT_MILLIS_MAX, 2 * waitMillis);
     try (SqlTransaction transaction =
         coordinator.store.begin(Isolation.READ_COMMITTED, false, session)) {
-      Branches.of(transaction).lockSlots(slots, true);
+      LeaderBranches.of(transaction).lockSlots(slots, true);
       transaction.run(
           0,
           context -> {
             work.accept(context);
             return true;
           });
-      Branches.of(transaction).changedSlots = changed;
+      LeaderBranches.of(transaction).changedSlots = changed;
       coordinator.link.reached("sql-moved");
       transaction.commit();
     }

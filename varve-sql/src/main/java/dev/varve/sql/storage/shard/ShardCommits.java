@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Connects a data shard's commits and snapshots to its [ApplyOrder].
@@ -76,6 +77,22 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
     var _ = outcomes.await(order.reach(tick), () -> {});
   }
 
+  /// Returns the snapshot of a deputy's statement.
+  ReadView capture() {
+    CompletableFuture<ReadView> view = order.capture();
+    try {
+      return outcomes.await(view, () -> {});
+    } catch (RuntimeException e) {
+      var _ = view.thenAccept(ReadView::release);
+      throw e;
+    }
+  }
+
+  /// Precedes a validation. Its turn holds back later permits, so no deputy commits until it ends.
+  void revoke(Tick through) {
+    var _ = outcomes.await(order.revoke(through), () -> {});
+  }
+
   /// Such an intent may already have committed elsewhere, and no agenda lists it.
   private void awaitUnnumbered() {
     unnumbered.values().forEach(vote -> outcomes.await(vote.ended, () -> {}));
@@ -121,11 +138,11 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
 
   /// A commit in one phase.
   final class Alone implements CommitGate {
-    private final Tick id;
+    private final BooleanSupplier admission;
     private boolean admitted;
 
-    Alone(Tick id) {
-      this.id = id;
+    Alone(BooleanSupplier admission) {
+      this.admission = admission;
     }
 
     @Override
@@ -137,7 +154,7 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
     public void finished(WriteBatch batch) {
       // A rejected batch is tried again as a staged commit.
       ended();
-      admitted = order.admit(id);
+      admitted = admission.getAsBoolean();
       if (!admitted) {
         throw aborted();
       }

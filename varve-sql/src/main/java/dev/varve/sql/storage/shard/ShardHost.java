@@ -37,6 +37,10 @@ public final class ShardHost {
   private static final Duration REPLY_TIME = Duration.ofMillis(100);
 
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /// A deputy's branch ends when its node has been silent for this many sweeps.
+  private static final int SILENT_SWEEPS_MAX = 5;
+
   private static final int SESSIONS_MAX = 256;
   private static final CompletableFuture<byte[]> LOST =
       CompletableFuture.completedFuture(new byte[] {ShardMessage.LOST});
@@ -47,6 +51,8 @@ public final class ShardHost {
   final SqlStore store;
   final ShardLink link;
   final ShardCommits commits;
+  final PermitRequests permits;
+  final Claims claims;
   final Function<Throwable, SqlException> errors;
   private final ReplyTimer timer = new ReplyTimer(REPLY_TIME);
   private final Map<Long, Branch> branches = new ConcurrentHashMap<>();
@@ -67,6 +73,8 @@ public final class ShardHost {
     this.errors = errors;
     link = requireNonNull(store.storage.link());
     commits = new ShardCommits(store, link, this::askForAgenda);
+    permits = new PermitRequests(link);
+    claims = new Claims(commits.order, store.lockWaits);
     generation = ShardCoordinator.storedGeneration(store.storage.store());
   }
 
@@ -93,16 +101,16 @@ public final class ShardHost {
     Branch branch;
     CompletableFuture<byte[]> reply;
     synchronized (this) {
-      if (!admits(sender)) {
+      if (sender == ShardMessage.DEPUTY ? closed : !admits(sender)) {
         return LOST;
       }
-      branch = kind != ShardMessage.POLL ? begin(id, in) : branches.get(id);
+      branch = kind != ShardMessage.POLL ? begin(kind, sender, id, in) : branches.get(id);
       if (branch == null) {
         return LOST;
       }
       reply =
           kind != ShardMessage.POLL
-              ? branch.run(sequence, kind == ShardMessage.NUMBERED_RUN, in)
+              ? branch.run(sequence, kind != ShardMessage.RUN, in)
               : branch.poll(sequence, in.flag());
     }
     if (reply == null) {
@@ -139,28 +147,41 @@ public final class ShardHost {
             });
   }
 
-  /// Rejects former coordinators. A new one ends the branches of its predecessors.
-  private synchronized boolean admits(long sender) {
+  /// Rejects former coordinators. A new one ends the branches of its predecessors, and the claims
+  /// that they have permitted.
+  synchronized boolean admits(long sender) {
     if (sender > generation) {
       generation = sender;
-      List.copyOf(branches.values()).forEach(this::abort);
+      for (Branch branch : branches.values()) {
+        if (!branch.isOfDeputy() || !claims.of(branch.session).isEmpty()) {
+          abort(branch);
+        }
+      }
     }
     return !closed && sender == generation;
   }
 
   /// Drops the branches that a message lists as finished. Then returns its own, which is created if
   /// the message has its modes.
-  private synchronized @Nullable Branch begin(long id, MessageReader in) {
+  private synchronized @Nullable Branch begin(int kind, long sender, long id, MessageReader in) {
     for (var finished = new MessageReader(in.bytes()); finished.hasMore(); ) {
       Branch other = branches.get(finished.number());
       if (other != null) {
         abort(other);
       }
     }
+    if (kind == ShardMessage.ADOPT) {
+      Branch adopted = branches.remove(in.number());
+      if (adopted != null) {
+        adopted.rename(sender, id);
+        branches.put(id, adopted);
+      }
+      return branches.get(id);
+    }
     byte[] modes = in.optionalBytes();
     return modes == null
         ? branches.get(id)
-        : branches.computeIfAbsent(id, _ -> new Branch(this, generation, id, modes));
+        : branches.computeIfAbsent(id, _ -> new Branch(this, sender, id, modes));
   }
 
   private byte[] working(Branch waiter) {
@@ -211,9 +232,12 @@ public final class ShardHost {
                 askForAgenda();
               }
             });
+    abortOrphans();
     long now = System.nanoTime();
     List<Branch> silent =
-        branches.values().stream().filter(branch -> now - branch.lastHeard > IDLE_NANOS).toList();
+        branches.values().stream()
+            .filter(branch -> !branch.isOfDeputy() && now - branch.lastHeard > IDLE_NANOS)
+            .toList();
     if (silent.isEmpty()) {
       return;
     }
@@ -226,6 +250,14 @@ public final class ShardHost {
                     IntStream.range(0, alive.length)
                         .filter(i -> alive[i] == 0)
                         .forEach(i -> abort(silent.get(i))));
+  }
+
+  private synchronized void abortOrphans() {
+    for (Branch branch : branches.values()) {
+      if (branch.isOfDeputy() && ++branch.silentSweeps > SILENT_SWEEPS_MAX) {
+        abort(branch);
+      }
+    }
   }
 
   /// Rolls back all branches, and waits until none uses the store. Intents stay for the next

@@ -8,12 +8,18 @@ import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.distribute.FragmentReader;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.setting.Notice;
+import dev.varve.sql.shard.Agenda;
+import dev.varve.sql.shard.Barrier;
+import dev.varve.sql.shard.Claim;
 import dev.varve.sql.shard.MessageReader;
 import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.Permit;
 import dev.varve.sql.shard.ShardAccess;
+import dev.varve.sql.shard.Tick;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.remote.RemoteRows;
+import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.testing.Samples;
@@ -128,6 +134,20 @@ final class ShardMessageFuzzTest {
           MessageReader in = new MessageReader(bytes);
           var _ = List.of(in.error(), in.notice(), in.time());
         });
+    assertEquals(Map.of(), failures);
+    assertTrue(rejected > 0);
+  }
+
+  @Test
+  void permits_and_claims() {
+    Agenda agenda = new Agenda(new Tick(3, 9), List.of(4L), Map.of(new Tick(3, 5), 7L));
+    fuzz(
+        new Permit(agenda, new byte[4], new byte[4], List.of(Barrier.of(7, LockMode.SHARE)))
+            .encode(),
+        Permit::decode);
+    fuzz(
+        new Claim(5, Map.of(7, LockMode.ROW_SHARE)).writeTo(new MessageWriter()).toBytes(),
+        bytes -> Claim.read(new MessageReader(bytes)));
     assertEquals(Map.of(), failures);
     assertTrue(rejected > 0);
   }

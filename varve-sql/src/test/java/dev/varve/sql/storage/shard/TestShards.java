@@ -72,6 +72,7 @@ public final class TestShards implements AutoCloseable {
 
   private final ExecutorService workers = Executors.newCachedThreadPool();
   private final Tuning tuning;
+  private volatile TestFollower follower;
   private final List<Store> stores = new ArrayList<>();
   private final Map<Integer, Leader> leaders = new ConcurrentHashMap<>();
   private final AtomicIntegerArray layout = new AtomicIntegerArray(HashSlots.COUNT);
@@ -113,6 +114,39 @@ public final class TestShards implements AutoCloseable {
   /// Opens a session on the coordinator.
   public Session session() {
     return coordinator().session();
+  }
+
+  /// Returns a follower of shard 0. No commit may be under way at the first call.
+  synchronized TestFollower follower() {
+    if (follower == null) {
+      follower = new TestFollower(this, copy(stores.getFirst()));
+    }
+    return follower;
+  }
+
+  CompletableFuture<byte[]> deliver(int to, byte[] request) {
+    Leader other = leaders.get(to);
+    if (other == null || other.ended || losesRoute.test(to)) {
+      return refuse();
+    }
+    if (to == 0) {
+      return CompletableFuture.supplyAsync(
+          () -> other.database.coordinator().answer(request), workers);
+    }
+    messages.incrementAndGet();
+    return other
+        .host
+        .answer(request)
+        .thenCompose(
+            reply ->
+                other.ended || losesReply.test(to)
+                    ? CompletableFuture.failedFuture(new IOException("no reply"))
+                    : CompletableFuture.completedFuture(reply));
+  }
+
+  private CompletableFuture<byte[]> refuse() {
+    refusals.incrementAndGet();
+    return CompletableFuture.completedFuture(new byte[0]);
   }
 
   /// Verifies the tables of a shard, and returns the number of their rows there.
@@ -255,6 +289,9 @@ public final class TestShards implements AutoCloseable {
 
   @Override
   public void close() {
+    if (follower != null) {
+      follower.close();
+    }
     leaders.values().forEach(Leader::close);
     workers.close();
     stores.forEach(Store::close);
@@ -356,6 +393,9 @@ public final class TestShards implements AutoCloseable {
 
     private synchronized CompletableFuture<Void> write(WriteBatch batch) {
       confirmReads();
+      if (shard == 0 && follower != null) {
+        follower.entries.add(batch.changes());
+      }
       return Storage.super.commit(batch, true);
     }
 
@@ -366,24 +406,7 @@ public final class TestShards implements AutoCloseable {
 
     @Override
     public CompletableFuture<byte[]> send(int to, byte[] request) {
-      Leader other = leaders.get(to);
-      if (ended || other == null || other.ended || losesRoute.test(to)) {
-        refusals.incrementAndGet();
-        return CompletableFuture.completedFuture(new byte[0]);
-      }
-      if (to == 0) {
-        return CompletableFuture.supplyAsync(
-            () -> other.database.coordinator().answer(request), workers);
-      }
-      messages.incrementAndGet();
-      return other
-          .host
-          .answer(request)
-          .thenCompose(
-              reply ->
-                  other.ended || losesReply.test(to)
-                      ? CompletableFuture.failedFuture(new IOException("no reply"))
-                      : CompletableFuture.completedFuture(reply));
+      return ended ? refuse() : deliver(to, request);
     }
 
     @Override

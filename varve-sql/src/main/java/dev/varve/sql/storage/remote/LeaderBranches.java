@@ -1,0 +1,247 @@
+package dev.varve.sql.storage.remote;
+
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.shard.Barrier;
+import dev.varve.sql.shard.Claim;
+import dev.varve.sql.shard.MessageReader;
+import dev.varve.sql.shard.ShardMessage;
+import dev.varve.sql.shard.ShardOrder;
+import dev.varve.sql.storage.PreparedTransactions;
+import dev.varve.sql.storage.ReadView;
+import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.type.SqlException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// The branches of a transaction on the leader of shard 0, with its locks on slots and its commit.
+public final class LeaderBranches extends Branches {
+  final ShardCoordinator leader;
+
+  /// The shards whose snapshots were inconsistent in an attempt of a statement that is repeated.
+  final BitSet wantedCut = new BitSet();
+
+  /// The slot map that the commit stores.
+  public @Nullable SlotMap changedSlots;
+
+  /// Whether a transaction with a fixed snapshot has taken its cut.
+  boolean hasCut;
+
+  /// Whether a snapshot of the transaction lacks a decision that was being stored.
+  boolean racesDecision;
+
+  /// Whether a commit of cluster version 2 is between its first intent and its decision.
+  volatile boolean deciding;
+
+  private boolean locksSlots;
+
+  private @Nullable BranchCommit commit;
+
+  private final List<Runnable> barriers = new ArrayList<>(0);
+
+  /// Creates the branches of a transaction, or of one statement that runs after its end.
+  LeaderBranches(ShardCoordinator leader, SqlTransaction transaction) {
+    super(leader, transaction, leader.lastId.incrementAndGet());
+    this.leader = leader;
+  }
+
+  /// Returns the branches of a transaction that has not ended.
+  public static LeaderBranches of(SqlTransaction transaction) {
+    return transaction.participant(Role.SHARDS) instanceof LeaderBranches known
+        ? known
+        : transaction.join(
+            Role.SHARDS,
+            new LeaderBranches(transaction.store().feature(ShardCoordinator.class), transaction));
+  }
+
+  @Override
+  public boolean hasChanges() {
+    return changedSlots != null || super.hasChanges();
+  }
+
+  /// Locks slots for changing their rows, or exclusively for moving them.
+  public void lockSlots(BitSet slots, boolean exclusive) {
+    transaction.requireOpen();
+    locksSlots = true;
+    if (exclusive) {
+      barriers.add(leader.permits.exclude(transaction, slots));
+      leader.slotLocks.exclude(transaction.session(), slots);
+    } else {
+      leader.slotLocks.share(transaction.session(), slots);
+    }
+  }
+
+  /// Waits until no deputy's transaction on a shard conflicts with a barrier. Returns the last
+  /// snapshot that may lack a deputy's commit to its table.
+  long awaitClaims(int shard, Barrier barrier, boolean wait) {
+    RemoteBranch branch = on(shard);
+    barrier.writeTo(branch.step(ShardMessage.AWAIT_CLAIMS)).flag(wait);
+    try {
+      return new MessageReader(await(branch.send(RemoteBranch.Delivery.PATIENT, null), true))
+          .number();
+    } catch (RuntimeException e) {
+      var _ = branch.cancel();
+      throw e;
+    }
+  }
+
+  /// Takes over the branch that [DeputyBranches#describe] has written. If it is lost, so is the
+  /// transaction.
+  public void adopt(MessageReader in) {
+    RemoteBranch branch = on(in.integer());
+    branch.adopt(in.number());
+    position = in.number();
+    Claim held = Claim.read(in);
+    BitSet slot = new BitSet();
+    slot.set(held.slot());
+    try {
+      if (!leader.startsNumbering(transaction.session())) {
+        throw branch.unavailable();
+      }
+      // No conflicting lock is requested here while the shard has the claim.
+      lockSlots(slot, false);
+      held.tables()
+          .forEach(
+              (id, mode) -> {
+                Table table = transaction.schema().findTable(id);
+                if (table == null || !transaction.locks().lock(table, mode, true)) {
+                  throw branch.unavailable();
+                }
+              });
+      var _ = await(branch.send(RemoteBranch.Delivery.PATIENT, null), true);
+    } catch (SqlException _) {
+      branch.abandon();
+    }
+  }
+
+  @Override
+  CompletableFuture<Void> commitChecked(Supplier<CompletableFuture<Void>> local) {
+    commit = new BranchCommit(this, local);
+    return commit.run();
+  }
+
+  @Override
+  public void save(Consumer<byte[]> pieces) {
+    if (hasChanges() || locksSlots || any(ShardMessage.DEPENDS | ShardMessage.LOCKS)) {
+      throw PreparedTransactions.unsupported(
+          "changed, locked or serializably read a distributed table");
+    }
+  }
+
+  /// Serves a reader whose snapshot has no number, as at cluster version 2.
+  ///
+  /// Takes snapshots on data shards while nothing commits on them, and returns a local one of the
+  /// same instant. A fixed snapshot covers all shards, but fails only for those of `slots`.
+  ///
+  /// @param statement the statement whose counterparts get the snapshots, unless they are fixed
+  ReadView cut(BitSet slots, @Nullable LeaderStatement statement) {
+    for (long start = System.nanoTime(); ; ) {
+      SlotMap map = leader.slots;
+      BitSet needed = map.shardsOf(slots);
+      BitSet shards = fixed ? map.dataShards() : map.shardsOf(slots);
+      shards.or(wantedCut);
+      shards.and(map.dataShards());
+      if (statement != null) {
+        statement.removeOpened(shards);
+      }
+      List<RemoteBranch> members = shards.stream().mapToObj(this::on).toList();
+      members.forEach(branch -> await(branch.idle(), true));
+      List<RemoteBranch> failed;
+      ReadView view;
+      try (var _ = leader.order.take(ShardOrder.Kind.CUT, shards, transaction.session())) {
+        if (leader.slots != map) {
+          continue;
+        }
+        failed = takeSnapshots(members, statement);
+        view = transaction.store().view();
+      }
+      RemoteBranch missing =
+          failed.stream().filter(each -> !fixed || needed.get(each.shard)).findAny().orElse(null);
+      if (missing == null && leader.slotsAt(view) == map) {
+        failed.forEach(RemoteBranch::abandon);
+        wantedCut.clear();
+        hasCut = fixed;
+        if (statement != null) {
+          statement.opened(shards);
+        }
+        return view;
+      }
+      view.release();
+      if (missing != null) {
+        if (missing.isLost() || System.nanoTime() - start > RemoteBranch.PATIENCE_NANOS) {
+          throw missing.unavailable();
+        }
+        pause();
+      }
+    }
+  }
+
+  /// Returns the branches that could not take a snapshot.
+  private List<RemoteBranch> takeSnapshots(
+      List<RemoteBranch> members, @Nullable LeaderStatement statement) {
+    List<CompletableFuture<Boolean>> replies = new ArrayList<>();
+    for (RemoteBranch branch : members) {
+      if (statement == null) {
+        branch.step(ShardMessage.SNAPSHOT);
+      } else {
+        statement.addOpen(branch);
+      }
+      replies.add(branch.send(RemoteBranch.Delivery.ONCE, null).handle((_, e) -> e == null));
+    }
+    return IntStream.range(0, members.size())
+        .filter(i -> !await(replies.get(i), true))
+        .mapToObj(members::get)
+        .toList();
+  }
+
+  /// Waits until a shard rejects former coordinators.
+  void fence(int shard) {
+    RemoteBranch branch = on(shard);
+    for (long start = System.nanoTime(); ; pause()) {
+      var _ = await(leader.announce(shard), true);
+      if (leader.sequencer.isFenced(shard)) {
+        return;
+      }
+      if (System.nanoTime() - start > RemoteBranch.PATIENCE_NANOS) {
+        throw branch.unavailable();
+      }
+    }
+  }
+
+  private void pause() {
+    transaction.session().check();
+    if (!leader.link.isCurrent()) {
+      leader.link.confirmReads();
+    }
+    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RemoteBranch.RETRY_MILLIS));
+  }
+
+  /// Adds the decision and the slot map to the batch of shard 0.
+  @Override
+  public void addRecords(WriteBatch batch) {
+    if (commit != null && commit.decision != null) {
+      commit.decision.accept(batch);
+    }
+    if (changedSlots != null) {
+      batch.put(leader.records(), SlotMap.KEY, changedSlots.encoded);
+    }
+  }
+
+  @Override
+  public void close() {
+    if (locksSlots) {
+      locksSlots = false;
+      leader.slotLocks.release(transaction.session());
+    }
+    barriers.forEach(Runnable::run);
+    super.close();
+  }
+}
