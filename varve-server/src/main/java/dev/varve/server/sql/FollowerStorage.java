@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 final class FollowerStorage implements Storage, DeputyLink {
-  private static final int CATCH_UP_MILLIS = 5000;
 
   private final Store store;
   private final Cluster cluster;
@@ -105,7 +104,7 @@ final class FollowerStorage implements Storage, DeputyLink {
 
   @Override
   public void catchUp() {
-    if (!tap.catchUp(CATCH_UP_MILLIS)) {
+    if (!tap.catchUp(SqlService.CATCH_UP_MILLIS)) {
       throw ShardRole.needsLeader();
     }
   }

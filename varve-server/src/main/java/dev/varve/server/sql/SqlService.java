@@ -50,7 +50,7 @@ public final class SqlService implements AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(SqlService.class.getName());
   private static final int CHECK_MILLIS = 200;
-  private static final int CATCH_UP_MILLIS = 5000;
+  static final int CATCH_UP_MILLIS = 5000;
   private static final int LOGIN_CATCH_UP_MILLIS = 1000;
 
   /// An open database. On the leader it has `replication`, and on a follower `copy`.

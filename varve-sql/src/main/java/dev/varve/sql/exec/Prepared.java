@@ -115,7 +115,7 @@ public final class Prepared {
   private final List<SqlType> parameterTypes;
   private final List<Table> tables;
 
-  /// What the statement claims. Empty unless a deputy has planned it.
+  /// The tables that the statement claims. Empty unless a deputy has planned it.
   private final Map<Integer, LockMode> claimed;
 
   private final List<Rel.Scan> keyed;

@@ -68,8 +68,8 @@ public record DeputySession(Session session) {
     MessageReader in = new MessageReader(description);
 
     synchronized (session) {
-      // The stored defaults may have changed since the session logged in.
       session.begin();
+      // The stored defaults may have changed since the session logged in.
       session.settings().set(SettingTable.TRANSACTION_ISOLATION, Isolation.READ_COMMITTED, true);
       SqlTransaction open = session.transactions.require();
       session.transactions.implicit = in.flag();

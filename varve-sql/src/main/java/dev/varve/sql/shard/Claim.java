@@ -5,8 +5,8 @@ import dev.varve.sql.type.HashSlots;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What a deputy's statement or transaction uses, in place of the locks that it would take on the
-/// leader of shard 0.
+/// The slot and tables of a deputy's statement or transaction, in place of the locks that it would
+/// take on the leader of shard 0.
 ///
 /// @param tables the mode of each table, by id
 public record Claim(int slot, Map<Integer, LockMode> tables) {

@@ -1,6 +1,6 @@
 package dev.varve.sql.shard;
 
-/// What a follower's database needs from its cluster to coordinate transactions.
+/// Connects a follower's database to the shards on which it coordinates transactions.
 ///
 /// @threads safe
 public interface DeputyLink extends ShardCalls {

@@ -2,7 +2,7 @@ package dev.varve.sql.shard;
 
 import java.util.concurrent.CompletableFuture;
 
-/// The way from a database to the leaders of the shards.
+/// Sends a database's requests to the leaders of the shards.
 ///
 /// @threads safe
 public interface ShardCalls {

@@ -18,7 +18,7 @@ public final class DeputyBranches extends Branches {
 
   final Deputy deputy;
 
-  /// What the completed statements hold.
+  /// The claim of the completed statements.
   Claim held = Claim.NONE;
 
   /// A statement that commits by itself is one request of its client, so one permit covers both.
@@ -53,7 +53,7 @@ public final class DeputyBranches extends Branches {
     refusals = 0;
   }
 
-  /// Prepares another attempt at a statement that a shard has refused for now, and returns what to
+  /// Prepares another attempt at a statement that a shard has rejected for now, and returns what to
   /// throw.
   RuntimeException refused() {
     if (refusals++ == 0) {

@@ -96,8 +96,9 @@ final class Branch {
   private byte[] constraints = ShardMessage.EMPTY;
   private boolean confirmed;
   private boolean adopted;
+  private volatile boolean aborted;
 
-  /// The agenda of the running message, or null at cluster version 2.
+  /// The agenda of the running message, or null at cluster version 2 and from a deputy.
   private @Nullable Agenda agenda;
 
   Branch(ShardHost host, long generation, long id, byte[] modes) {
@@ -146,6 +147,7 @@ final class Branch {
 
   /// Cancels the running message and rolls back.
   void abort() {
+    aborted = true;
     cancellation.cancel();
     work = host.runAfter(work, this::dispose);
   }
@@ -214,11 +216,11 @@ final class Branch {
     }
     boolean unknown =
         failure instanceof SqlException e && e.state() == SqlState.STATEMENT_COMPLETION_UNKNOWN;
-    if ((failure != null && !unknown && !host.link.isCurrent())
+    if ((failure != null && !unknown && (aborted || !host.link.isCurrent()))
         || (called != null && !confirm(called))
         || incomplete) {
       LOG.log(
-          incomplete && host.link.isCurrent()
+          incomplete && !aborted && host.link.isCurrent()
               ? System.Logger.Level.WARNING
               : System.Logger.Level.DEBUG,
           "Rolling back a transaction's branch",

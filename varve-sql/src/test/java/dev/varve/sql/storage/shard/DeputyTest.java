@@ -320,6 +320,17 @@ final class DeputyTest {
   }
 
   @Test
+  void a_statement_that_a_new_leader_interrupts_can_be_retried() {
+    Client open = writing(a);
+    String endless =
+        "SELECT count(*) FROM t, generate_series(v, 100000000000) g WHERE g % 7 = i AND k = " + a;
+    var running = blocked(() -> outcome(() -> open.run(endless)));
+    shards.elect(0);
+    rows(shards.session(), "SELECT * FROM t");
+    assertEquals("error 40001", running.join());
+  }
+
+  @Test
   void a_shard_ends_the_branches_of_a_silent_node() {
     Client open = writing(a);
     for (int i = 0; i < 10; i++) {
