@@ -8,14 +8,19 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.Replicator;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.ThreadId;
+import com.alipay.sofa.jraft.util.Utils;
+import dev.varve.cluster.group.Replica;
+import dev.varve.cluster.group.Tuning;
 import dev.varve.cluster.group.Waits;
 import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,6 +83,19 @@ final class IdleGroupTest {
 
   private void intercept(Node leader, String name, BiConsumer<ReplicatorGroup, Object[]> before)
       throws ReflectiveOperationException {
+    replace(
+        leader,
+        name,
+        (group, arguments) -> {
+          before.accept(group, arguments);
+          return null;
+        });
+  }
+
+  /// Replaces the result of a method, unless the function returns null.
+  private void replace(
+      Node leader, String name, BiFunction<ReplicatorGroup, Object[], Object> result)
+      throws ReflectiveOperationException {
     Field field = NodeImpl.class.getDeclaredField("replicatorGroup");
     field.setAccessible(true);
     ReplicatorGroup group = (ReplicatorGroup) field.get(leader);
@@ -87,10 +105,37 @@ final class IdleGroupTest {
             getClass().getClassLoader(),
             new Class<?>[] {ReplicatorGroup.class},
             (_, method, arguments) -> {
-              if (method.getName().equals(name)) {
-                before.accept(group, arguments);
-              }
-              return method.invoke(group, arguments);
+              Object replaced =
+                  method.getName().equals(name) ? result.apply(group, arguments) : null;
+              return replaced != null ? replaced : method.invoke(group, arguments);
             }));
+  }
+
+  /// A heartbeat that meets a pause of half the timeout is lost, and the next comes a period later.
+  @Test
+  void a_leader_outlasts_a_lost_heartbeat_but_not_a_lost_majority(@TempDir Path root)
+      throws ReflectiveOperationException {
+    Duration timeout = Duration.ofSeconds(3);
+    try (TestCluster cluster =
+        new TestCluster(root, new Tuning(timeout, timeout, TestCluster.QUICK.snapshotAfter()))) {
+      cluster.add(0, false);
+      cluster.add(1, false);
+      cluster.awaitHealthy(2);
+      Replica leader = cluster.node(cluster.self(0).isLeader() ? 0 : 1).replicas.first();
+      long term = leader.committer().term();
+      AtomicLong silence = new AtomicLong(timeout.toMillis() * 3 / 2);
+      AtomicInteger checks = new AtomicInteger();
+      replace(
+          leader.node(),
+          "getLastRpcSendTimestamp",
+          (_, _) -> {
+            checks.incrementAndGet();
+            return Utils.monotonicMs() - silence.get();
+          });
+      Nodes.await(() -> "no check", () -> checks.get() > 2 || !leader.leads(term));
+      assertTrue(leader.leads(term));
+      silence.set(timeout.toMillis() * 5 / 2);
+      Nodes.await(() -> "still leading", () -> !leader.leads(term));
+    }
   }
 }

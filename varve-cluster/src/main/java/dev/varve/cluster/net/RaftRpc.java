@@ -47,6 +47,13 @@ public final class RaftRpc implements RaftRpcFactory {
       this.network = network;
       this.onSnapshotBytes = onSnapshotBytes;
     }
+
+    /// Returns how long a leader stays without hearing from a majority. No read relies on it. With
+    /// JRaft's limit of one timeout, a pause of half that length could depose an idle leader.
+    @Override
+    public int getLeaderLeaseTimeoutMs() {
+      return 2 * getElectionTimeoutMs();
+    }
   }
 
   @Override
