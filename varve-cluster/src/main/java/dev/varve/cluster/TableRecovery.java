@@ -3,9 +3,11 @@ package dev.varve.cluster;
 import dev.varve.cluster.backup.Loader;
 import dev.varve.cluster.backup.Manifest;
 import dev.varve.cluster.storage.Disk;
+import dev.varve.cluster.storage.ReplicatedRuns;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.session.ShardRecovery;
+import dev.varve.sql.shard.StoredRuns;
 import dev.varve.sql.storage.Storage;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs a [ShardRecovery] with temporary stores on the node's disk.
 ///
 /// @threads one at a time
-final class TableRecovery {
+final class TableRecovery implements ShardRecovery.Copier {
   private static final String SQL_KEYSPACES = "varve:layer:" + Storage.LAYER + ":";
 
   /// The backup that the shard was loaded from.
@@ -37,11 +39,21 @@ final class TableRecovery {
   List<String> run(Store target, int shard, Store first, @Nullable Origin origin) {
     Disk.access(scratch, () -> disk.fileSystem().createDirectories(scratch));
     try {
-      return new ShardRecovery(target, shard, (source, use) -> lend(source::checkpoint, use))
+      return new ShardRecovery(target, shard, this)
           .run(first, origin == null ? null : (other, use) -> load(origin, other, use));
     } finally {
       Disk.delete(scratch);
     }
+  }
+
+  @Override
+  public void withCopy(Store source, Consumer<Store> use) {
+    lend(source::checkpoint, use);
+  }
+
+  @Override
+  public StoredRuns runsIn(Store copy) {
+    return ReplicatedRuns.in(copy);
   }
 
   private void load(Origin origin, int shard, Consumer<Store> use) {
@@ -53,7 +65,10 @@ final class TableRecovery {
     lend(
         _ -> {},
         store -> {
-          origin.loader.load(part, store, (name, _, _) -> name.startsWith(SQL_KEYSPACES));
+          origin.loader.load(
+              part,
+              store,
+              (name, _, _) -> name.startsWith(SQL_KEYSPACES) || name.equals(ReplicatedRuns.CHUNKS));
           use.accept(store);
         });
   }

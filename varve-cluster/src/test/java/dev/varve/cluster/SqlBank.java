@@ -78,7 +78,7 @@ final class SqlBank implements AutoCloseable {
                         + "&targetServerType=primary")));
   }
 
-  private static boolean isTransient(SQLException e) {
+  static boolean isTransient(SQLException e) {
     return e.getSQLState().matches("08...|57P0.|40...|25006|55P03");
   }
 

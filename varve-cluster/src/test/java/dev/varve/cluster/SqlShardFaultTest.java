@@ -1,6 +1,7 @@
 package dev.varve.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.server.client.RespClient;
 import dev.varve.server.cluster.LayoutStatus;
@@ -9,6 +10,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -22,6 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// Kills real processes at each step of SQL's two-phase commit and of a move of rows, while clients
 /// transfer money and slots keep moving. Every kill loses the node's unsynced commits.
 final class SqlShardFaultTest {
+  /// Enough for sorted runs on each shard.
+  private static final int LOAD_ROWS = 40_000;
+
   private static final String ANY_TIME = "any time";
   private static final List<String> STEPS =
       List.of(
@@ -48,6 +54,53 @@ final class SqlShardFaultTest {
   @Timeout(value = 2, unit = TimeUnit.HOURS)
   void transfers_keep_their_total_through_kills_at_each_step() throws IOException {
     run(STEPS, Integer.getInteger("varve.rounds", 5), Long.getLong("varve.seed", 2));
+  }
+
+  @Test
+  @Tag("soak")
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  void a_load_is_whole_or_absent_after_a_kill_at_each_step_of_its_commit() throws IOException {
+    List<Integer> ports = List.of(Nodes.freePort(), Nodes.freePort(), Nodes.freePort());
+    try (ProcessCluster cluster =
+        new ProcessCluster(directory, ProcessCluster.LIGHT, Bug.NONE, ports)) {
+      cluster.rebalance("SHARDS 3");
+      SqlBank.repeat(
+          ports,
+          "CREATE TABLE IF NOT EXISTS notes (id int PRIMARY KEY, body text) DISTRIBUTE BY (id)");
+      int first = 0;
+      for (String step : STEPS.subList(0, 4)) {
+        cluster.awaitBalanced();
+        Path request = Files.createFile(cluster.crashRequest(step));
+        while (Files.exists(request)) {
+          first += LOAD_ROWS;
+          load(ports, first);
+          SqlBank.repeat(ports, "SELECT count(*) FROM notes");
+        }
+        Nodes.await(() -> "no node has halted", () -> !cluster.exited().isEmpty());
+        assertEquals(
+            step.equals("sql-intent") || step.equals("sql-prepared") ? "0" : "" + LOAD_ROWS,
+            SqlBank.repeat(
+                ports,
+                "SELECT count(*) FROM notes WHERE body = repeat(md5(id::text), 8) AND id >= "
+                    + first),
+            step);
+        cluster.start(cluster.exited().getFirst());
+      }
+      for (var shard : cluster.awaitBalanced().shards()) {
+        assertEquals(1, Nodes.distinctChecksums(cluster.port(0), shard.shard()));
+      }
+    }
+  }
+
+  private static void load(List<Integer> ports, int first) {
+    try (Connection client = SqlBank.connect(ports)) {
+      SqlNodes.run(
+          client,
+          "INSERT INTO notes SELECT g, repeat(md5(g::text), 8) FROM generate_series(%d, %d) g"
+              .formatted(first, first + LOAD_ROWS - 1));
+    } catch (SQLException e) {
+      assertTrue(SqlBank.isTransient(e), e::toString);
+    }
   }
 
   private void run(List<String> steps, int rounds, long seed) throws IOException {

@@ -183,6 +183,16 @@ final class Proposer implements Committer {
   }
 
   @Override
+  public long idOf(SortedRun run) {
+    return ((OutgoingRun) run).id();
+  }
+
+  @Override
+  public SortedRun reopenRun(Keyspace keyspace, long id) {
+    return new OutgoingRun(data.get(), keyspace, id);
+  }
+
+  @Override
   public CompletableFuture<?> commitChecked(long term, WriteBatch batch) {
     return propose(term, OutgoingRun.entryOf(batch), MERGED_BYTES_MAX);
   }

@@ -51,6 +51,22 @@ public final class OutgoingRun implements SortedRun {
     id = runs.lend(local);
   }
 
+  /// Opens a run whose chunks are all stored.
+  public OutgoingRun(ShardStore data, Keyspace keyspace, long id) {
+    this.id = id;
+    submit =
+        _ -> {
+          throw new IllegalStateException("the run is finished");
+        };
+    runs = data.runs();
+    local = runs.lendAgain(new Change.Load(keyspace.name(), id));
+  }
+
+  /// Returns the id of its chunks.
+  public long id() {
+    return id;
+  }
+
   /// Returns the log entry of a batch whose runs are of this class.
   public static List<Change> entryOf(WriteBatch batch) {
     List<Change> changes = new ArrayList<>(batch.size());

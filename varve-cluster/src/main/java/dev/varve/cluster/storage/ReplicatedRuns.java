@@ -14,6 +14,8 @@ import dev.varve.kv.LimitException;
 import dev.varve.kv.SortedRun;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
+import dev.varve.sql.shard.StoredRuns;
+import dev.varve.sql.storage.shard.ShardHost;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -77,6 +79,14 @@ public final class ReplicatedRuns {
     return id;
   }
 
+  /// Passes this replica's copy of a stored run to the caller, which closes it.
+  synchronized SortedRun lendAgain(Change.Load load) {
+    SortedRun run = find(load);
+    copies.remove(load.entries());
+    lent.put(load.entries(), run);
+    return run;
+  }
+
   /// Waits for an entry that is adopting the run.
   synchronized void takeBack(long id) {
     lent.remove(id);
@@ -99,7 +109,18 @@ public final class ReplicatedRuns {
       return copy.run;
     }
     drop(id);
-    SortedRun run = keyspaces.apply(load.keyspace()).newRun();
+    SortedRun run = write(keyspaces.apply(load.keyspace()), id);
+    copies.put(id, new Copy(run, COMPLETE));
+    return run;
+  }
+
+  /// Returns the runs in a copy of a shard, for batches that are written to that store itself.
+  public static StoredRuns in(Store copy) {
+    return new ReplicatedRuns(copy, _ -> copy.layerKeyspace("runs", "chunks", OPTIONS))::write;
+  }
+
+  private SortedRun write(Keyspace keyspace, long id) {
+    SortedRun run = keyspace.newRun();
     try {
       forEachEntry(id, run::appendSlices);
       run.sync();
@@ -107,7 +128,6 @@ public final class ReplicatedRuns {
       run.close();
       throw e;
     }
-    copies.put(id, new Copy(run, COMPLETE));
     return run;
   }
 
@@ -158,21 +178,25 @@ public final class ReplicatedRuns {
     }
   }
 
-  /// Returns the deletions of the runs that no transaction of this node has open. Once the node
-  /// leads, no later entry can adopt them.
+  /// Returns the deletions of the runs that no transaction of this node has open and no intent
+  /// names. Once the node leads, no later entry can adopt them.
   public List<Change> abandoned() {
-    List<Change> deletions = new ArrayList<>();
+    List<Long> closed = new ArrayList<>();
     if (store.findLayerKeyspace("runs", "chunks").isPresent()) {
       try (Cursor cursor = chunks().cursor(KeyRange.all())) {
         for (boolean valid = cursor.seekToFirst(); valid; ) {
           long id = ByteBuffer.wrap(cursor.key()).getLong();
           if (!lent.containsKey(id)) {
-            deletions.add(deletion(id));
+            closed.add(id);
           }
           valid = cursor.seek(RunChunk.key(id + 1, 0));
         }
       }
     }
-    return deletions;
+    // The intents are read last, since a transaction stores its intent before it closes its runs.
+    if (!closed.isEmpty()) {
+      closed.removeAll(ShardHost.promisedRuns(store));
+    }
+    return closed.stream().map(ReplicatedRuns::deletion).toList();
   }
 }

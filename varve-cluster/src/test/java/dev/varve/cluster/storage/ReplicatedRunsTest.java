@@ -21,6 +21,8 @@ import dev.varve.kv.SortedRun;
 import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.UsageException;
 import dev.varve.kv.WriteBatch;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.storage.Storage;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -131,6 +133,28 @@ final class ReplicatedRunsTest {
       leader.data.apply(99, leader.data.runs().abandoned());
       assertEquals(needed, leader.data.runs().chunks().count());
       leader.commit(new WriteBatch().adopt(open)).join();
+      assertTrue(leader.data.runs().chunks().isEmpty());
+    }
+  }
+
+  @Test
+  void a_run_that_an_intent_names_outlasts_its_transaction() {
+    try (LoadingLeader leader = new LoadingLeader("lsm")) {
+      long id;
+      try (SortedRun run = leader.run(0, 1000)) {
+        id = ((OutgoingRun) run).id();
+      }
+      Storage storage = leader.data::store;
+      MessageWriter intent =
+          new MessageWriter().raw(HexFormat.of().parseHex("020e120001066c736d05"));
+      storage.keyspace("shards").put(new byte[] {'i'}, intent.number(id).number(500).toBytes());
+      assertEquals(List.of(), leader.data.runs().abandoned());
+      try (SortedRun offline = ReplicatedRuns.in(storage.store()).reopenRun(leader.rows, id);
+          SortedRun again = new OutgoingRun(leader.data, leader.rows, id)) {
+        assertEquals(500, offline.entries());
+        leader.commit(new WriteBatch().adopt(again)).join();
+      }
+      assertEquals(500, leader.rows.count());
       assertTrue(leader.data.runs().chunks().isEmpty());
     }
   }

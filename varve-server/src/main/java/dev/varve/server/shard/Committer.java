@@ -46,6 +46,16 @@ public interface Committer {
     return keyspace.newRun();
   }
 
+  /// Returns the id under which the replicas store a result of [#newRun].
+  default long idOf(SortedRun run) {
+    throw new UnsupportedOperationException("runs are not replicated");
+  }
+
+  /// Opens a stored run of an earlier term, which [#commit] can adopt. Any thread may call it.
+  default SortedRun reopenRun(Keyspace keyspace, long id) {
+    throw new UnsupportedOperationException("runs are not replicated");
+  }
+
   /// Throws if [#commit] would reject a batch now. Any thread may call it.
   default void check(WriteBatch batch) {}
 

@@ -92,6 +92,16 @@ final class ReplicatedStorage implements Storage, ShardLink {
   }
 
   @Override
+  public long idOf(SortedRun run) {
+    return committer.idOf(run);
+  }
+
+  @Override
+  public SortedRun reopenRun(Keyspace keyspace, long id) {
+    return committer.reopenRun(keyspace, id);
+  }
+
+  @Override
   public CompletableFuture<Void> submit(WriteBatch batch) {
     requireCurrent();
     checkMemory(batch);

@@ -1,7 +1,9 @@
 package dev.varve.sql.session;
 
 import dev.varve.kv.Store;
+import dev.varve.kv.UsageException;
 import dev.varve.sql.shard.ShardRole;
+import dev.varve.sql.shard.StoredRuns;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.shard.ShardRepair;
 import java.util.ArrayList;
@@ -20,9 +22,17 @@ public final class ShardRecovery {
   @FunctionalInterface
   public interface Copier {
     void withCopy(Store source, Consumer<Store> action);
+
+    /// Returns the sorted runs that the intents in a copy of a shard may name.
+    default StoredRuns runsIn(Store copy) {
+      return (_, _) -> {
+        throw new UsageException(
+            "this copy of a shard has a load in doubt, which only a cluster can finish");
+      };
+    }
   }
 
-  /// Lends a temporary store with the SQL keyspaces that a shard has in a backup.
+  /// Lends a temporary store with the SQL keyspaces and sorted runs that a shard has in a backup.
   @FunctionalInterface
   public interface Backup {
     void withShard(int shard, Consumer<Store> action);
@@ -85,7 +95,7 @@ public final class ShardRecovery {
   /// @param decisions the copy of shard 0 that decides the target's transaction in doubt
   /// @param alone whether the target is the only source of rows
   private void fit(Store now, Store decisions, boolean alone, Consumer<ShardRepair> addOthers) {
-    ShardRepair.settle(target, shard, decisions);
+    ShardRepair.settle(target, copier.runsIn(target), shard, decisions);
     BitSet slots = ShardRepair.slots(now, shard);
     open(
         now,
@@ -139,7 +149,7 @@ public final class ShardRecovery {
               backup.withShard(
                   other,
                   copy -> {
-                    ShardRepair.settle(copy, other, then);
+                    ShardRepair.settle(copy, copier.runsIn(copy), other, then);
                     open(copy, other, from -> own.addRows(from, slots, false));
                   });
             }

@@ -1,12 +1,13 @@
 package dev.varve.sql.shard;
 
+import dev.varve.kv.SortedRun;
 import dev.varve.kv.WriteBatch;
 import java.util.concurrent.Executor;
 
 /// What the database of a shard's leader needs from its cluster, for one term as the leader.
 ///
 /// @threads safe
-public interface ShardLink extends ShardCalls {
+public interface ShardLink extends ShardCalls, StoredRuns {
   /// Returns the shard that this database leads.
   int shard();
 
@@ -15,6 +16,9 @@ public interface ShardLink extends ShardCalls {
 
   /// Throws if the storage would reject a batch.
   void check(WriteBatch batch);
+
+  /// Returns the id under which the shard stores a run.
+  long idOf(SortedRun run);
 
   /// Commits the batch of an intent, even if tables have reached a memory limit since its [#check].
   void commitDecided(WriteBatch batch);

@@ -45,6 +45,7 @@ public final class ShardMessage {
   public static final int PREPARE = 15;
   public static final int COMMIT = 16;
   public static final int AWAIT_CLAIMS = 17;
+  public static final int SEAL = 20;
 
   // Only from a deputy.
   public static final int OPEN_PERMITTED = 18;
@@ -69,6 +70,7 @@ public final class ShardMessage {
 
   // In a second byte, which only the reply to `NUMBERED_RUN` has.
   public static final int KEYED = 256;
+  public static final int UNSEALED = 512;
 
   // The replies to `RESOLVE`.
   public static final int COMMITTED = 1;

@@ -25,14 +25,12 @@ record SinkHost(SqlTransaction transaction, SqlStore store) implements BulkSink.
     return store.storage.newRun(keyspace);
   }
 
-  /// A vote stores its batch as puts, a staged commit's deletes would hide the new keys, and a run
-  /// cannot use the reserve of a full disk.
+  /// A staged commit's deletes would hide the new keys, and a run cannot use the reserve of a full
+  /// disk.
   @Override
   public boolean mayAdopt(Space space) {
     return !space.engine().isResident()
         && store.staged.mayAdoptRuns()
-        && (store.storage.isLocal() || !keepsOthersWaiting())
-        && transaction.intent() == CommitGate.Intent.NONE
         && store.staged.of(space) == null
         && store.borrowed.current.from(space.id()).isEmpty()
         && !transaction.onlyRemoves()
@@ -43,7 +41,7 @@ record SinkHost(SqlTransaction transaction, SqlStore store) implements BulkSink.
   public boolean mayFill(Space space) {
     return transaction.created(space)
         && !space.engine().isResident()
-        && transaction.intent() == CommitGate.Intent.NONE
+        && store.storage.role() != ShardRole.DATA_SHARD
         && !keepsOthersWaiting()
         && !new CatalogRecords(store.catalog().keyspace).isReleased();
   }
@@ -61,7 +59,10 @@ record SinkHost(SqlTransaction transaction, SqlStore store) implements BulkSink.
   @Override
   public boolean keepsOthersWaiting() {
     Participant shards = transaction.participant(Participant.Role.SHARDS);
-    return store.storage.role() == ShardRole.DATA_SHARD || (shards != null && shards.hasChanges());
+    // From the cluster version that adopts runs, a transaction is sealed before its shards vote.
+    return !store.storage.adoptsRuns()
+        && (store.storage.role() == ShardRole.DATA_SHARD
+            || (shards != null && shards.hasChanges()));
   }
 
   @Override

@@ -648,6 +648,26 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     }
   }
 
+  /// Returns whether [#seal] has work to do. The commit of appended rows may still read the
+  /// inserts.
+  public boolean needsSeal() {
+    return sink != null && !tables.hasAppended() && sink.needsRuns();
+  }
+
+  /// Writes the bulk inserts as the commit would, so that other shards need not hold their commit
+  /// locks meanwhile. Only the commit or a rollback of the whole transaction may follow.
+  public void seal() {
+    runDeferred();
+    boolean working = interrupts.setWorking(true);
+    try {
+      if (sink != null && needsSeal() && sink.prepare(this::drops)) {
+        sink.stage(spill(), false, readers > 0);
+      }
+    } finally {
+      interrupts.setWorking(working);
+    }
+  }
+
   /// Commits and waits for the store's durability level. The transaction ends even on failure.
   public void commit() {
     requireOpen();

@@ -914,8 +914,10 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   public void keepReadable() {
     keepOpen = true;
     // The rows that a change returns are complete by now.
-    reading = writers.isEmpty();
-    transaction.addReaders(reading ? 1 : 0);
+    if (!reading && writers.isEmpty()) {
+      reading = true;
+      transaction.addReaders(1);
+    }
   }
 
   /// Returns whether the statement ran in this transaction after the mark.

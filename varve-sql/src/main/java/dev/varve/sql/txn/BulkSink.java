@@ -41,7 +41,7 @@ public final class BulkSink {
     /// Returns whether the commit could now adopt runs into a space.
     boolean mayAdopt(Space space);
 
-    /// Returns whether other shards hold their commit locks while this transaction commits.
+    /// Returns whether other shards hold their commit locks while the commit writes the entries.
     boolean keepsOthersWaiting();
 
     /// Returns whether nobody can read a space before the commit, so that it needs no staging.
@@ -226,7 +226,7 @@ public final class BulkSink {
       }
     }
     // Nodes are staged as they come, and runs only by the commit.
-    stopped = host.keepsOthersWaiting();
+    stopped |= host.keepsOthersWaiting();
   }
 
   /// Returns the number of entries.
@@ -272,16 +272,27 @@ public final class BulkSink {
     return spaces.stream().filter(each -> !each.staged && each.entries.count() > 0).toList();
   }
 
+  /// Returns whether [#prepare] has work to do.
+  public boolean needsRuns() {
+    return uncommitted().stream().anyMatch(this::needsRuns);
+  }
+
+  private boolean needsRuns(BulkWrites bulk) {
+    return bulk.adopted == null
+        && (bulk.entries.hasRuns()
+            || tuning.reaches(Threshold.RUN_BYTES, bulk.entries.packed.bytes()));
+  }
+
   /// Writes the runs that the commit will adopt, and returns whether other entries must be staged.
+  /// The sink then takes no more.
   ///
   /// @param dropped whether the commit deletes a space
   public boolean prepare(Predicate<Space> dropped) {
+    stopped = true;
     boolean stages = false;
     for (BulkWrites bulk : uncommitted()) {
       SharedSpace space = bulk.set.space;
-      if (bulk.adopted != null
-          || !(bulk.entries.hasRuns()
-              || tuning.reaches(Threshold.RUN_BYTES, bulk.entries.packed.bytes()))) {
+      if (!needsRuns(bulk)) {
         continue;
       }
       if (dropped.test(space.space)) {

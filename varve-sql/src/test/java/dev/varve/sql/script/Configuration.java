@@ -9,6 +9,7 @@ import static dev.varve.sql.tuning.Threshold.DIVIDED_MEMORY_ROWS;
 import static dev.varve.sql.tuning.Threshold.DIVIDED_RANGE_ROWS;
 import static dev.varve.sql.tuning.Threshold.GATHERED_ROWS;
 import static dev.varve.sql.tuning.Threshold.INDEX_SORT_BYTES;
+import static dev.varve.sql.tuning.Threshold.RUN_BYTES;
 import static dev.varve.sql.tuning.Threshold.SEGMENT_ROWS;
 import static dev.varve.sql.tuning.Threshold.SENT_LIST_ROWS;
 import static dev.varve.sql.tuning.Threshold.SHARED_GROUPS;
@@ -48,7 +49,7 @@ enum Configuration {
   /// The database is closed and opened before each statement, unless a session would lose state.
   REOPEN(Map.of()),
   /// Tables are spread over shards; see [DistributedInterpreter].
-  DISTRIBUTED(Map.of(SENT_LIST_ROWS, 3, DIVIDED_MEMORY_ROWS, 2));
+  DISTRIBUTED(Map.of(SENT_LIST_ROWS, 3, DIVIDED_MEMORY_ROWS, 2, BULK_WRITES, 4, RUN_BYTES, 1));
 
   /// A definition up to its last parenthesis, or up to the `AS` of its query.
   private static final Pattern TABLE =

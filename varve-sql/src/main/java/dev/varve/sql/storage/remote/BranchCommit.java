@@ -64,6 +64,11 @@ final class BranchCommit implements CommitRound.Effects {
       commitLocally();
       return durable;
     }
+    transaction.seal();
+    branches.onEach(
+        branches.having(ShardMessage.UNSEALED),
+        branch -> branch.step(ShardMessage.SEAL),
+        RemoteBranch.Delivery.PATIENT);
     boolean unconfirmed =
         transaction.hasRead() || (transaction.validatesReads() && branches.racesDecision);
     if (unconfirmed && !changesHere && !round.hasTwoPhases()) {

@@ -290,7 +290,8 @@ final class Branch {
       return stale;
     }
     int keyed = transaction.hasChanges() && transaction.mayPrepareKeys() ? ShardMessage.KEYED : 0;
-    return flags | keyed | stale | ShardMessage.LIVE;
+    int unsealed = transaction.needsSeal() ? ShardMessage.UNSEALED : 0;
+    return flags | keyed | unsealed | stale | ShardMessage.LIVE;
   }
 
   private byte[] step(MessageReader in, CompletableFuture<byte[]> out) {
@@ -318,6 +319,10 @@ final class Branch {
       case ShardMessage.CHECK -> {
         catchUp();
         transaction.runDeferred();
+      }
+      case ShardMessage.SEAL -> {
+        keepResults();
+        transaction.seal();
       }
       case ShardMessage.VALIDATE -> {
         excludeDeputies();

@@ -85,7 +85,8 @@ record Outcomes(ShardLink link) {
         left.put(intent.id(), intent);
       } else {
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();
-        commit(intent.resolve(storage, askUntil(outcome, () -> askAbout(intent.id(), outcome))));
+        intent.resolve(
+            storage, link, askUntil(outcome, () -> askAbout(intent.id(), outcome)), this::commit);
       }
     }
     if (left.isEmpty()) {
@@ -102,8 +103,13 @@ record Outcomes(ShardLink link) {
     Agenda agenda = askUntil(complete, () -> askForAgenda(receiver));
     Tick horizon = agenda.horizonAfter(ids, ShardCoordinator.storedHorizon(storage.store()));
     for (StoredIntent intent : left.values()) {
-      WriteBatch batch = intent.resolve(storage, agenda.hasCommitted(intent.id()));
-      commit(ShardCoordinator.putHorizon(batch, storage.keyspace(SlotMap.KEYSPACE), horizon));
+      intent.resolve(
+          storage,
+          link,
+          agenda.hasCommitted(intent.id()),
+          batch ->
+              commit(
+                  ShardCoordinator.putHorizon(batch, storage.keyspace(SlotMap.KEYSPACE), horizon)));
     }
   }
 

@@ -193,10 +193,15 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
     }
 
     /// Stores an intent and replies. Returns when its batch must be applied, or throws.
-    final void vote(StoredIntent intent) {
+    final void vote(boolean numbered, List<CounterChange> counters, WriteBatch batch) {
+      List<StoredIntent.Run> runs =
+          batch.runs().stream()
+              .map(run -> new StoredIntent.Run(run.keyspace(), link.idOf(run), run.entries()))
+              .toList();
+      StoredIntent intent = new StoredIntent(numbered, id, counters, runs, batch);
       WriteBatch record = new WriteBatch().put(records(), intent.key(), intent.encode());
-      link.check(intent.batch().delete(records(), intent.key()));
-      store.commitRecords(() -> intent.batch().freesSpace() ? record.markFreesSpace() : record);
+      link.check(batch.delete(records(), intent.key()));
+      store.commitRecords(() -> batch.freesSpace() ? record.markFreesSpace() : record);
       promised = true;
       CompletableFuture<Boolean> outcome = register();
       link.reached("sql-intent");
@@ -204,11 +209,11 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
       boolean committed = outcomes.await(outcome, this::ask);
       link.reached("sql-resolving");
       if (!committed) {
-        store.commitRecords(() -> intent.resolve(store.storage, false));
+        store.commitRecords(() -> intent.deletion(store.storage));
         promised = false;
         throw aborted();
       }
-      intent.batch().markFreesSpace();
+      batch.markFreesSpace();
     }
 
     /// Nothing else may commit in this term. The next one finds the intent.
@@ -252,7 +257,7 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
       if (transaction.mayUseReserve()) {
         batch.markFreesSpace();
       }
-      vote(new StoredIntent(true, id, CounterChange.of(transaction), batch));
+      vote(true, CounterChange.of(transaction), batch);
     }
 
     @Override
@@ -286,7 +291,7 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
 
     @Override
     public void finished(WriteBatch batch) {
-      vote(new StoredIntent(true, id, List.of(), batch));
+      vote(true, List.of(), batch);
       putHorizon(batch);
     }
   }
@@ -321,7 +326,7 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
       // A later leader must reject the coordinators before one that has moved rows or changed
       // tables.
       ShardCoordinator.putGeneration(batch, records(), id.generation());
-      vote(new StoredIntent(false, id, List.of(), batch));
+      vote(false, List.of(), batch);
     }
 
     @Override

@@ -2,12 +2,14 @@ package dev.varve.sql.storage.shard;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.kv.Store;
 import dev.varve.sql.shard.Agenda;
 import dev.varve.sql.shard.MessageReader;
 import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardLink;
 import dev.varve.sql.shard.ShardMessage;
+import dev.varve.sql.shard.StoredRuns;
 import dev.varve.sql.shard.Tick;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.Storage;
@@ -26,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +85,14 @@ public final class ShardHost {
   /// and waits for the coordinator.
   public static void recover(Storage storage) {
     new Outcomes(requireNonNull(storage.link())).recover(storage);
+  }
+
+  /// Returns the ids of the [StoredRuns] that the intents in a shard's store name.
+  public static Set<Long> promisedRuns(Store store) {
+    return StoredIntent.readAll(() -> store).stream()
+        .flatMap(intent -> intent.runs().stream())
+        .map(StoredIntent.Run::id)
+        .collect(Collectors.toSet());
   }
 
   /// Answers a request of the coordinator without blocking.

@@ -11,6 +11,7 @@ import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryCodec;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.shard.StoredRuns;
 import dev.varve.sql.shard.Tick;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.RowCursor;
@@ -74,14 +75,14 @@ public final class ShardRepair {
   }
 
   /// Ends the intents in a closed database, as a copy of shard 0 decides them.
-  public static void settle(Store copy, int shard, Store first) {
+  public static void settle(Store copy, StoredRuns runs, int shard, Store first) {
     Set<Tick> decided = Decisions.read(first).keySet();
     for (StoredIntent intent : StoredIntent.readAll(() -> copy)) {
       boolean committed =
           intent.numbered()
               ? decided.contains(intent.id())
               : Decisions.hasUnnumbered(first, shard, intent.id());
-      copy.write(intent.resolve(() -> copy, committed));
+      intent.resolve(() -> copy, runs, committed, copy::write);
     }
   }
 

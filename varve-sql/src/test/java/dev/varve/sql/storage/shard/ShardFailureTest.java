@@ -53,29 +53,6 @@ class ShardFailureTest {
     shards.close();
   }
 
-  /// Runs an action, during which a shard loses its leader at a step, and then elects another.
-  private String withCrash(int victim, String step, Runnable action) {
-    CompletableFuture<Boolean> crashed = new CompletableFuture<>();
-    shards.onStep =
-        (shard, reached) -> {
-          if (reached.equals(step) && (shard == 0 || shard == victim) && !crashed.isDone()) {
-            shards.depose(victim);
-            crashed.complete(true);
-          }
-        };
-    String outcome = "ok";
-    try {
-      action.run();
-    } catch (SqlException e) {
-      outcome = e.code();
-    }
-    crashed.join();
-    // An intent of cluster version 2 is still in doubt when the upgrade ends.
-    shards.numbersCommits = true;
-    shards.elect(victim);
-    return outcome;
-  }
-
   @ParameterizedTest
   @CsvSource({
     "0, sql-prepared, 57P01",
@@ -146,7 +123,7 @@ class ShardFailureTest {
     if (changesSchema) {
       run(session, "CREATE INDEX by_balance ON accounts (balance)");
     }
-    assertEquals(expected, withCrash(victim, step, session::commit));
+    assertEquals(expected, shards.withCrash(victim, step, session::commit));
     Session next = shards.session();
     assertEquals(expected.equals("ok") ? 10_100 : 10_000, total(next));
     run(next, "UPDATE accounts SET balance = 0");
@@ -209,6 +186,7 @@ class ShardFailureTest {
         new TestShards(
             2,
             () -> Varve.inMemory(StoreOptions.defaults().withMemory(ByteSize.ofBytes(16 << 20))));
+    shards.adoptsRuns = false;
     Session session = shards.session();
     run(
         session,
@@ -218,7 +196,7 @@ class ShardFailureTest {
     session.begin();
     run(session, "INSERT INTO notes SELECT g, repeat('x', 8000) FROM generate_series(1, 2000) g");
     assertFalse(shards.database(1).store().layerKeyspaces(Storage.LAYER).get("staging").isEmpty());
-    assertEquals("ok", withCrash(1, "sql-resolving", session::commit));
+    assertEquals("ok", shards.withCrash(1, "sql-resolving", session::commit));
     assertEquals(2000, number(session, "SELECT count(*) FROM notes"));
   }
 

@@ -45,8 +45,17 @@ class ShardFormatTest {
               .delete(rows, new byte[] {'c'});
       Tick id = new Tick(7, 9);
       Map.of(
-              "intent", new StoredIntent(true, id, List.of(new CounterChange(5, -1, 3, 0)), batch),
-              "unnumbered", new StoredIntent(false, id, List.of(), batch))
+              "intent",
+              new StoredIntent(true, id, List.of(new CounterChange(5, -1, 3, 0)), List.of(), batch),
+              "load",
+              new StoredIntent(
+                  true,
+                  id,
+                  List.of(),
+                  List.of(new StoredIntent.Run(rows, 4, 1000)),
+                  new WriteBatch()),
+              "unnumbered",
+              new StoredIntent(false, id, List.of(), List.of(), batch))
           .forEach(
               (name, intent) -> {
                 page.require(name, intent.encode());

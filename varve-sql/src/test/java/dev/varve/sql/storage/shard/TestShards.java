@@ -3,15 +3,19 @@ package dev.varve.sql.storage.shard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.varve.Varve;
+import dev.varve.kv.Change;
 import dev.varve.kv.DiskFullException;
 import dev.varve.kv.KeyRange;
+import dev.varve.kv.Keyspace;
 import dev.varve.kv.LimitException;
+import dev.varve.kv.SortedRun;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.ShardRecovery;
 import dev.varve.sql.shard.ShardLink;
+import dev.varve.sql.shard.StoredRuns;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.TableVerifier;
 import dev.varve.sql.tuning.Tuning;
@@ -27,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -69,6 +74,14 @@ public final class TestShards implements AutoCloseable {
 
   /// Decides, by shard, whether a submitted batch exceeds a memory limit.
   volatile IntPredicate rejectsBatch = _ -> false;
+
+  /// Whether commits adopt sorted runs from cluster version 3.
+  volatile boolean adoptsRuns = true;
+
+  volatile Consumer<SortedRun> onNewRun = _ -> {};
+
+  /// The entries of the runs that intents have named, by id.
+  final List<List<Change>> storedRuns = new CopyOnWriteArrayList<>();
 
   private final ExecutorService workers = Executors.newCachedThreadPool();
   private final Tuning tuning;
@@ -258,6 +271,26 @@ public final class TestShards implements AutoCloseable {
     }
   }
 
+  private SortedRun reopen(Keyspace keyspace, long id) {
+    SortedRun run = keyspace.newRun();
+    storedRuns.get((int) id).stream()
+        .map(Change.Put.class::cast)
+        .forEach(put -> run.append(put.key(), put.value()));
+    return run;
+  }
+
+  private final class Copier implements ShardRecovery.Copier {
+    @Override
+    public void withCopy(Store source, Consumer<Store> action) {
+      lend(source, action);
+    }
+
+    @Override
+    public StoredRuns runsIn(Store copy) {
+      return TestShards.this::reopen;
+    }
+  }
+
   /// Restores one data shard from the result of [#backUp], and returns the losses.
   public List<String> restore(int shard, List<Store> backup) {
     return recover(shard, backup.get(shard), (other, action) -> lend(backup.get(other), action));
@@ -272,7 +305,7 @@ public final class TestShards implements AutoCloseable {
     leaders.remove(shard).close();
     stores.set(shard, copy(old)).close();
     List<String> losses =
-        new ShardRecovery(stores.get(shard), shard, TestShards::lend).run(stores.get(0), backup);
+        new ShardRecovery(stores.get(shard), shard, new Copier()).run(stores.get(0), backup);
     elect(shard);
     return losses;
   }
@@ -349,6 +382,31 @@ public final class TestShards implements AutoCloseable {
     @Override
     public boolean mayPipeline() {
       return pipelines;
+    }
+
+    @Override
+    public boolean adoptsRuns() {
+      return adoptsRuns && numbersCommits;
+    }
+
+    @Override
+    public SortedRun newRun(Keyspace keyspace) {
+      SortedRun run = keyspace.newRun();
+      onNewRun.accept(run);
+      return run;
+    }
+
+    @Override
+    public long idOf(SortedRun run) {
+      synchronized (storedRuns) {
+        storedRuns.add(new WriteBatch().adopt(run).changes());
+        return storedRuns.size() - 1L;
+      }
+    }
+
+    @Override
+    public SortedRun reopenRun(Keyspace keyspace, long id) {
+      return reopen(keyspace, id);
     }
 
     @Override
@@ -462,5 +520,28 @@ public final class TestShards implements AutoCloseable {
     public void reached(String step) {
       onStep.accept(shard, step);
     }
+  }
+
+  /// Runs an action, during which a shard loses its leader at a step, and then elects another.
+  String withCrash(int victim, String step, Runnable action) {
+    CompletableFuture<Boolean> crashed = new CompletableFuture<>();
+    onStep =
+        (shard, reached) -> {
+          if (reached.equals(step) && (shard == 0 || shard == victim) && !crashed.isDone()) {
+            depose(victim);
+            crashed.complete(true);
+          }
+        };
+    String outcome = "ok";
+    try {
+      action.run();
+    } catch (SqlException e) {
+      outcome = e.code();
+    }
+    crashed.join();
+    // An intent of cluster version 2 is still in doubt when the upgrade ends.
+    numbersCommits = true;
+    elect(victim);
+    return outcome;
   }
 }

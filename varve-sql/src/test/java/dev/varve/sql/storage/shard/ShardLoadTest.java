@@ -1,0 +1,155 @@
+package dev.varve.sql.storage.shard;
+
+import static dev.varve.sql.storage.shard.ShardTransactionTest.failure;
+import static dev.varve.sql.storage.shard.ShardTransactionTest.number;
+import static dev.varve.sql.storage.shard.ShardTransactionTest.run;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.Varve;
+import dev.varve.kv.SortedRun;
+import dev.varve.kv.Store;
+import dev.varve.kv.StoreClosedException;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.tuning.Tuning;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Commits across shards that adopt sorted runs.
+class ShardLoadTest {
+  private static final int ROWS = 3000;
+
+  private final Tuning tuning =
+      new Tuning(Map.of(Threshold.RUN_BYTES, 4096, Threshold.STAGED_BYTES, 128 << 10), Set.of());
+  private final TestShards shards = new TestShards(3, Varve::inMemory, tuning);
+  private final Session session = shards.session();
+
+  @AfterEach
+  void close() {
+    shards.close();
+  }
+
+  private void beginLoad(String engine) {
+    run(
+        session,
+        "CREATE TABLE notes (id int PRIMARY KEY, body text) WITH (engine = "
+            + engine
+            + ") DISTRIBUTE BY (id)");
+    run(session, "CREATE INDEX ON notes (body)");
+    session.begin();
+    insert(1, ROWS);
+  }
+
+  private void insert(int first, int last) {
+    run(
+        session,
+        "INSERT INTO notes SELECT g, repeat(md5(g::text), 3) FROM generate_series(%d, %d) g"
+            .formatted(first, last));
+  }
+
+  private void assertRows(long count) {
+    assertEquals(
+        count,
+        number(
+            shards.session(), "SELECT count(*) FROM notes WHERE body = repeat(md5(id::text), 3)"));
+    assertEquals(count, shards.rows(0) + shards.rows(1) + shards.rows(2));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "btree, 0, sql-prepared, 57P01",
+    "btree, 0, sql-decided, ok",
+    "lsm, 1, sql-intent, 40001",
+    "lsm, 1, sql-prepared, ok",
+    "btree, 2, sql-resolving, ok"
+  })
+  void a_load_is_whole_or_absent_after_a_change_of_leader(
+      String engine, int victim, String step, String expected) {
+    beginLoad(engine);
+    assertEquals(expected, shards.withCrash(victim, step, session::commit));
+    assertFalse(shards.storedRuns.isEmpty());
+    assertRows(expected.equals("ok") ? ROWS : 0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"btree, true", "btree, false", "lsm, true", "rbtree, true"})
+  void later_changes_and_open_results_survive_the_commit(String engine, boolean adoptsRuns) {
+    shards.adoptsRuns = adoptsRuns;
+    List<SortedRun> runs = new CopyOnWriteArrayList<>();
+    shards.onNewRun = runs::add;
+    beginLoad(engine);
+    run(session, "SAVEPOINT s");
+    insert(ROWS + 1, 2 * ROWS);
+    run(session, "ROLLBACK TO s");
+    run(session, "DELETE FROM notes WHERE id % 100 = 0");
+    try (SqlResult open = session.execute("SELECT repeat(body, 20) FROM notes")) {
+      session.commit();
+      assertEquals(ROWS - 30, Stream.generate(open::next).takeWhile(Objects::nonNull).count());
+    }
+    assertRows(ROWS - 30);
+    assertEquals("23505", failure(() -> insert(ROWS - 1, 2 * ROWS)));
+    assertRows(ROWS - 30);
+    List.of(1, 2).forEach(shards::elect);
+    runs.forEach(each -> assertThrows(StoreClosedException.class, () -> each.get(new byte[1])));
+  }
+
+  @Test
+  void other_commits_go_on_while_a_shard_writes_its_runs() {
+    ShardTransactionTest.createAccounts(session);
+    beginLoad("btree");
+    AtomicInteger commits = new AtomicInteger();
+    shards.onNewRun =
+        _ ->
+            CompletableFuture.runAsync(
+                    () -> {
+                      synchronized (commits) {
+                        run(shards.session(), "UPDATE accounts SET balance = balance + 1");
+                        commits.incrementAndGet();
+                      }
+                    },
+                    Thread.ofPlatform()::start)
+                .orTimeout(1, TimeUnit.MINUTES)
+                .join();
+    session.commit();
+    assertTrue(commits.get() >= 3);
+    assertEquals(10_000 + 100L * commits.get(), ShardTransactionTest.total(session));
+  }
+
+  @Test
+  void a_copy_with_a_load_in_doubt_is_recovered_whole_or_not_at_all() {
+    beginLoad("btree");
+    List<Store> backup = new ArrayList<>();
+    shards.onStep =
+        (_, step) -> {
+          if (step.equals("sql-prepared")) {
+            backup.addAll(shards.copyAll());
+          }
+        };
+    session.commit();
+    assertRows(ROWS);
+    try {
+      assertEquals(List.of(), shards.force(1, backup.get(1)));
+      assertRows(ROWS);
+      shards.storedRuns.forEach(List::removeLast);
+      assertEquals("XX001", failure(() -> shards.force(1, backup.get(1))));
+    } finally {
+      backup.forEach(Store::close);
+    }
+  }
+}
