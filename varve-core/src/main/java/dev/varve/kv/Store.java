@@ -504,6 +504,11 @@ public interface Store extends AutoCloseable {
   /// Returns the current statistics.
   StoreStats stats();
 
+  /// Returns [StoreStats#failed] without collecting the other statistics.
+  default boolean hasFailed() {
+    return stats().failed();
+  }
+
   /// Measures how much disk space the store uses and may still use.
   default DiskSpace diskSpace() {
     return new DiskSpace(Long.MAX_VALUE, stats().diskBytes(), 0, Long.MAX_VALUE);

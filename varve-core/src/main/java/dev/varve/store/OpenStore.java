@@ -596,6 +596,12 @@ public final class OpenStore implements ImportJournal.Host {
   }
 
   @Override
+  public boolean hasFailed() {
+    core.pipeline().requireOpen();
+    return core.failure().isFailed();
+  }
+
+  @Override
   public DiskSpace diskSpace() {
     core.pipeline().requireOpen();
     return core.disk().space();

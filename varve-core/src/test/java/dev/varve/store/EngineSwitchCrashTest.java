@@ -302,6 +302,7 @@ final class EngineSwitchCrashTest {
   /** A store that has failed says so when it is closed. */
   private static void close(Store store) {
     boolean failed = store.stats().failed();
+    assertEquals(failed, store.hasFailed());
     try {
       store.close();
     } catch (VarveException e) {

@@ -48,8 +48,9 @@ final class NodeRun {
       long polls = 0;
       while (node.isRunning()
           && !console.interruption().isAsked()
-          && (parent == null || ProcessHandle.of(parent).isPresent())) {
-        // Describing the node takes a noticeable part of the CPU time of an idle one.
+          && (parent == null || polls % 10 != 0 || ProcessHandle.of(parent).isPresent())) {
+        // Finding the parent and describing the node take a noticeable part of the CPU time of an
+        // idle one.
         if (polls++ % 10 == 0 || !shown.endsWith("online")) {
           show(node, config);
         }

@@ -45,6 +45,9 @@ public final class Replica implements AutoCloseable {
   /// of the snapshot.
   private static final int CATCH_UP_FACTOR = 16;
 
+  /// An idle replica with enough space inspects its store once in this many ticks.
+  private static final int QUIET_TICKS = 5;
+
   private final int shard;
   private final Member self;
   private final Tuning tuning;
@@ -64,6 +67,7 @@ public final class Replica implements AutoCloseable {
   private CompletableFuture<?> compaction = CompletableFuture.completedFuture(true);
   private CompletableFuture<?> runDeletion = compaction;
   private long compactedBelow;
+  private long quietTicks;
   private final ReclaimPace reclaims = new ReclaimPace(System.nanoTime());
 
   /// Opens the shard's data.
@@ -188,9 +192,16 @@ public final class Replica implements AutoCloseable {
   public void tick(boolean peerIsCatchingUp, List<Quota> quotas) {
     proposer.flush();
     probeFreshness();
-    boolean reclaiming = measureSpace(quotas);
+    boolean inspects =
+        !freshness.isQuiet(System.nanoTime())
+            || ++quietTicks % QUIET_TICKS == 0
+            || space.isLow()
+            || !quotas.stream().allMatch(Quota.NONE::equals);
+    boolean reclaiming = inspects && measureSpace(quotas);
     copies.sweep(false);
-    deleteAbandonedRuns();
+    if (inspects) {
+      deleteAbandonedRuns();
+    }
     if (isSnapshotDue(peerIsCatchingUp) || (reclaiming && !peerIsCatchingUp)) {
       node.snapshot(_ -> {});
     }

@@ -362,7 +362,7 @@ public final class Service implements AutoCloseable {
   /// Returns why the server needs a restart, or null.
   public @Nullable String failure() {
     String loss = vitals.loss();
-    return loss == null && store.stats().failed() ? "the store has failed" : loss;
+    return loss == null && store.hasFailed() ? "the store has failed" : loss;
   }
 
   /// Returns where listeners register their threads.
