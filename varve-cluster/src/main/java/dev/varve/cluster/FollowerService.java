@@ -8,6 +8,7 @@ import dev.varve.cluster.site.Site;
 import dev.varve.kv.Change;
 import dev.varve.server.cluster.Following;
 import dev.varve.server.reply.CommandException;
+import dev.varve.sql.shard.SharedCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,9 +34,7 @@ final class FollowerService implements Following {
   private final Network network;
   private final Site site;
 
-  // Guarded by this. A reader cannot join the running check, which began before it.
-  private boolean checking;
-  private @Nullable CompletableFuture<Boolean> nextCheck;
+  private final SharedCalls<Boolean> checks = new SharedCalls<>(this::check, false);
 
   FollowerService(Replica replica, Peers peers, Network network, Site site) {
     this.replica = replica;
@@ -56,32 +55,13 @@ final class FollowerService implements Following {
 
   @Override
   public CompletableFuture<Boolean> catchUp() {
-    CompletableFuture<Boolean> result;
-    synchronized (this) {
-      result = nextCheck = nextCheck == null ? new CompletableFuture<>() : nextCheck;
-      if (checking) {
-        return result;
-      }
-      checking = true;
-    }
-    check();
-    return result;
+    return checks.next();
   }
 
-  private void check() {
-    CompletableFuture<Boolean> result;
-    synchronized (this) {
-      result = nextCheck;
-      nextCheck = null;
-      checking = result != null;
-    }
-    if (result != null) {
-      replica.catchUp(
-          succeeded -> {
-            result.complete(succeeded);
-            check();
-          });
-    }
+  private CompletableFuture<Boolean> check() {
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    replica.catchUp(result::complete);
+    return result;
   }
 
   @Override

@@ -75,7 +75,7 @@ final class DeputySessionTest {
 
   private Connection connect(int node, String application) throws SQLException {
     return DriverManager.getConnection(
-        "jdbc:postgresql://%s:%d/varve?user=default&sslmode=disable&prepareThreshold=1&ApplicationName=%s&options=-c%%20follower_coordination=on"
+        "jdbc:postgresql://%s:%d/varve?user=default&sslmode=disable&prepareThreshold=1&ApplicationName=%s"
             .formatted(Nodes.HOST, cluster.node(node).pgPort().orElseThrow(), application));
   }
 

@@ -102,11 +102,7 @@ final class SqlBank implements AutoCloseable {
 
   static Connection connectTo(int port) throws SQLException {
     return DriverManager.getConnection(
-        "jdbc:postgresql://"
-            + Nodes.HOST
-            + ":"
-            + port
-            + "/varve?user=default&sslmode=disable&options=-c%20follower_coordination=on");
+        "jdbc:postgresql://" + Nodes.HOST + ":" + port + "/varve?user=default&sslmode=disable");
   }
 
   /// A new session on any node coordinates its transfer, until that leaves its first account's

@@ -204,7 +204,7 @@ public final class SettingTable {
 
   /// Whether such a node coordinates the transactions that stay on one distribution value.
   public static final Setting<Boolean> FOLLOWER_COORDINATION =
-      add("follower_coordination", false, FLAG, SERVER);
+      add("follower_coordination", true, FLAG, SERVER);
 
   /// Whether the node to which the client is connected does not lead.
   public static final Setting<Boolean> IN_HOT_STANDBY =

@@ -76,6 +76,9 @@ public enum Shortcut {
 
   /// Such a commit is visible as soon as it is decided, and its batch joins a later round.
   PENDING_BATCHES,
+
+  /// A deputy's short statement and its own commit run under one permit.
+  SHARED_PERMITS,
   /// The copy of a database reads its template's entries until it has its own.
   BORROWED_TABLES,
   /// A lookup by key, or an insert of one row, runs without operators.

@@ -97,13 +97,14 @@ enum Configuration {
   Set<Shortcut> disabled() {
     return switch (this) {
       case NO_INDEX_SCANS -> EnumSet.of(Shortcut.INDEX_SCAN);
-      // The last four need shards, a template and a spill, so their own tests turn them off.
+      // The last five need shards, a template and a spill, so their own tests turn them off.
       case NO_SHORTCUTS ->
           EnumSet.complementOf(
               EnumSet.of(
                   Shortcut.INDEX_SCAN,
                   Shortcut.KEYED_INTENTS,
                   Shortcut.PENDING_BATCHES,
+                  Shortcut.SHARED_PERMITS,
                   Shortcut.BORROWED_TABLES,
                   Shortcut.MERGED_STREAKS));
       default -> Set.of();

@@ -51,6 +51,11 @@ record Outcomes(ShardLink link) {
     ask(question(ShardMessage.AGENDA), reply -> receiver.accept(Agenda.decode(reply)));
   }
 
+  /// Returns an encoded permit, or no bytes if the coordinator gives none.
+  CompletableFuture<byte[]> askForPermit() {
+    return link.send(ShardAccess.LOCAL, question(ShardMessage.PERMIT).toBytes());
+  }
+
   /// Completes the outcome of an intent of cluster version 2, if the coordinator knows it.
   void askAbout(Tick transaction, CompletableFuture<Boolean> outcome) {
     ask(transaction.writeTo(question(ShardMessage.RESOLVE)), reply -> complete(outcome, reply[0]));

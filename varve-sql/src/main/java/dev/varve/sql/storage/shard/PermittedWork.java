@@ -12,6 +12,7 @@ import dev.varve.sql.storage.Participant;
 import dev.varve.sql.storage.ReadView;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.remote.SlotMap;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.Arrays;
@@ -115,7 +116,10 @@ final class PermittedWork implements Participant {
   ///
   /// @param sharesPermit whether the client has had no reply since the last permit
   CommitGate commit(boolean sharesPermit) {
-    boolean permitted = sharesPermit && System.nanoTime() - receivedAt < SHARED_NANOS_MAX;
+    boolean permitted =
+        sharesPermit
+            && System.nanoTime() - receivedAt < SHARED_NANOS_MAX
+            && host.store.tuning.allows(Shortcut.SHARED_PERMITS);
     for (int attempt = 0; attempt < COMMIT_ATTEMPTS; attempt++, permitted = false) {
       if (!permitted && ask() == null) {
         LockSupport.parkNanos(RETRY_NANOS);

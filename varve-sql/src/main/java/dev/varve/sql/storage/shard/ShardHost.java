@@ -9,6 +9,7 @@ import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardLink;
 import dev.varve.sql.shard.ShardMessage;
+import dev.varve.sql.shard.SharedCalls;
 import dev.varve.sql.shard.StoredRuns;
 import dev.varve.sql.shard.Tick;
 import dev.varve.sql.storage.SqlStore;
@@ -54,7 +55,7 @@ public final class ShardHost {
   final SqlStore store;
   final ShardLink link;
   final ShardCommits commits;
-  final PermitRequests permits;
+  final SharedCalls<byte[]> permits;
   final Claims claims;
   final Function<Throwable, SqlException> errors;
   private final ReplyTimer timer = new ReplyTimer(REPLY_TIME);
@@ -76,7 +77,7 @@ public final class ShardHost {
     this.errors = errors;
     link = requireNonNull(store.storage.link());
     commits = new ShardCommits(store, link, this::askForAgenda);
-    permits = new PermitRequests(link);
+    permits = new SharedCalls<>(new Outcomes(link)::askForPermit, ShardMessage.EMPTY);
     claims = new Claims(commits.order, store.lockWaits);
     generation = ShardCoordinator.storedGeneration(store.storage.store());
   }

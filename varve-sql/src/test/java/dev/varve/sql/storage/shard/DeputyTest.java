@@ -6,15 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.Varve;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.storage.shard.TestFollower.Client;
+import dev.varve.sql.tuning.Shortcut;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.SqlException;
 import dev.varve.testing.Samples;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -77,9 +82,9 @@ final class DeputyTest {
           "SELECT count(*), pg_backend_pid() > 0 FROM t WHERE k = K",
           "SELECT count(*) FROM t, pg_class WHERE k = K AND relname = 't'");
 
-  private final TestShards shards = new TestShards(3);
+  private TestShards shards = new TestShards(3);
 
-  private final Session leader = shards.session();
+  private Session leader = shards.session();
   private final int a = keyOn(1);
   private final int b = keyOn(2);
   private TestFollower follower;
@@ -162,8 +167,15 @@ final class DeputyTest {
     }
   }
 
-  @Test
-  void random_transactions_agree_with_one_store() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void random_transactions_agree_with_one_store(boolean sharesPermits) {
+    Tuning tuning =
+        new Tuning(Map.of(), sharesPermits ? Set.of() : Set.of(Shortcut.SHARED_PERMITS));
+    shards.close();
+    shards = new TestShards(3, Varve::inMemory, tuning);
+    leader = shards.session();
+    create();
     Random random = new Random(1);
     int stayed = 0;
     int rounds = Samples.size(150, 10_000);
@@ -192,6 +204,7 @@ final class DeputyTest {
         assertEquals(rows(model, all), rows(leader, all));
       }
     }
+    assertTrue(tuning.marks.wasHit(Shortcut.SHARED_PERMITS));
     assertTrue(stayed > rounds / 4 && stayed < rounds * 3 / 4, stayed + " stayed");
   }
 
