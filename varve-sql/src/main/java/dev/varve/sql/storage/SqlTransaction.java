@@ -660,7 +660,10 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     runDeferred();
     boolean working = interrupts.setWorking(true);
     try {
-      if (sink != null && needsSeal() && sink.prepare(this::drops)) {
+      // If the puts made the batch too large, the commit would have to stage the runs as well.
+      if (sink != null
+          && needsSeal()
+          && (sink.prepare(this::drops) || (sink.adopts() && sink.hasPuts() && isLarge()))) {
         sink.stage(spill(), false, readers > 0);
       }
     } finally {

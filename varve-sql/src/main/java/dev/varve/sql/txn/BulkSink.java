@@ -308,6 +308,11 @@ public final class BulkSink {
     return stages;
   }
 
+  /// Returns whether some entries would go into the batch after [#prepare].
+  public boolean hasPuts() {
+    return uncommitted().stream().anyMatch(each -> each.adopted == null);
+  }
+
   /// Returns whether the commit adopts runs.
   public boolean adopts() {
     return spaces.stream()

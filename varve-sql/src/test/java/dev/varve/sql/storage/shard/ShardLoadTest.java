@@ -9,9 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
+import dev.varve.kv.ByteSize;
 import dev.varve.kv.SortedRun;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreClosedException;
+import dev.varve.kv.StoreOptions;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.tuning.Threshold;
@@ -150,6 +152,30 @@ class ShardLoadTest {
       assertEquals("XX001", failure(() -> shards.force(1, backup.get(1))));
     } finally {
       backup.forEach(Store::close);
+    }
+  }
+
+  /// A batch that proved too large would be staged, runs and all, while other commits wait.
+  @Test
+  void the_index_entries_of_a_second_load_are_staged_before_the_vote() {
+    StoreOptions small = StoreOptions.defaults().withMemory(ByteSize.ofMebibytes(16));
+    try (TestShards own =
+        new TestShards(
+            3,
+            () -> Varve.inMemory(small),
+            new Tuning(Map.of(Threshold.RUN_BYTES, 256 << 10), Set.of()))) {
+      Session client = own.session();
+      run(client, "CREATE TABLE notes (id int PRIMARY KEY, body text) DISTRIBUTE BY (id)");
+      run(client, "INSERT INTO notes SELECT generate_series(1, 1000)");
+      own.batchBytesMax = 10_000;
+      client.begin();
+      run(
+          client,
+          "INSERT INTO notes SELECT g, repeat('x', 1600) FROM generate_series(1001, 4000) g");
+      assertEquals("ok", own.withCrash(1, "sql-decided", client::commit));
+      assertFalse(own.storedRuns.isEmpty());
+      assertEquals(4000, number(client, "SELECT count(*) FROM notes"));
+      assertEquals(4000, own.rows(0) + own.rows(1) + own.rows(2));
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.varve.sql.storage.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
 import dev.varve.kv.Change;
@@ -538,6 +539,7 @@ public final class TestShards implements AutoCloseable {
     } catch (SqlException e) {
       outcome = e.code();
     }
+    assertTrue(crashed.isDone() || outcome.matches("ok|40001|57P01"), outcome);
     crashed.join();
     // An intent of cluster version 2 is still in doubt when the upgrade ends.
     numbersCommits = true;
