@@ -1,5 +1,6 @@
 package dev.varve.sql.storage.remote;
 
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.shard.Claim;
 import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.ShardMessage;
@@ -16,6 +17,9 @@ public final class DeputyBranches extends Branches {
   /// How long a statement is repeated while its slot moves or the copy is behind.
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /// A statement that was planned in vain this often moves, since it may never catch up.
+  private static final int OUTDATED_PLANS_MAX = 3;
+
   final Deputy deputy;
 
   /// The claim of the completed statements.
@@ -25,6 +29,7 @@ public final class DeputyBranches extends Branches {
   private final boolean sharesPermit;
 
   private int refusals;
+  private int outdatedPlans;
   private long firstRefusalAt;
 
   private DeputyBranches(Deputy deputy, SqlTransaction transaction) {
@@ -51,11 +56,12 @@ public final class DeputyBranches extends Branches {
   void completed(Claim statement) {
     held = held.with(statement);
     refusals = 0;
+    outdatedPlans = 0;
   }
 
   /// Prepares another attempt at a statement that a shard has rejected for now, and returns what to
   /// throw.
-  RuntimeException refused() {
+  RuntimeException refused(Schema planned) {
     if (refusals++ == 0) {
       firstRefusalAt = System.nanoTime();
     } else if (System.nanoTime() - firstRefusalAt > PATIENCE_NANOS) {
@@ -64,7 +70,9 @@ public final class DeputyBranches extends Branches {
     LockSupport.parkNanos(
         TimeUnit.MILLISECONDS.toNanos(Math.min(5L * (refusals - 1), RemoteBranch.RETRY_MILLIS)));
     deputy.link.catchUp();
-    return transaction.conflict();
+    return deputy.store.schema() != planned && ++outdatedPlans >= OUTDATED_PLANS_MAX
+        ? ShardRole.needsLeader()
+        : transaction.conflict();
   }
 
   @Override

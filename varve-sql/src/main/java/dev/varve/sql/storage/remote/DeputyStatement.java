@@ -91,7 +91,7 @@ final class DeputyStatement extends StatementShards {
     try {
       return super.await(call);
     } catch (SqlException e) {
-      throw e.state() == SqlState.CANNOT_CONNECT_NOW ? owner.refused() : e;
+      throw e.state() == SqlState.CANNOT_CONNECT_NOW ? owner.refused(context.view().schema) : e;
     }
   }
 

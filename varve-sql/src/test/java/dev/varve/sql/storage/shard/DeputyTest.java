@@ -392,4 +392,17 @@ final class DeputyTest {
             "SELECT (SELECT count(*) FROM t WHERE k = %d) + count(*) FROM t WHERE k = %d"
                 .formatted(a, b)));
   }
+
+  @Test
+  void a_statement_moves_soon_if_the_catalog_keeps_changing() {
+    AtomicInteger changes = new AtomicInteger();
+    try (Client client = follower.new Client()) {
+      follower.afterCatchUp =
+          () -> rows(leader, "CREATE TEMP TABLE scratch" + changes.incrementAndGet() + " (v int)");
+      follower.afterCatchUp.run();
+      assertEquals("1", client.run(insert(a, 0)));
+      assertTrue(client.moved);
+      assertTrue(changes.get() <= 4, changes::toString);
+    }
+  }
 }

@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 final class TestFollower implements Storage, DeputyLink {
   final Queue<List<Change>> entries = new ConcurrentLinkedQueue<>();
   final Database database;
+  volatile Runnable afterCatchUp = () -> {};
   private final TestShards shards;
   private final Store store;
   private FollowedLog log;
@@ -101,6 +102,7 @@ final class TestFollower implements Storage, DeputyLink {
       }
       log.apply(entry, () -> store.write(batch));
     }
+    afterCatchUp.run();
   }
 
   @Override
