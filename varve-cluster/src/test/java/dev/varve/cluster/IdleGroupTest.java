@@ -1,5 +1,6 @@
 package dev.varve.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.Node;
@@ -16,6 +17,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -96,8 +98,7 @@ final class IdleGroupTest {
   private void replace(
       Node leader, String name, BiFunction<ReplicatorGroup, Object[], Object> result)
       throws ReflectiveOperationException {
-    Field field = NodeImpl.class.getDeclaredField("replicatorGroup");
-    field.setAccessible(true);
+    Field field = field(NodeImpl.class, "replicatorGroup");
     ReplicatorGroup group = (ReplicatorGroup) field.get(leader);
     field.set(
         leader,
@@ -137,5 +138,51 @@ final class IdleGroupTest {
       silence.set(timeout.toMillis() * 5 / 2);
       Nodes.await(() -> "still leading", () -> !leader.leads(term));
     }
+  }
+
+  /// A new leader can probe a follower just before that installs its predecessor's later snapshot.
+  @Test
+  void a_follower_accepts_entries_from_before_its_snapshot(@TempDir Path root)
+      throws ReflectiveOperationException {
+    try (TestCluster cluster = new TestCluster(root, Tuning.DEFAULTS)) {
+      cluster.add(0, false);
+      cluster.add(1, true);
+      cluster.awaitHealthy(1);
+      Replica leader = cluster.node(0).replicas.first();
+      Replica follower = cluster.node(1).replicas.first();
+      long early = leader.data().applied();
+      // The log begins after the second latest snapshot.
+      for (int round = 0; round < 3; round++) {
+        write(cluster, "key" + round, leader, follower);
+        CompletableFuture<Boolean> saved = new CompletableFuture<>();
+        follower.node().snapshot(status -> saved.complete(status.isOk()));
+        assertTrue(saved.join());
+      }
+      ThreadId peer =
+          ((ReplicatorGroup) field(NodeImpl.class, "replicatorGroup").get(leader.node()))
+              .listReplicators()
+              .getFirst();
+      Object replicator = peer.lock();
+      try {
+        field(Replicator.class, "nextIndex").set(replicator, early);
+      } finally {
+        peer.unlock();
+      }
+      write(cluster, "last", leader, follower);
+      assertEquals(1, Nodes.distinctChecksums(cluster.port(0)));
+    }
+  }
+
+  private static void write(TestCluster cluster, String key, Replica leader, Replica follower) {
+    assertEquals("OK", cluster.call(0, "SET " + key + " value"));
+    Nodes.await(
+        () -> "the follower lacks " + key,
+        () -> follower.data().applied() == leader.data().applied());
+  }
+
+  private static Field field(Class<?> owner, String name) throws NoSuchFieldException {
+    Field field = owner.getDeclaredField(name);
+    field.setAccessible(true);
+    return field;
   }
 }

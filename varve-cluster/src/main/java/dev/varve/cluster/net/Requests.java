@@ -6,7 +6,6 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcRequests;
-import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.InstallSnapshotRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Passes a peer's request to the Raft group that it names. JRaft's remote administration is not
 /// served.
 final class Requests {
-  private final AppendEntriesRequestProcessor appends;
+  private final Appends appends;
   private final Executor workers;
   private final UnaryOperator<String> answers;
 
@@ -46,7 +45,7 @@ final class Requests {
     this.movedTo = movedTo;
     this.services = services;
     this.openServices = openServices;
-    this.appends = new AppendEntriesRequestProcessor(workers);
+    this.appends = new Appends(workers);
     this.workers = workers;
     this.answers = answers;
   }
