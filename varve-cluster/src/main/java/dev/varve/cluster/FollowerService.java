@@ -8,7 +8,7 @@ import dev.varve.cluster.site.Site;
 import dev.varve.kv.Change;
 import dev.varve.server.cluster.Following;
 import dev.varve.server.reply.CommandException;
-import dev.varve.sql.shard.SharedCalls;
+import dev.varve.sql.storage.remote.SharedCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

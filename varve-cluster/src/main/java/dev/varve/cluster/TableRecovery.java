@@ -4,10 +4,11 @@ import dev.varve.cluster.backup.Loader;
 import dev.varve.cluster.backup.Manifest;
 import dev.varve.cluster.storage.Disk;
 import dev.varve.cluster.storage.ReplicatedRuns;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.SortedRun;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.session.ShardRecovery;
-import dev.varve.sql.shard.StoredRuns;
 import dev.varve.sql.storage.Storage;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,8 +53,8 @@ final class TableRecovery implements ShardRecovery.Copier {
   }
 
   @Override
-  public StoredRuns runsIn(Store copy) {
-    return ReplicatedRuns.in(copy);
+  public SortedRun reopenRun(Store copy, Keyspace keyspace, long id) {
+    return ReplicatedRuns.rebuild(copy, keyspace, id);
   }
 
   private void load(Origin origin, int shard, Consumer<Store> use) {

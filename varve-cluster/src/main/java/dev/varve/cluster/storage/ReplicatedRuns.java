@@ -14,8 +14,7 @@ import dev.varve.kv.LimitException;
 import dev.varve.kv.SortedRun;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
-import dev.varve.sql.shard.StoredRuns;
-import dev.varve.sql.storage.shard.ShardHost;
+import dev.varve.sql.session.ShardRecovery;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -114,9 +113,10 @@ public final class ReplicatedRuns {
     return run;
   }
 
-  /// Returns the runs in a copy of a shard, for batches that are written to that store itself.
-  public static StoredRuns in(Store copy) {
-    return new ReplicatedRuns(copy, _ -> copy.layerKeyspace("runs", "chunks", OPTIONS))::write;
+  /// Writes a run in a copy of a shard, for a batch that is written to that store itself.
+  public static SortedRun rebuild(Store copy, Keyspace keyspace, long id) {
+    return new ReplicatedRuns(copy, _ -> copy.layerKeyspace("runs", "chunks", OPTIONS))
+        .write(keyspace, id);
   }
 
   private SortedRun write(Keyspace keyspace, long id) {
@@ -195,7 +195,7 @@ public final class ReplicatedRuns {
     }
     // The intents are read last, since a transaction stores its intent before it closes its runs.
     if (!closed.isEmpty()) {
-      closed.removeAll(ShardHost.promisedRuns(store));
+      closed.removeAll(ShardRecovery.promisedRuns(store));
     }
     return closed.stream().map(ReplicatedRuns::deletion).toList();
   }

@@ -149,7 +149,7 @@ final class ReplicatedRunsTest {
           new MessageWriter().raw(HexFormat.of().parseHex("020e120001066c736d05"));
       storage.keyspace("shards").put(new byte[] {'i'}, intent.number(id).number(500).toBytes());
       assertEquals(List.of(), leader.data.runs().abandoned());
-      try (SortedRun offline = ReplicatedRuns.in(storage.store()).reopenRun(leader.rows, id);
+      try (SortedRun offline = ReplicatedRuns.rebuild(storage.store(), leader.rows, id);
           SortedRun again = new OutgoingRun(leader.data, leader.rows, id)) {
         assertEquals(500, offline.entries());
         leader.commit(new WriteBatch().adopt(again)).join();

@@ -1,14 +1,18 @@
 package dev.varve.sql.session;
 
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.SortedRun;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.shard.StoredRuns;
 import dev.varve.sql.storage.Storage;
+import dev.varve.sql.storage.shard.ShardHost;
 import dev.varve.sql.storage.shard.ShardRepair;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,12 +27,10 @@ public final class ShardRecovery {
   public interface Copier {
     void withCopy(Store source, Consumer<Store> action);
 
-    /// Returns the sorted runs that the intents in a copy of a shard may name.
-    default StoredRuns runsIn(Store copy) {
-      return (_, _) -> {
-        throw new UsageException(
-            "this copy of a shard has a load in doubt, which only a cluster can finish");
-      };
+    /// Returns a sorted run that an intent in a copy of a shard names. The caller closes it.
+    default SortedRun reopenRun(Store copy, Keyspace keyspace, long id) {
+      throw new UsageException(
+          "this copy of a shard has a load in doubt, which only a cluster can finish");
     }
   }
 
@@ -78,6 +80,15 @@ public final class ShardRecovery {
     return losses;
   }
 
+  /// Returns the ids of the sorted runs that a shard must keep for its transactions in doubt.
+  public static Set<Long> promisedRuns(Store store) {
+    return ShardHost.promisedRuns(store);
+  }
+
+  private StoredRuns runsIn(Store copy) {
+    return (keyspace, id) -> copier.reopenRun(copy, keyspace, id);
+  }
+
   private void dropTables() {
     List.copyOf(target.layerKeyspaces(Storage.LAYER).keySet())
         .forEach(name -> target.dropLayerKeyspace(Storage.LAYER, name));
@@ -95,7 +106,7 @@ public final class ShardRecovery {
   /// @param decisions the copy of shard 0 that decides the target's transaction in doubt
   /// @param alone whether the target is the only source of rows
   private void fit(Store now, Store decisions, boolean alone, Consumer<ShardRepair> addOthers) {
-    ShardRepair.settle(target, copier.runsIn(target), shard, decisions);
+    ShardRepair.settle(target, runsIn(target), shard, decisions);
     BitSet slots = ShardRepair.slots(now, shard);
     open(
         now,
@@ -149,7 +160,7 @@ public final class ShardRecovery {
               backup.withShard(
                   other,
                   copy -> {
-                    ShardRepair.settle(copy, copier.runsIn(copy), other, then);
+                    ShardRepair.settle(copy, runsIn(copy), other, then);
                     open(copy, other, from -> own.addRows(from, slots, false));
                   });
             }

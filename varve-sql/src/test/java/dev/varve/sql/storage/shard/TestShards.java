@@ -16,7 +16,6 @@ import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.ShardRecovery;
 import dev.varve.sql.shard.ShardLink;
-import dev.varve.sql.shard.StoredRuns;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.TableVerifier;
 import dev.varve.sql.tuning.Tuning;
@@ -287,8 +286,8 @@ public final class TestShards implements AutoCloseable {
     }
 
     @Override
-    public StoredRuns runsIn(Store copy) {
-      return TestShards.this::reopen;
+    public SortedRun reopenRun(Store copy, Keyspace keyspace, long id) {
+      return reopen(keyspace, id);
     }
   }
 

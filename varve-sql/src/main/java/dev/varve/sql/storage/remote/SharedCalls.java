@@ -1,4 +1,4 @@
-package dev.varve.sql.shard;
+package dev.varve.sql.storage.remote;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
