@@ -1,6 +1,9 @@
 package dev.varve.sql.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.Keyspace;
+import dev.varve.kv.LimitException;
 import dev.varve.kv.SortedRun;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
@@ -35,6 +38,17 @@ record SinkHost(SqlTransaction transaction, SqlStore store) implements BulkSink.
         && store.borrowed.current.from(space.id()).isEmpty()
         && !transaction.onlyRemoves()
         && !transaction.usesReserve;
+  }
+
+  @Override
+  public boolean rejects(WriteBatch runs) {
+    try {
+      // The commit checks the disk space.
+      requireNonNull(store.storage.link()).check(runs.markFreesSpace());
+      return false;
+    } catch (LimitException _) {
+      return true;
+    }
   }
 
   @Override

@@ -648,10 +648,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     }
   }
 
-  /// Returns whether [#seal] has work to do. The commit of appended rows may still read the
-  /// inserts.
+  /// Returns whether [#seal] has work to do.
   public boolean needsSeal() {
-    return sink != null && !tables.hasAppended() && sink.needsRuns();
+    return sink != null && sink.needsRuns();
   }
 
   /// Writes the bulk inserts as the commit would, so that other shards need not hold their commit
@@ -660,11 +659,17 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     runDeferred();
     boolean working = interrupts.setWorking(true);
     try {
-      // If the puts made the batch too large, the commit would have to stage the runs as well.
-      if (sink != null
-          && needsSeal()
-          && (sink.prepare(this::drops) || (sink.adopts() && sink.hasPuts() && isLarge()))) {
-        sink.stage(spill(), false, readers > 0);
+      if (sink != null && sink.needsRuns()) {
+        boolean stages = sink.prepare(this::drops);
+        boolean rejected = sink.areRunsRejected();
+        // If the other writes made the batch too large, the commit would stage the runs as well.
+        if (stages
+            || rejected
+            || (sink.adopts()
+                && (sink.hasPuts() || written().size() > KEYED_WRITES_MAX)
+                && isLarge())) {
+          sink.stage(spill(), rejected, readers > 0);
+        }
       }
     } finally {
       interrupts.setWorking(working);

@@ -41,6 +41,9 @@ public final class BulkSink {
     /// Returns whether the commit could now adopt runs into a space.
     boolean mayAdopt(Space space);
 
+    /// Returns whether the shard would now reject a batch of runs as too large.
+    boolean rejects(WriteBatch runs);
+
     /// Returns whether other shards hold their commit locks while the commit writes the entries.
     boolean keepsOthersWaiting();
 
@@ -74,6 +77,7 @@ public final class BulkSink {
 
   private long flushedBytes;
   private boolean stopped;
+  private boolean prepared;
 
   BulkSink(Transaction owner, Host host, Tuning tuning) {
     this.owner = owner;
@@ -206,6 +210,11 @@ public final class BulkSink {
     return memoryBytes;
   }
 
+  /// Entries stay where they are once the commit has chosen their way.
+  boolean mayRelieve() {
+    return !prepared;
+  }
+
   /// Returns the memory that the entries in runs would take.
   public long flushedBytes() {
     return flushedBytes;
@@ -288,6 +297,7 @@ public final class BulkSink {
   ///
   /// @param dropped whether the commit deletes a space
   public boolean prepare(Predicate<Space> dropped) {
+    prepared = true;
     stopped = true;
     boolean stages = false;
     for (BulkWrites bulk : uncommitted()) {
@@ -311,6 +321,17 @@ public final class BulkSink {
   /// Returns whether some entries would go into the batch after [#prepare].
   public boolean hasPuts() {
     return uncommitted().stream().anyMatch(each -> each.adopted == null);
+  }
+
+  /// Returns whether the shard would not adopt the runs that [#prepare] has written.
+  public boolean areRunsRejected() {
+    WriteBatch runs = new WriteBatch();
+    for (BulkWrites bulk : uncommitted()) {
+      if (bulk.adopted != null) {
+        bulk.adopted.forEach(runs::adopt);
+      }
+    }
+    return adopts() && host.rejects(runs);
   }
 
   /// Returns whether the commit adopts runs.

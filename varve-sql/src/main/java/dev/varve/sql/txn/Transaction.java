@@ -212,7 +212,7 @@ public abstract class Transaction {
     if (held + bulk + more > nextCheck) {
       nextCheck = held + bulk + checkStep;
       if (isSpillDue(held + bulk + more - Math.max(largest, more))) {
-        if (sink != null && bulk > held) {
+        if (sink != null && bulk > held && sink.mayRelieve()) {
           sink.relieve();
           trimMemory();
         } else {

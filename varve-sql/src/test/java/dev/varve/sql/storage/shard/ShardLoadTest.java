@@ -24,9 +24,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -111,10 +113,15 @@ class ShardLoadTest {
     runs.forEach(each -> assertThrows(StoreClosedException.class, () -> each.get(new byte[1])));
   }
 
-  @Test
-  void other_commits_go_on_while_a_shard_writes_its_runs() {
+  /// The commit copies the appended rows to the write set if many have changed.
+  @ParameterizedTest
+  @CsvSource({"0, false", "20000, false", "20000, true"})
+  void other_commits_go_on_while_a_shard_writes_its_runs(int appended, boolean changed) {
     ShardTransactionTest.createAccounts(session);
+    run(session, "CREATE TABLE facts (id int) WITH (engine = columnar) DISTRIBUTE BY (id)");
     beginLoad("btree");
+    run(session, "INSERT INTO facts SELECT generate_series(1, " + appended + ")");
+    run(session, "DELETE FROM facts WHERE id % 2 = 0 AND " + changed);
     AtomicInteger commits = new AtomicInteger();
     shards.onNewRun =
         _ ->
@@ -131,6 +138,22 @@ class ShardLoadTest {
     session.commit();
     assertTrue(commits.get() >= 3);
     assertEquals(10_000 + 100L * commits.get(), ShardTransactionTest.total(session));
+    assertEquals(changed ? appended / 2 : appended, number(session, "SELECT count(*) FROM facts"));
+    assertEquals(ROWS, number(session, "SELECT count(*) FROM notes"));
+  }
+
+  @Test
+  void rejected_runs_are_staged_before_the_vote() {
+    beginLoad("btree");
+    shards.rejectsRuns = true;
+    AtomicLong written = new AtomicLong();
+    Map<String, Long> writtenAt = new ConcurrentHashMap<>();
+    shards.onLocalWrite = batch -> written.addAndGet(batch.byteSize());
+    shards.onStep = (_, step) -> writtenAt.put(step, written.get());
+    session.commit();
+    assertRows(ROWS);
+    assertTrue(
+        writtenAt.get("sql-decided") - writtenAt.get("sql-prepared") < 1000, writtenAt::toString);
   }
 
   @Test

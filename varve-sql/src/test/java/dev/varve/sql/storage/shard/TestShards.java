@@ -80,6 +80,12 @@ public final class TestShards implements AutoCloseable {
 
   volatile Consumer<SortedRun> onNewRun = _ -> {};
 
+  /// Whether runs overlap too many keys to be adopted.
+  volatile boolean rejectsRuns;
+
+  /// Receives each batch that shard 0 writes.
+  volatile Consumer<WriteBatch> onLocalWrite = _ -> {};
+
   /// The entries of the runs that intents have named, by id.
   final List<List<Change>> storedRuns = new CopyOnWriteArrayList<>();
 
@@ -449,8 +455,18 @@ public final class TestShards implements AutoCloseable {
       return write(batch);
     }
 
+    private void checkRuns(WriteBatch batch) {
+      if (rejectsRuns && !batch.runs().isEmpty()) {
+        throw new LimitException("the runs must be merged with existing keys");
+      }
+    }
+
     private synchronized CompletableFuture<Void> write(WriteBatch batch) {
       confirmReads();
+      checkRuns(batch);
+      if (shard == 0) {
+        onLocalWrite.accept(batch);
+      }
       if (shard == 0 && follower != null) {
         follower.entries.add(batch.changes());
       }
@@ -481,6 +497,7 @@ public final class TestShards implements AutoCloseable {
 
     @Override
     public void check(WriteBatch batch) {
+      checkRuns(batch);
       if (batch.byteSize() > batchBytesMax) {
         throw new DiskFullException("the shard is full", new IOException("low disk space"));
       }
