@@ -22,12 +22,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /// Exchanges reports with the other nodes. They drive routing, status and joining; safety does not
 /// depend on them. Each answer also says where the logs end, which bounds the replicas' staleness.
+/// Reports also replace the heartbeats of idle groups.
 ///
 /// @threads safe
 final class Peers {
@@ -106,7 +108,10 @@ final class Peers {
       sent = own;
       sentAt = System.nanoTime();
     }
-    byte[] request = own.toBytes(List.of());
+    if (targets.isEmpty()) {
+      return CompletableFuture.completedFuture(true);
+    }
+    byte[] request = own.toBytes(logEnds());
     long askedAt = System.nanoTime();
     return CompletableFuture.allOf(
         targets.stream()
@@ -163,12 +168,7 @@ final class Peers {
     Packet.Reader in = new Packet.Reader(answer);
     Report report = Report.parse(in);
     if (receive(report)) {
-      for (Report.LogEnd end : Report.LogEnd.parse(in)) {
-        Replica local = replicas.get(end.shard());
-        if (local != null) {
-          local.logEnded(end.id(), end.index(), askedAt);
-        }
-      }
+      readLogEnds(in, (local, end) -> local.logEnded(end.id(), end.index(), askedAt));
     }
     if (!report.member().peerAddress().equals(peer)
         && recent().stream().anyMatch(other -> other.member().peerAddress().equals(peer))) {
@@ -205,7 +205,8 @@ final class Peers {
   /// Takes a peer's report and returns the response. A removed node must keep voting until the
   /// configuration without it is committed, and only the leader knows when that is.
   byte[] answer(byte[] request) {
-    Report report = Report.parse(new Packet.Reader(request));
+    Packet.Reader in = new Packet.Reader(request);
+    Report report = Report.parse(in);
     Report own = requireNonNull(heard.get(self.id())).report;
     if (own.group(0)
         .map(Report.Group::lead)
@@ -213,11 +214,29 @@ final class Peers {
         .isPresent()) {
       return REMOVED;
     }
-    receive(report);
-    return own.toBytes(
-        replicas.all().stream()
-            .map(each -> new Report.LogEnd(each.shard(), each.self().id(), each.logEnd()))
-            .toList());
+    if (receive(report)) {
+      // The age of a request is unknown, so it proves nothing about staleness.
+      readLogEnds(in, (_, _) -> {});
+    }
+    return own.toBytes(logEnds());
+  }
+
+  private List<Report.LogEnd> logEnds() {
+    return replicas.all().stream()
+        .map(
+            each ->
+                new Report.LogEnd(each.shard(), each.self().id(), each.logEnd(), each.quietTerm()))
+        .toList();
+  }
+
+  private void readLogEnds(Packet.Reader in, BiConsumer<Replica, Report.LogEnd> action) {
+    for (Report.LogEnd end : Report.LogEnd.parse(in)) {
+      Replica local = replicas.get(end.shard());
+      if (local != null) {
+        local.heard(end.id(), end.quietTerm(), end.index());
+        action.accept(local, end);
+      }
+    }
   }
 
   private void note(Report report) {

@@ -55,12 +55,14 @@ record Report(
   record Lead(
       List<Integer> voters, List<Integer> gone, long bytes, Partition.@Nullable Summary load) {}
 
-  /// Where the log of a replica ends. The answer to a report has a list of these after its own
+  /// Where the log of a replica ends. A list of these, read at the time of sending, follows a
   /// report.
-  record LogEnd(int shard, int id, long index) {
+  ///
+  /// @param quietTerm the term in which the replica needs no heartbeats, or 0
+  record LogEnd(int shard, int id, long index, long quietTerm) {
     static List<LogEnd> parse(Packet.Reader in) {
       return in.hasMore()
-          ? in.list(() -> new LogEnd(in.integer(), in.integer(), in.number()))
+          ? in.list(() -> new LogEnd(in.integer(), in.integer(), in.number(), in.number()))
           : List.of();
     }
   }
@@ -131,7 +133,9 @@ record Report(
         .number(quota.boundBytes())
         .number(quota.usedBytes())
         .list(waits, wait -> out.text(wait.subject()).text(wait.cause()))
-        .list(ends, end -> out.integer(end.shard).integer(end.id).number(end.index))
+        .list(
+            ends,
+            end -> out.integer(end.shard).integer(end.id).number(end.index).number(end.quietTerm))
         .toBytes();
   }
 

@@ -13,16 +13,20 @@ import com.alipay.sofa.jraft.util.Utils;
 import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.group.Tuning;
 import dev.varve.cluster.group.Waits;
+import dev.varve.cluster.net.Network;
 import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +71,67 @@ final class IdleGroupTest {
                   && cluster.node(1).replicas.first().isFresh());
       cluster.stop(1);
       Nodes.await(() -> "still fresh", () -> !cluster.node(0).replicas.first().isFresh());
+    }
+  }
+
+  @Test
+  void heartbeats_stop_until_a_restart_or_a_write_and_a_lost_leader_is_replaced(@TempDir Path root)
+      throws ReflectiveOperationException {
+    try (TestCluster cluster = new TestCluster(root)) {
+      List.of(0, 1, 2).forEach(node -> cluster.add(node, false));
+      cluster.awaitHealthy(3);
+      // Without the reports, the leader would step down within this time.
+      int leader = awaitQuiet(cluster, Duration.ofSeconds(3));
+      int follower = (leader + 1) % 3;
+      cluster.stop(follower);
+      cluster.start(follower);
+      cluster.awaitHealthy(3);
+
+      Replica woken = cluster.node(awaitQuiet(cluster, Duration.ofMillis(500))).replicas.first();
+      long sent = heartbeats(woken);
+      write(cluster, "key", woken, cluster.node(follower).replicas.first());
+      Nodes.await(() -> "still quiet", () -> heartbeats(woken) > sent + 4);
+
+      int last = awaitQuiet(cluster, Duration.ofMillis(500));
+      ((Network) field(ClusterNode.class, "network").get(cluster.node(last))).mute();
+      Nodes.await(
+          () -> "no successor",
+          () -> !cluster.node(last).replicas.first().leads() && leaderOf(cluster).isPresent());
+    }
+  }
+
+  private static Optional<Integer> leaderOf(TestCluster cluster) {
+    return Stream.of(0, 1, 2).filter(node -> cluster.node(node).replicas.first().leads()).findAny();
+  }
+
+  /// Returns a node that has led for some time without a heartbeat.
+  private static int awaitQuiet(TestCluster cluster, Duration time) {
+    AtomicInteger found = new AtomicInteger();
+    Nodes.await(
+        () -> "the heartbeats go on",
+        () -> {
+          found.set(leaderOf(cluster).orElse(0));
+          Replica leader = cluster.node(found.get()).replicas.first();
+          long term = leader.committer().term();
+          long sent = heartbeats(leader);
+          return !Waits.until(
+              time,
+              () -> !leader.leads(term) || leader.quietTerm() == 0 || heartbeats(leader) != sent);
+        });
+    return found.get();
+  }
+
+  private static long heartbeats(Replica leader) {
+    try {
+      long sum = 0;
+      for (ThreadId peer :
+          ((ReplicatorGroup) field(NodeImpl.class, "replicatorGroup").get(leader.node()))
+              .listReplicators()) {
+        sum += field(Replicator.class, "heartbeatCounter").getLong(peer.getData());
+      }
+      return sum;
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
     }
   }
 

@@ -2,50 +2,88 @@ package dev.varve.cluster.group;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.Replicator;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.ReplicatorOptions;
 import com.alipay.sofa.jraft.util.ThreadId;
-import java.lang.reflect.Field;
-import java.util.concurrent.atomic.AtomicBoolean;
+import com.alipay.sofa.jraft.util.Utils;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.util.List;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 
-/// Slows a leader's heartbeats while its group has no entries. They also announce commits, so they
-/// are otherwise more frequent than elections require.
+/// Reaches the heartbeats of a JRaft node, which has no interface for them.
 ///
-/// @threads safe
+/// @threads one calls [#pauseOnly]; the others are safe and never block
 final class Heartbeats {
-  /// A slow heartbeat may be this late without causing an election.
-  private static final int SLACK_MILLIS = 700;
+  private static final int PAUSE_MILLIS = 600_000;
+
+  private static final VarHandle GROUP = field(NodeImpl.class, "replicatorGroup");
+  private static final VarHandle LEADER_HEARD = field(NodeImpl.class, "lastLeaderTimestamp");
+  private static final VarHandle FOLLOWER_HEARD = field(Replicator.class, "lastRpcSendTimestamp");
+  private static final VarHandle OPTIONS = field(Replicator.class, "options");
+  private static final VarHandle TIMER = field(Replicator.class, "heartbeatTimer");
 
   private final NodeImpl node;
-  private final AtomicBoolean slow = new AtomicBoolean();
 
   Heartbeats(NodeImpl node) {
     this.node = node;
   }
 
-  /// Sets the pace from each peer's next heartbeat on, and returns whether it has changed.
-  boolean setSlow(boolean wanted) {
-    if (slow.getAndSet(wanted) == wanted) {
-      return false;
+  /// Pauses the heartbeats to some members, and resumes the others.
+  void pauseOnly(IntPredicate members) {
+    int usual =
+        node.getOptions().getElectionTimeoutMs()
+            / node.getRaftOptions().getElectionHeartbeatFactor();
+    for (ThreadId peer : peers()) {
+      ReplicatorOptions options = optionsOf(peer);
+      int millis = members.test(options.getPeerId().getIdx()) ? PAUSE_MILLIS : usual;
+      if (millis != options.getDynamicHeartBeatTimeoutMs()
+          && peer.lock() instanceof Replicator locked) {
+        try {
+          options.setDynamicHeartBeatTimeoutMs(millis);
+          // Each heartbeat schedules the next, so one that is due or under way must not be
+          // repeated.
+          if (TIMER.get(locked) instanceof ScheduledFuture<?> timer
+              && timer.getDelay(TimeUnit.MILLISECONDS) > millis
+              && timer.cancel(false)) {
+            peer.setError(RaftError.ETIMEDOUT.getNumber());
+          }
+        } finally {
+          peer.unlock();
+        }
+      }
     }
-    apply();
-    return true;
   }
 
-  private synchronized void apply() {
-    int timeout = node.getOptions().getElectionTimeoutMs();
-    int usual = timeout / node.getRaftOptions().getElectionHeartbeatFactor();
-    int millis = slow.get() ? Math.clamp(timeout - SLACK_MILLIS, usual, timeout / 3) : usual;
-    for (ThreadId peer : ((ReplicatorGroup) field(node, "replicatorGroup")).listReplicators()) {
-      ((ReplicatorOptions) field(peer.getData(), "options")).setDynamicHeartBeatTimeoutMs(millis);
+  /// Acts as if the leader's heartbeat arrived this far in the future.
+  void heardLeader(int aheadMillis) {
+    LEADER_HEARD.setVolatile(node, Utils.monotonicMs() + aheadMillis);
+  }
+
+  /// Likewise for a follower's response.
+  void heardFollower(int member, int aheadMillis) {
+    for (ThreadId peer : peers()) {
+      if (optionsOf(peer).getPeerId().getIdx() == member) {
+        FOLLOWER_HEARD.setVolatile((Replicator) peer.getData(), Utils.monotonicMs() + aheadMillis);
+      }
     }
   }
 
-  /// JRaft's own setter reaches only the peers that are added later.
-  private static Object field(Object owner, String name) {
+  private List<ThreadId> peers() {
+    return ((ReplicatorGroup) GROUP.get(node)).listReplicators();
+  }
+
+  private static ReplicatorOptions optionsOf(ThreadId peer) {
+    return (ReplicatorOptions) OPTIONS.get((Replicator) peer.getData());
+  }
+
+  private static VarHandle field(Class<?> owner, String name) {
     try {
-      Field field = owner.getClass().getDeclaredField(name);
-      field.setAccessible(true);
-      return field.get(owner);
+      return MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
+          .unreflectVarHandle(owner.getDeclaredField(name));
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("this version of JRaft is not supported", e);
     }

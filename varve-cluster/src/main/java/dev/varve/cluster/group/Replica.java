@@ -63,7 +63,7 @@ public final class Replica implements AutoCloseable {
   private final NodeImpl node;
   private volatile boolean handingOver;
   private final Freshness freshness;
-  private final Heartbeats heartbeats;
+  private final Quiescence quiescence;
   private CompletableFuture<?> compaction = CompletableFuture.completedFuture(true);
   private CompletableFuture<?> runDeletion = compaction;
   private long compactedBelow;
@@ -100,7 +100,9 @@ public final class Replica implements AutoCloseable {
             proposer,
             listener,
             node::getLastAppliedLogIndex);
-    heartbeats = new Heartbeats(node);
+    quiescence =
+        new Quiescence(
+            new Heartbeats(node), log, votes, machine, this::leads, tuning.electionTimeout());
     machine.afterEntries = this::wake;
     copies = new SnapshotCopies(snapshots, machine, self.peerId().getEndpoint());
   }
@@ -281,12 +283,12 @@ public final class Replica implements AutoCloseable {
     if (freshness.beginProbe(began, data().applied())) {
       readIndex(succeeded -> freshness.endProbe(began, succeeded));
     }
-    var _ = heartbeats.setSlow(leads() && freshness.isQuiet(began));
+    quiescence.tick(freshness.isQuiet(began));
   }
 
-  /// The quorum check announces the commit ahead of the next slow heartbeat.
+  /// The quorum check announces the commit before the heartbeats resume.
   private void wake() {
-    if (heartbeats.setSlow(false)) {
+    if (quiescence.wake()) {
       catchUp(_ -> {});
     }
   }
@@ -299,6 +301,16 @@ public final class Replica implements AutoCloseable {
   /// Notes another member's [#logEnd], for which this node asked at a [System#nanoTime].
   public void logEnded(int member, long index, long askedAt) {
     freshness.logEnded(member, index, askedAt);
+  }
+
+  /// Returns the term in which this replica needs no heartbeats, or 0. Never blocks.
+  public long quietTerm() {
+    return quiescence.term();
+  }
+
+  /// Notes another member's [#quietTerm] and [#logEnd].
+  public void heard(int member, long quietTerm, long logEnd) {
+    quiescence.heard(member, quietTerm, logEnd);
   }
 
   /// Finishes the admitted commands, asks `successor` to lead, and returns whether another node

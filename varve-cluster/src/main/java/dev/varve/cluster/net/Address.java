@@ -12,12 +12,17 @@ import java.util.regex.Pattern;
 public record Address(String host, int port) {
   private static final Pattern NAME = Pattern.compile("[\\w.-]{1,253}");
 
+  private static final Pattern WITH_PORT = Pattern.compile("([^:]+|\\[.+]):\\d{1,5}");
+
   /// Marks an IPv6 address in which hyphens stand for colons.
   private static final String ENCODED = ".ipv6.invalid";
 
   public Address {
     String given = host;
-    boolean ipv6 = host.matches("[\\p{XDigit}:.\\[\\]]+") && NetUtil.isValidIpV6Address(host);
+    boolean ipv6 =
+        host.contains(":")
+            && host.matches("[\\p{XDigit}:.\\[\\]]+")
+            && NetUtil.isValidIpV6Address(host);
     if (ipv6) {
       host = NetUtil.toAddressString(InetAddress.ofLiteral(host));
     }
@@ -32,7 +37,7 @@ public record Address(String host, int port) {
 
   /// Parses `HOST:PORT` or `[IPV6]:PORT`.
   public static Address parse(String text) {
-    if (!text.matches("([^:]+|\\[.+]):\\d{1,5}")) {
+    if (!WITH_PORT.matcher(text).matches()) {
       throw new UsageException("expected HOST:PORT or [IPV6]:PORT, not '" + text + "'");
     }
     int colon = text.lastIndexOf(':');
