@@ -2,6 +2,7 @@ package dev.varve.sync;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -217,6 +218,49 @@ class PublicationTest {
       }
       assertEquals(2, device.number("SELECT count(*) FROM t"));
     }
+  }
+
+  @Test
+  void a_pass_is_reported_at_once_only_if_it_has_news() throws SQLException {
+    numbers(3);
+    publish("t", "to_timestamp(id) < now()");
+    receive("t");
+    TableFetcher fetcher = fetcher(2);
+    for (String change : List.of("SELECT 'restarted'", "UPDATE t SET v = 'x'")) {
+      List<String> earlier = completeAt();
+      base.run(change);
+      poll(fetcher);
+      assertEquals(Messages.REPORT, requests.getLast()[1]);
+      List<String> later = completeAt();
+      assertNotEquals(earlier, later);
+      assertTrue(poll(fetcher));
+      assertEquals(later, completeAt());
+    }
+  }
+
+  private List<String> completeAt() {
+    return device.rows("SELECT complete_at FROM varve_received.status");
+  }
+
+  @Test
+  void rows_outside_the_requested_range_are_rejected() throws SQLException {
+    numbers(6);
+    List<byte[]> fetched = new ArrayList<>();
+    Node.Direct repeating =
+        message -> {
+          if (message[1] != Messages.FETCH) {
+            return link.call(message);
+          }
+          fetched.add(link.call(message));
+          return fetched.getFirst();
+        };
+    receive("t");
+    base.run("UPDATE t SET v = 'x' WHERE id IN (2, 5)");
+    TableFetcher fetcher = fetcher(1);
+    assertFails("not in order", () -> fetcher.compare(repeating, Comparison.Mode.REPAIR));
+    assertEquals(6, device.number("SELECT count(*) FROM t"));
+    poll(fetcher);
+    assertSame("TABLE t ORDER BY 1");
   }
 
   @Test
