@@ -1,6 +1,7 @@
 package dev.varve.sql.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
@@ -16,6 +17,8 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,6 +51,57 @@ final class ExclusionTest {
         total += each.get();
       }
       assertTrue(total > 0);
+    }
+  }
+
+  @Test
+  void a_writer_that_has_waited_for_a_deletion_does_not_block_the_next() throws Exception {
+    try (Database database = Database.inMemory();
+        ExecutorService pool = Executors.newSingleThreadExecutor()) {
+      Session deleter = database.session();
+      Session writer = database.session();
+      Session watcher = database.session();
+      Stream.of(
+              "CREATE TABLE t (r int4range, EXCLUDE USING gist (r WITH &&))",
+              "INSERT INTO t VALUES ('[1,5)')",
+              "SET lock_timeout = 1",
+              "BEGIN",
+              "DELETE FROM t")
+          .forEach(sql -> Scripts.run(deleter, sql));
+      writer.begin();
+      Future<String> inserted =
+          pool.submit(
+              () ->
+                  Scripts.run(
+                      writer, "INSERT INTO t VALUES ('[2,3)') ON CONFLICT DO NOTHING RETURNING r"));
+      while (Scripts.run(watcher, "SELECT pid FROM pg_stat_activity WHERE wait_event_type = 'Lock'")
+          .isEmpty()) {
+        assertFalse(inserted.isDone());
+      }
+      deleter.rollback();
+      assertEquals("", inserted.get());
+      assertEquals("[1,5)", Scripts.outcome(deleter, "DELETE FROM t RETURNING r"));
+    }
+  }
+
+  @Test
+  void a_deferred_conflict_is_charged_with_its_key_and_values() {
+    long perRow = (memoryOfRows("0") - memoryOfRows("g")) / 300;
+    assertTrue(perRow > 4 * 3000, perRow + " bytes");
+  }
+
+  private static long memoryOfRows(String start) {
+    try (Database database = Database.inMemory();
+        Session session = database.session()) {
+      Stream.of(
+              "CREATE EXTENSION btree_gist",
+              "CREATE TABLE t (s text, r int4range, EXCLUDE USING gist (s WITH =, r WITH &&)"
+                  + " INITIALLY DEFERRED)",
+              "BEGIN",
+              "INSERT INTO t SELECT repeat('x', 3500), int4range(%s, g + 1) FROM generate_series(1, 300) g"
+                  .formatted(start))
+          .forEach(sql -> Scripts.run(session, sql));
+      return session.runStatement(context -> context.transaction().memory().used());
     }
   }
 

@@ -88,6 +88,7 @@ class LargeTransactionTest {
     final AtomicInteger staged = new AtomicInteger();
     final AtomicInteger steps = new AtomicInteger(Integer.MAX_VALUE);
     volatile int stagingFailsAt = -1;
+    volatile Thread onlyApplier;
     volatile int batchKeysMax = Integer.MAX_VALUE;
     volatile Runnable afterCommit = () -> {};
 
@@ -114,6 +115,9 @@ class LargeTransactionTest {
                   frames ->
                       frames.anyMatch(
                           frame -> frame.getClassName().equals(StagedCommit.class.getName())));
+      if (applies && onlyApplier != null && onlyApplier != Thread.currentThread()) {
+        throw new DiskFullException("full", new IOException("injected"));
+      }
       if (batch.size() > batchKeysMax && !(stages && names.size() == 1)) {
         throw new LimitException("too many leaves");
       }
@@ -219,6 +223,30 @@ class LargeTransactionTest {
     both("UPDATE p SET n = n * 2, u = -u");
     both(STATE);
     assertEquals(0, watched.stagedEntries());
+  }
+
+  @Test
+  void a_load_finds_a_staged_key_above_all_stored_ones() {
+    commitWithoutSteps("INSERT INTO log VALUES (9000)");
+    assertTrue(both("INSERT INTO log SELECT generate_series(6000, 9100)").startsWith("!23505"));
+  }
+
+  @Test
+  void a_staged_commit_applies_an_earlier_one_itself() {
+    commitWithoutSteps("DELETE FROM p WHERE id = 1");
+    watched.onlyApplier = Thread.currentThread();
+    applySteps();
+    both(STATE);
+    assertEquals(0, watched.stagedEntries());
+  }
+
+  @Test
+  void a_transaction_stays_in_memory_up_to_a_third_of_the_budget() {
+    int before = watched.staged.get();
+    both("UPDATE p SET s = repeat('q', 4000) WHERE id <= 90");
+    assertEquals(before, watched.staged.get());
+    both("UPDATE p SET s = repeat('r', 4000) WHERE id <= 180");
+    assertTrue(watched.staged.get() > before);
   }
 
   /// Commits a statement in a staged transaction, and keeps its writes from being applied.

@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.sql.session.Database;
+import dev.varve.sql.session.Scripts;
+import dev.varve.sql.session.Session;
 import dev.varve.sql.storage.Interrupts;
+import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
@@ -54,6 +58,20 @@ final class ActivitiesTest {
     assertTrue(activities.isIdleSince(later));
     session.activity().inTransaction(earlier);
     assertFalse(activities.isIdleSince(later));
+  }
+
+  @Test
+  void pg_stat_ssl_shows_the_cipher_of_a_connection() {
+    try (Database database = Database.inMemory();
+        Session client = database.session()) {
+      InetSocketAddress end = InetSocketAddress.createUnresolved("client", 1);
+      client.activity().connected(end, end, () -> {});
+      assertEquals("1", Scripts.run(client, "SELECT count(*) FROM pg_stat_ssl WHERE NOT ssl"));
+      client.activity().cipher("TLS_AES_128_GCM_SHA256");
+      assertEquals(
+          "TLS_AES_128_GCM_SHA256",
+          Scripts.run(client, "SELECT cipher FROM pg_stat_ssl WHERE ssl"));
+    }
   }
 
   @Test

@@ -2,12 +2,15 @@ package dev.varve.sql.txn;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -49,6 +52,25 @@ class PackedWritesTest {
       }
       assertEquals(0, model.size());
     }
+  }
+
+  @Test
+  void undone_entries_release_their_chunks() throws ReflectiveOperationException {
+    PackedWrites packed = new PackedWrites(true);
+    for (byte key = 0; key < 100; key++) {
+      packed.add(new ByteSlice().wrap(new byte[] {key}), new ByteSlice().wrap(new byte[10_000]), 0);
+    }
+    while (packed.count() > 1) {
+      packed.removeLast();
+    }
+    Field chunks = PackedWrites.class.getDeclaredField("chunks");
+    chunks.setAccessible(true);
+    int held =
+        Arrays.stream((byte[][]) chunks.get(packed))
+            .filter(Objects::nonNull)
+            .mapToInt(chunk -> chunk.length)
+            .sum();
+    assertTrue(held < 50_000, held + " bytes");
   }
 
   /// Keys share long prefixes, and some differ only in their numbers of trailing zeros.
