@@ -145,7 +145,8 @@ final class BtreeFlush {
             settings.dirtyBytesMax(),
             settings.logBytesMax());
     long written = writtenBytes.get();
-    if (due == FlushPace.NANOS_MAX && FlushPace.isTrickle(written, writtenSeen, elapsed)) {
+    if (due == FlushPace.NANOS_MAX
+        && FlushPace.isTrickle(written, writtenSeen, epochs.openBytes(), elapsed)) {
       due = Math.max(due, elapsed + FlushPace.NANOS_MAX);
     }
     writtenSeen = written;

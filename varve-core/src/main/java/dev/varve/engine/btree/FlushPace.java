@@ -16,17 +16,24 @@ final class FlushPace {
 
   private static final long TRICKLE_NANOS = 120_000_000_000L;
 
+  /// Writes are scattered if their leaves take this many times their size.
+  private static final int SCATTERED_FACTOR = 8;
+
+  /// Their flush waits until this much was written, which bounds the replay after a crash.
+  private static final long SCATTERED_BYTES = 16 << 20;
+
   private FlushPace() {}
 
   /// Returns whether to put off a flush that only [#NANOS_MAX] asks for. Each flush rewrites the
-  /// partly filled leaves and syncs twice, which is many times the data of a slow writer.
+  /// partly filled leaves and syncs twice, which is many times the data of a slow writer, or of one
+  /// that changes a little in many leaves.
   ///
   /// @param writtenBefore what `writtenBytes` was at the last look; a writer that has stopped gets
   ///   its flush
-  static boolean isTrickle(long writtenBytes, long writtenBefore, long elapsedNanos) {
-    return writtenBytes > writtenBefore
-        && writtenBytes < TRICKLE_BYTES
-        && elapsedNanos < TRICKLE_NANOS;
+  static boolean isTrickle(
+      long writtenBytes, long writtenBefore, long dirtyBytes, long elapsedNanos) {
+    long limit = dirtyBytes > SCATTERED_FACTOR * writtenBytes ? SCATTERED_BYTES : TRICKLE_BYTES;
+    return writtenBytes > writtenBefore && writtenBytes < limit && elapsedNanos < TRICKLE_NANOS;
   }
 
   /// How long to wait for the next flush, from when the one before began, in nanoseconds.
