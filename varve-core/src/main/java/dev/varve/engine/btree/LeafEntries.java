@@ -42,6 +42,11 @@ final class LeafEntries {
   static final int NO_PREFIX = Integer.MIN_VALUE;
 
   private static final int UNIT_SHIFT_MIN = 3;
+
+  /// A lookup bisects after this many other keys with its head. A leaf has many if it spans two
+  /// long prefixes, as at the end of each SQL table.
+  private static final int MISSES_MAX = 3;
+
   static final LargeValue[] NO_LARGE_VALUES = {};
 
   private final byte[] prefix;
@@ -204,12 +209,20 @@ final class LeafEntries {
     long head = LeafWords.head(words, key, offset, length);
     int from = LeafWords.slots(words);
     int end = from + LeafWords.count(words);
+    int misses = 0;
     for (int at = from; at < end; at++) {
       if (LeafWords.headIn(words[at]) == head) {
         int record = LeafWords.newestAt(words, at, LeafWords.unitShift(words));
         Prefetch.threeLines(records, record);
         if (hasKey(record, key, offset, length)) {
           return record;
+        }
+        if (++misses == MISSES_MAX) {
+          long control = LeafWords.control(words);
+          int slot = locate(words, key, offset, length);
+          if (LeafWords.isOrderUnchanged(words, control)) {
+            return slot < 0 ? 0 : newestAt(slot);
+          }
         }
       }
     }

@@ -123,17 +123,27 @@ final class LeafWords {
   /// writer was in the way again and again.
   static int copyOrder(long[] words, short[] slots) {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      long control = (long) WORDS.getAcquire(words, CONTROL);
+      long control = control(words);
       int count = (int) control & COUNT_MASK;
       for (int rank = 0; rank < count; rank++) {
         slots[rank] = (short) orderAt(words, rank);
       }
-      VarHandle.loadLoadFence();
-      if ((control & VERSION_ONE) == 0 && (long) WORDS.getOpaque(words, CONTROL) == control) {
+      if (isOrderUnchanged(words, control)) {
         return count;
       }
     }
     return -1;
+  }
+
+  /// Returns what a reader of the order passes to [#isOrderUnchanged] afterwards.
+  static long control(long[] words) {
+    return (long) WORDS.getAcquire(words, CONTROL);
+  }
+
+  /// Returns whether the order that was read since [#control] is valid.
+  static boolean isOrderUnchanged(long[] words, long control) {
+    VarHandle.loadLoadFence();
+    return (control & VERSION_ONE) == 0 && (long) WORDS.getOpaque(words, CONTROL) == control;
   }
 
   /// How many puts and deletes were done. Whoever takes it first, and finds it the same while
