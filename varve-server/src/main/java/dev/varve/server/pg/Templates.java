@@ -38,6 +38,9 @@ final class Templates {
     int copied = 0;
     for (int at = 0; at < sql.length(); at++) {
       char next = sql.charAt(at);
+      if (next >= 'a' && next <= '~') {
+        continue;
+      }
       if (next > '~' || next == '\'' || next == '"' || next == '`' || next == '$' || next == '?') {
         return null;
       }
@@ -52,6 +55,7 @@ final class Templates {
         template.append(sql, copied, at).append('?');
         values.add(Long.parseLong(sql, at, end, 10));
         copied = end;
+        at = end - 1;
       }
     }
     if (values.isEmpty()) {
@@ -76,7 +80,8 @@ final class Templates {
 
   /// Returns whether a digit beside this character is part of a name or of a fraction.
   private static boolean joins(char next) {
-    return Character.isLetterOrDigit(next) || next == '_' || next == '.';
+    int lower = next | 0x20;
+    return (lower >= 'a' && lower <= 'z') || isDigit(next) || next == '_' || next == '.';
   }
 
   private static Optional<Command> parse(String template) {
