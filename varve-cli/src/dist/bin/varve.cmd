@@ -4,7 +4,7 @@ setlocal
 rem A server's heap grows with use; see tune_server in lib\launcher.sh.
 if not "%~1"=="-d" goto find
 if not "%~3"=="serve" if not "%~3"=="cluster" goto find
-set "VARVE_OPTS=-XX:InitialRAMPercentage=0 -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40 -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 -XX:G1PeriodicGCInterval=300000 -XX:FreqInlineSize=120 -XX:InlineSmallCode=800 -Dio.netty.leakDetection.level=disabled %VARVE_OPTS%"
+set "VARVE_OPTS=-XX:InitialRAMPercentage=0 -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=35 -XX:MaxHeapFreeRatio=40 -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 -XX:G1PeriodicGCInterval=300000 -XX:FreqInlineSize=120 -XX:InlineSmallCode=800 -Dio.netty.leakDetection.level=disabled %VARVE_OPTS%"
 
 :find
 set "JAVA=java"

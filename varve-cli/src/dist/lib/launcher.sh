@@ -177,7 +177,8 @@ tune_server() {
   case $options in
     # The JVM does not start if the minimum exceeds the maximum.
     *HeapFreeRatio* | *-Xminf* | *-Xmaxf*) ;;
-    *) tuning="$tuning -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40" ;;
+    # With 30 % or less, a heap can stay above the occupancy at which marking starts again.
+    *) tuning="$tuning -XX:MinHeapFreeRatio=35 -XX:MaxHeapFreeRatio=40" ;;
   esac
   if grep -qs '\[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
     tuning="$tuning -XX:+UseTransparentHugePages"
