@@ -196,19 +196,29 @@ final class Appends implements Participant {
     }
   }
 
+  @Override
+  public boolean needsSeal() {
+    return !isEmpty();
+  }
+
+  @Override
+  public void seal() {
+    Schema schema = transaction.changedSchema != null ? transaction.changedSchema : store.schema();
+    settle();
+    for (AppendedRows table : tables) {
+      table.returnIds();
+      table.dropped = StagedCommit.tableOf(schema, table.state.space) == null;
+      if (!table.dropped) {
+        prepare(table);
+      }
+    }
+  }
+
   /// Runs the transaction's commit, which calls [#validate] and [#segments] under the commit lock.
   @Override
   public CompletableFuture<Void> commit(Supplier<CompletableFuture<Void>> commit) {
-    Schema schema = transaction.changedSchema != null ? transaction.changedSchema : store.schema();
     while (true) {
-      settle();
-      for (AppendedRows table : tables) {
-        table.returnIds();
-        table.dropped = StagedCommit.tableOf(schema, table.state.space) == null;
-        if (!table.dropped) {
-          prepare(table);
-        }
-      }
+      seal();
       keepReadable();
       try {
         return commit.get();

@@ -62,6 +62,14 @@ public interface Participant {
   /// Runs what may still reject the commit. It may run statements.
   default void prepare() {}
 
+  /// Returns whether [#seal] has work to do.
+  default boolean needsSeal() {
+    return false;
+  }
+
+  /// Does the slow part of [#commit] early. See [SqlTransaction#seal].
+  default void seal() {}
+
   /// Passes on what a prepared transaction must keep besides its write sets, or throws if that is
   /// impossible. [Feature#restore] receives the pieces.
   default void save(Consumer<byte[]> pieces) {}

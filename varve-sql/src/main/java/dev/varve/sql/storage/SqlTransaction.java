@@ -650,7 +650,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   /// Returns whether [#seal] has work to do.
   public boolean needsSeal() {
-    return sink != null && sink.needsRuns();
+    return (sink != null && sink.needsRuns()) || participants.any(Participant::needsSeal);
   }
 
   /// Writes the bulk inserts as the commit would, so that other shards need not hold their commit
@@ -659,6 +659,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     runDeferred();
     boolean working = interrupts.setWorking(true);
     try {
+      participants.forEach(Participant::seal);
       if (sink != null && sink.needsRuns()) {
         boolean stages = sink.prepare(this::drops);
         boolean rejected = sink.areRunsRejected();

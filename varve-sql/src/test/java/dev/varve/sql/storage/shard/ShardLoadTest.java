@@ -143,17 +143,43 @@ class ShardLoadTest {
   }
 
   @Test
-  void rejected_runs_are_staged_before_the_vote() {
-    beginLoad("btree");
-    shards.rejectsRuns = true;
+  void column_segments_are_stored_before_the_vote() {
+    run(
+        session,
+        "CREATE TABLE facts (id int, note text) WITH (engine = columnar) DISTRIBUTE BY (id)");
+    session.begin();
+    run(
+        session,
+        "INSERT INTO facts SELECT g, repeat(md5(g::text), 20) FROM generate_series(1, 15000) g");
+
+    long voting = localBytesDuringVote();
+
+    assertEquals(
+        15_000,
+        number(session, "SELECT count(*) FROM facts WHERE note = repeat(md5(id::text), 20)"));
+    // The decision adds only the header of a segment of 3 MB.
+    assertTrue(voting < 100_000, voting + " bytes");
+  }
+
+  /// Commits, and returns what shard 0 writes while the others wait for its decision.
+  private long localBytesDuringVote() {
     AtomicLong written = new AtomicLong();
     Map<String, Long> writtenAt = new ConcurrentHashMap<>();
     shards.onLocalWrite = batch -> written.addAndGet(batch.byteSize());
     shards.onStep = (_, step) -> writtenAt.put(step, written.get());
     session.commit();
+    return writtenAt.get("sql-decided") - writtenAt.get("sql-prepared");
+  }
+
+  @Test
+  void rejected_runs_are_staged_before_the_vote() {
+    beginLoad("btree");
+    shards.rejectsRuns = true;
+
+    long voting = localBytesDuringVote();
+
     assertRows(ROWS);
-    assertTrue(
-        writtenAt.get("sql-decided") - writtenAt.get("sql-prepared") < 1000, writtenAt::toString);
+    assertTrue(voting < 1000, voting + " bytes");
   }
 
   @Test
