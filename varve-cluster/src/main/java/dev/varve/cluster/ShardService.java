@@ -141,8 +141,7 @@ final class ShardService implements Sharding {
 
   @Override
   public boolean isDeleted(int shard) {
-    Layout layout = controller.layout();
-    return shard != 0 && shard < layout.nextShard() && layout.shard(shard).isEmpty();
+    return controller.layout().hasDeleted(shard);
   }
 
   @Override

@@ -34,6 +34,8 @@ final class ArchitectureTest {
   private static final String OUTSIDE =
       "(?!dev.varve).*|dev.varve(|.kv|.fs|.sql.storage|.sql.storage.remote|.sql.session|.server.*)";
   private static final Pattern TEST_CODE = Pattern.compile(".*(/test-classes/|-tests[.]jar).*");
+  private static final String SIMULATED =
+      ROOT + ".*|.*[.](Attempt|Participant|Hold|Locks|Responses|Transfer|Ownership)([$].*)?";
   private static final Pattern NOT_SIMULATED =
       Pattern.compile(
           "System[.](nano|current)|(Thread|Executors|LockSupport|Random|Instant|Waits|Network)[.]");
@@ -66,6 +68,8 @@ final class ArchitectureTest {
   void simulated_protocols_have_no_clocks_threads_or_sockets_of_their_own() {
     LOG.setLevel(Level.WARNING);
     noClasses()
+        .that()
+        .haveNameMatching(SIMULATED)
         .should()
         .accessTargetWhere(
             describe(
@@ -75,7 +79,12 @@ final class ArchitectureTest {
         .check(
             new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())
-                .importPackages(ROOT + ".balance", ROOT + ".control", ROOT + ".site"));
+                .importPackages(
+                    ROOT + ".balance",
+                    ROOT + ".control",
+                    ROOT + ".site",
+                    "dev.varve.server.partition",
+                    "dev.varve.server.transaction"));
   }
 
   /// With two cores that pool has one thread, which the application or a plugin may occupy.

@@ -122,6 +122,11 @@ public record Layout(
     return shards.stream().filter(shard -> shard.id == id).findFirst();
   }
 
+  /// Returns whether a data shard has existed and is gone.
+  public boolean hasDeleted(int id) {
+    return id != 0 && id < nextShard && shard(id).isEmpty();
+  }
+
   public int shardOf(int slot) {
     int low = 0;
     for (int high = slots.size() - 1; low < high; ) {

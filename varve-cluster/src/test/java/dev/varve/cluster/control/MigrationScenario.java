@@ -1,11 +1,9 @@
 package dev.varve.cluster.control;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.varve.cluster.Linearizability;
 import dev.varve.cluster.net.Address;
 import dev.varve.cluster.storage.Layout;
 import dev.varve.cluster.storage.Member;
@@ -15,6 +13,7 @@ import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.datatype.KeyListener;
 import dev.varve.server.datatype.Slots;
+import dev.varve.server.datatype.StringValue;
 import dev.varve.server.partition.Ownership;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.shard.NotCommittedException;
@@ -27,7 +26,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -36,8 +34,8 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-/// An operator rebalances, migrates, cancels and removes nodes, under faults and while clients read
-/// and swap keys.
+/// An operator rebalances, migrates, cancels and removes nodes, under faults and while clients run
+/// commands and transactions across shards.
 final class MigrationScenario {
   /// Plays one run.
   static final class Play implements Consumer<Simulation> {
@@ -56,10 +54,7 @@ final class MigrationScenario {
   private final Map<Node, SimulatedHost> hosts = new HashMap<>();
   private final List<byte[]> keys;
 
-  /// For each key, its operations by their number.
-  private final Map<Integer, Map<Integer, Linearizability.Operation>> histories = new TreeMap<>();
-
-  private int operations;
+  private final AppendHistory history = new AppendHistory();
   boolean operating = true;
 
   private MigrationScenario(Simulation run) {
@@ -93,7 +88,7 @@ final class MigrationScenario {
 
   private void found(int id) {
     if (!shards.containsKey(id)) {
-      shards.put(id, new SimulatedShard(run, id, nodes, this::checkOwners));
+      shards.put(id, new SimulatedShard(run, id, nodes, hosts::get, this::checkOwners));
       logs.add(shards.get(id).log);
     }
   }
@@ -107,9 +102,7 @@ final class MigrationScenario {
   }
 
   <T> CompletableFuture<T> call(
-      SimulatedTasks caller,
-      int shard,
-      Function<SimulatedShard.Leader, CompletableFuture<T>> request) {
+      SimulatedTasks caller, int shard, Function<SimulatedLeader, CompletableFuture<T>> request) {
     return exists(shard)
         ? shards.get(shard).call(caller, request)
         : CompletableFuture.failedFuture(new NotCommittedException("the shard is deleted"));
@@ -140,7 +133,9 @@ final class MigrationScenario {
         () -> {
           var _ = use(run.random().nextInt(keys.size()), run.chance(0.7));
         });
-    repeat(50, 1500, this::operate);
+    // Locks delay migrations, so runs differ in which of the two prevails.
+    repeat(10, run.pick(List.of(150, 1500)), this::transact);
+    repeat(50, run.pick(List.of(1500, 1500, 5000)), this::operate);
     nemesis.runFor(Duration.ofSeconds(5));
     operating = false;
     run.runFor(Duration.ofSeconds(1));
@@ -155,23 +150,42 @@ final class MigrationScenario {
                   assertFalse(
                       stored.get(0).entry(key).exists(), "stray copy in shard " + shard.id));
     }
-    IntStream.range(0, keys.size()).forEach(this::checkHistory);
+    IntStream.range(0, keys.size()).forEach(this::checkServed);
+    assertTrue(
+        run.runUntil(Duration.ofMinutes(1), this::hasNoTransactions), "unfinished transaction");
+    history.check(keys.stream().map(this::stored).toList());
   }
 
-  /// The last read shows that the key is served, and that no acknowledged write is lost.
-  private void checkHistory(int key) {
+  private boolean hasNoTransactions() {
+    return shards.values().stream()
+        .filter(shard -> exists(shard.id))
+        .allMatch(
+            shard ->
+                shard.truth.data.map("transactions").isEmpty()
+                    && shard
+                        .log
+                        .leader()
+                        .map(node -> shard.on(node).leader)
+                        .filter(leader -> leader.participant.unfinished() == 0)
+                        .isPresent());
+  }
+
+  private String stored(byte[] key) {
+    MapView data = shards.get(layout().shardOf(Slots.of(key))).truth.data.copy();
+    StringValue value =
+        new StringValue(new Databases(data, KeyListener.NONE, 1 << 20).get(0).entry(key));
+    return value.exists() ? new String(value.bytes(), UTF_8) : "";
+  }
+
+  private void checkServed(int key) {
     for (int tries = 0; ; tries++) {
       CompletableFuture<String> read = use(key, false);
       if (run.runUntil(Duration.ofSeconds(1), read::isDone) && !read.isCompletedExceptionally()) {
-        break;
+        return;
       }
       assertTrue(tries < 100, () -> "unavailable key in " + layout());
       run.runFor(Duration.ofMillis(200));
     }
-    assertEquals(
-        Optional.empty(),
-        Linearizability.violation(histories.get(key).values()),
-        "not linearizable");
   }
 
   private boolean isSettled() {
@@ -207,27 +221,38 @@ final class MigrationScenario {
     if (!host.tasks.node().isRunning()) {
       return CompletableFuture.failedFuture(new NotCommittedException("the node is down"));
     }
-    int number = operations++;
-    long began = run.now();
-    String value = writes ? "v" + number : null;
-    Map<Integer, Linearizability.Operation> history =
-        histories.computeIfAbsent(key, _ -> new TreeMap<>());
-    if (writes) {
-      history.put(
-          number, new Linearizability.Operation(began, Linearizability.UNKNOWN, null, value));
-    }
+    AppendHistory.Transaction noted = history.begin(run.now(), writes ? Set.of(key) : Set.of());
     return call(
             host.tasks,
             host.layout().shardOf(Slots.of(keys.get(key))),
-            leader -> leader.swap(keys.get(key), value))
+            leader -> leader.append(keys.get(key), noted.suffix(key)))
         .whenComplete(
             (read, error) -> {
               if (error == null) {
-                history.put(number, new Linearizability.Operation(began, run.now(), read, value));
+                noted.succeeded(run.now(), Map.of(key, read));
               } else if (error instanceof NotCommittedException) {
-                history.remove(number);
+                noted.failed();
               }
             });
+  }
+
+  private void transact() {
+    Node node = run.pick(nodes);
+    Map<Integer, byte[]> chosen = new TreeMap<>();
+    run.random()
+        .ints(run.chance(0.02) ? 0 : run.random().nextInt(2, 5), 0, keys.size())
+        .forEach(key -> chosen.put(key, keys.get(key)));
+    node.spawn(() -> new SimulatedTransaction(hosts.get(node), chosen).run(history));
+  }
+
+  /// Sometimes injects a fault between two steps of a commit, or ends the node that took the step.
+  void disturbCommit(Node node) {
+    if (run.chance(0.02)) {
+      nemesis.strike();
+    } else if (operating && run.chance(0.01)) {
+      run.after(Duration.ZERO, node::crash);
+      run.after(run.millis(10, 500), node::restart);
+    }
   }
 
   /// Sometimes injects a fault, a command or a burst of writes between two steps of a migration.

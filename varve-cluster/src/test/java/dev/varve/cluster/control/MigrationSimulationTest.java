@@ -3,8 +3,6 @@ package dev.varve.cluster.control;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.varve.server.partition.Ownership;
-import dev.varve.server.partition.Transfer;
 import dev.varve.simulation.InjectedBug;
 import dev.varve.simulation.Simulation;
 import java.util.logging.Level;
@@ -19,7 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class MigrationSimulationTest {
   private static final String CONTROL = "dev.varve.cluster.control";
-  private static final String TRANSFER = Transfer.class.getName();
+  private static final String PARTITION = "dev.varve.server.partition";
+  private static final String TRANSACTION = "dev.varve.server.transaction";
   private static final Logger LOG = Logger.getLogger(CONTROL);
 
   @BeforeAll
@@ -55,20 +54,34 @@ final class MigrationSimulationTest {
     "switches without a fence, Mover, copy, fence, 1, wrong owner",
     "leaves the old copy, Mover, finish, purge, 0, stray copy",
     "keeps the copy of a failed attempt, Mover, step, purge, 0, stray copy",
-    "ignores locks at the fence, Transfer, handle, isLocked, 0, not linearizable|stray copy",
-    "skips the last changes, Transfer, handle, isCurrent, 1, not linearizable",
+    "ignores locks at the fence, Transfer, handle, isLocked, 0, not serializable|stray copy",
+    "skips the last changes, Transfer, handle, isCurrent, 1, not serializable",
     "never takes the slots, Transfer, handle, switchOwner, 0, no convergence",
-    "obeys an earlier attempt, Transfer, handle, requireCurrent, 0, owner|linearizable|stray",
+    "obeys an earlier attempt, Transfer, handle, requireCurrent, 0, owner|serializable|stray",
     "deletes a shard that has rows, Controller, settle, mayHoldRows, 0, deleted shard",
-    "replaces no node, Controller, tick, repair, 0, no convergence"
+    "replaces no node, Controller, tick, repair, 0, no convergence",
+    "stores no intent, Participant, run, put, 0, lost a write|is gone",
+    "stores no decision, Participant, commit, put, 0, lost a write|is gone",
+    "locks no intent after an election, Participant, load, tryLock, 1, not serializable|stray copy",
+    "takes every outcome for an abort, Participant, resolve, containsKey, 0, lost a write|is gone",
+    "drops an undelivered decision, Participant, tick, isCompletedExceptionally, 0, lost a write",
+    "never asks the home, Participant, tick, askHome, 0, no convergence|unavailable key",
+    "locks a slot that has moved, Participant, granted, serves, 1, not serializable|stray copy",
+    "grants a lock twice, Locks, tryLock, conflicts, 0, not serializable|stray copy",
+    "reads before it has all locks, Attempt, release, keep, 0, not serializable"
   })
   void finds_an_injected_bug(
       String bug, String type, String method, String callee, int result, String symptom)
       throws ReflectiveOperationException {
+    String place =
+        switch (type) {
+          case "Transfer", "Participant", "Locks" -> PARTITION;
+          case "Attempt" -> TRANSACTION;
+          default -> CONTROL;
+        };
     String found =
-        new InjectedBug(
-                type.equals("Transfer") ? TRANSFER : CONTROL + "." + type, method, callee, result)
-            .find(MigrationScenario.Play.class, 500, CONTROL, TRANSFER, Ownership.class.getName())
+        new InjectedBug(place + "." + type, method, callee, result)
+            .find(MigrationScenario.Play.class, 500, CONTROL, PARTITION, TRANSACTION)
             .map(AssertionError::getMessage)
             .orElse("");
     assertTrue(Pattern.compile(symptom).matcher(found).find(), bug + ": " + found);

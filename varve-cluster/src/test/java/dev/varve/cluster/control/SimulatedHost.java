@@ -5,11 +5,13 @@ import dev.varve.cluster.storage.Member;
 import dev.varve.cluster.storage.Quota;
 import dev.varve.cluster.task.SimulatedTasks;
 import dev.varve.server.cluster.LayoutStatus;
+import dev.varve.server.cluster.Sharding;
 import dev.varve.server.partition.Request;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.shard.NotCommittedException;
 import dev.varve.simulation.Node;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -23,6 +25,12 @@ import java.util.stream.Stream;
 final class SimulatedHost implements Host {
   final SimulatedTasks tasks;
   final Controller controller;
+  final Sharding sharding =
+      (Sharding)
+          Proxy.newProxyInstance(
+              Sharding.class.getClassLoader(),
+              new Class<?>[] {Sharding.class},
+              (_, method, arguments) -> answer(method.getName(), arguments));
   private final MigrationScenario cluster;
   private final Node node;
   private final SimulatedShard first;
@@ -197,7 +205,35 @@ final class SimulatedHost implements Host {
 
   @Override
   public CompletableFuture<Packet.Reader> send(Packet request) {
-    Packet.Reader in = new Packet.Reader(request.toBytes());
+    return Request.send(sharding, request);
+  }
+
+  /// Implements the part of [Sharding] that transactions use.
+  private Object answer(String method, Object[] arguments) {
+    return switch (method) {
+      case "send" -> deliver((byte[]) arguments[1]);
+      case "shardOf" -> layout().shardOf((int) arguments[0]);
+      case "isDeleted" -> layout().hasDeleted((int) arguments[0]);
+      case "isSealed" -> false;
+      case "remoteLeader" ->
+          cluster
+              .shards
+              .get((int) arguments[0])
+              .log
+              .leaderKnownTo(node)
+              .filter(leader -> leader != node)
+              .map(Node::toString)
+              .orElse(null);
+      case "reached" -> {
+        cluster.disturbCommit(node);
+        yield true;
+      }
+      default -> throw new AssertionError(method + " is not simulated");
+    };
+  }
+
+  private CompletableFuture<byte[]> deliver(byte[] request) {
+    Packet.Reader in = new Packet.Reader(request);
     Request kind = Request.read(in);
     int shard = in.integer();
     if (cluster.operating && tasks.run().chance(0.02)) {

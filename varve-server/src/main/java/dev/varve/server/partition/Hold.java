@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.UUID;
 
 /// A transaction as one of its shards knows it.
-final class Hold {
+public final class Hold {
   /// The id of operations that belong to no transaction.
   static final UUID DRY_RUN = new UUID(0, 0);
 
@@ -20,9 +20,9 @@ final class Hold {
   final List<byte[]> keys;
 
   /// The time that the transaction's commands see.
-  final long millis = System.currentTimeMillis();
+  final long millis;
 
-  long heardAt = System.nanoTime();
+  long heardAt;
   boolean locked;
 
   /// Whether the intent is written, so that only the home's decision can end the transaction.
@@ -31,16 +31,33 @@ final class Hold {
   /// Whether a step has had a command that can add data.
   boolean addsData;
 
+  /// Whether a question to the home is open, and since when.
   boolean resolving;
+
+  long askedAt;
+
   Effects effects = Effects.NONE;
 
   /// One bit for each database to empty.
   int flushed;
 
-  Hold(UUID id, int home, List<byte[]> keys) {
+  Hold(UUID id, int home, List<byte[]> keys, long millis) {
+    this.millis = millis;
     this.id = id;
     this.home = home;
     this.keys = keys;
+  }
+
+  /// Runs work after the transaction's earlier writes, and keeps them all. The caller undoes them.
+  public void record(Databases databases, Runnable work) {
+    databases.begin(millis);
+    effects =
+        Effects.record(
+            databases,
+            () -> {
+              effects.applyTo(databases);
+              work.run();
+            });
   }
 
   boolean isExclusive() {
@@ -53,9 +70,9 @@ final class Hold {
     return out.toBytes();
   }
 
-  static Hold ofIntent(UUID id, byte[] intent) {
+  static Hold ofIntent(UUID id, byte[] intent, long millis) {
     Packet.Reader in = new Packet.Reader(intent);
-    Hold hold = new Hold(id, in.integer(), in.list(in::bytes));
+    Hold hold = new Hold(id, in.integer(), in.list(in::bytes), millis);
     hold.flushed = in.integer();
     hold.effects = Effects.read(in);
     hold.prepared = true;

@@ -124,7 +124,7 @@ public final class Image implements AutoCloseable {
 
   /// Applies the intents of the transactions that have committed in their home's image.
   public void resolve(Map<Integer, Image> images) {
-    for (Hold hold : Participant.intents(transactions)) {
+    for (Hold hold : Participant.intents(transactions, System.currentTimeMillis())) {
       Image home = images.get(hold.home);
       if (home != null && Participant.hasCommitted(home.transactions, hold.id)) {
         hold.applyTo(databases);

@@ -8,7 +8,6 @@ import dev.varve.server.command.Handler;
 import dev.varve.server.config.Setting;
 import dev.varve.server.datatype.DatabaseKey;
 import dev.varve.server.datatype.Databases;
-import dev.varve.server.datatype.Effects;
 import dev.varve.server.datatype.EventClass;
 import dev.varve.server.datatype.KeyEvent;
 import dev.varve.server.reply.CommandException;
@@ -42,15 +41,8 @@ final class Interpreter implements Context {
     PendingView view = partition.shard().view();
     int savepoint = view.savepoint();
     long bytesBefore = view.bytes();
-    databases().begin(hold.millis);
     try {
-      hold.effects =
-          Effects.record(
-              databases(),
-              () -> {
-                hold.effects.applyTo(databases());
-                operations.forEach(operation -> results.add(run(operation)));
-              });
+      hold.record(databases(), () -> operations.forEach(operation -> results.add(run(operation))));
       if (view.bytes() - bytesBefore > partition.intentBytesMax) {
         throw new LimitException(
             "a transaction across shards may write at most "

@@ -7,6 +7,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.LimitException;
 import dev.varve.server.cluster.Sharding;
+import dev.varve.server.datatype.Databases;
 import dev.varve.server.datatype.Slots;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.reply.Reply;
@@ -21,8 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 
 /// A shard's side of two-phase commit.
 ///
@@ -30,17 +31,49 @@ import java.util.concurrent.TimeUnit;
 /// then replicate intents, and the home replicates the decision with its own writes. It does so
 /// only while the registration exists, so a home that has neither knows that the transaction
 /// aborted.
-final class Participant {
+///
+/// @threads the shard's; it has no thread, socket or clock of its own
+public final class Participant {
   /// A transaction is abandoned when its coordinator has been silent for this long.
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final byte INTENT = 'i';
   private static final byte DECISION = 'c';
 
+  /// What a participant needs from its shard, besides the data.
+  public interface Surroundings extends Responses.Batch {
+    long nanoTime();
+
+    long currentTimeMillis();
+
+    Sharding sharding();
+
+    /// Returns whether this node believes that it leads the shard.
+    boolean leads();
+
+    /// Runs a task after the waiting ones. Any thread may call it.
+    void later(Runnable task);
+
+    /// Runs a step's operations in [Hold#record], and undoes their writes.
+    List<Operation.Result> evaluate(Hold hold, Step step);
+
+    /// Returns whether a full disk rejects the operation.
+    boolean canAddData(Operation operation);
+
+    /// Runs work whose writes may use the reserve of a full disk.
+    void evenIfFull(Runnable work);
+
+    /// Reports that a transaction has its locks.
+    void keysLocked(List<byte[]> keys);
+
+    /// See [Host#keysReleased].
+    void keysReleased();
+  }
+
   /// A commit that the other shards must learn of.
-  private static final class Decision {
+  private final class Decision {
     final List<Integer> others;
-    final long millis = System.currentTimeMillis();
+    final long millis = host.currentTimeMillis();
     CompletableFuture<?> delivery;
 
     Decision(List<Integer> others, CompletableFuture<?> delivery) {
@@ -50,14 +83,23 @@ final class Participant {
   }
 
   final Locks locks = new Locks();
-  private final Partition partition;
+  private final int shardId;
+  private final Databases databases;
+  private final Ownership ownership;
+  private final Surroundings host;
+  private final Responses responses;
   private final Table table;
   private final Map<UUID, Hold> holds = new LinkedHashMap<>();
   private final Map<UUID, Decision> decisions = new LinkedHashMap<>();
 
-  Participant(Partition partition) {
-    this.partition = partition;
-    table = table(partition.shard().view());
+  public Participant(
+      int shardId, View view, Databases databases, Ownership ownership, Surroundings host) {
+    this.shardId = shardId;
+    this.databases = databases;
+    this.ownership = ownership;
+    this.host = host;
+    responses = new Responses(host);
+    table = table(view);
   }
 
   static Table table(View view) {
@@ -69,12 +111,12 @@ final class Participant {
   }
 
   /// Forgets what was only in memory.
-  void load() {
+  public void load() {
     locks.clear();
     holds.clear();
     decisions.clear();
-    for (Hold hold : intents(table)) {
-      hold.heardAt -= SILENCE_NANOS;
+    for (Hold hold : intents(table, host.currentTimeMillis())) {
+      hold.heardAt = host.nanoTime() - SILENCE_NANOS;
       holds.put(hold.id, hold);
       var _ = locks.tryLock(hold);
     }
@@ -89,11 +131,11 @@ final class Participant {
     }
   }
 
-  static List<Hold> intents(Table table) {
+  static List<Hold> intents(Table table, long millis) {
     List<Hold> found = new ArrayList<>();
     try (Scan scan = table.scan(KeyRange.prefix(new byte[] {INTENT}), false)) {
       while (scan.next()) {
-        found.add(Hold.ofIntent(idOf(scan.key()), scan.value()));
+        found.add(Hold.ofIntent(idOf(scan.key()), scan.value(), millis));
       }
     }
     return found;
@@ -111,11 +153,22 @@ final class Participant {
     return new Packet.Reader(Arrays.copyOfRange(key, 1, key.length)).id();
   }
 
+  /// Returns whether a transaction has locked the key.
+  public boolean holds(byte[] key) {
+    return locks.isLocked(key);
+  }
+
+  /// Returns whether a transaction has locked a key in one of the slots.
+  public boolean holdsAny(IntPredicate slots) {
+    return locks.anyWithin(slots);
+  }
+
   boolean isFlushing() {
     return holds.values().stream().anyMatch(hold -> hold.flushed != 0);
   }
 
-  int unfinished() {
+  /// Returns the number of open transactions and undelivered decisions.
+  public int unfinished() {
     return holds.size() + decisions.size();
   }
 
@@ -127,12 +180,31 @@ final class Participant {
     return hold;
   }
 
-  void step(Step step, CompletableFuture<byte[]> response) {
+  /// Answers a request of the protocol, within [Responses#guarded].
+  public void handle(Request kind, Packet.Reader in, CompletableFuture<byte[]> response) {
+    switch (kind) {
+      case STEP -> step(Step.read(in), response);
+      case FINISH -> {
+        finish(in.id(), in.flag());
+        // The keys are free already, and a command that reads them commits with or after this.
+        responses.respondLate(response, Request.done());
+      }
+      case RESOLVE -> responses.respond(response, resolve(in.id()));
+      case HEARTBEAT -> {
+        require(in.id()).heardAt = host.nanoTime();
+        response.complete(Request.done().toBytes());
+      }
+      case IN_DOUBT -> responses.respond(response, inDoubt());
+      default -> throw new IllegalArgumentException("not part of a transaction: " + kind);
+    }
+  }
+
+  private void step(Step step, CompletableFuture<byte[]> response) {
     if (step.first()) {
-      holds.put(step.id(), new Hold(step.id(), step.home(), step.keys()));
+      holds.put(step.id(), new Hold(step.id(), step.home(), step.keys(), host.currentTimeMillis()));
     }
     Hold hold = require(step.id());
-    hold.heardAt = System.nanoTime();
+    hold.heardAt = host.nanoTime();
     if (step.end() == Step.End.REGISTER) {
       response.complete(Request.done().toBytes());
     } else if (hold.locked) {
@@ -144,7 +216,7 @@ final class Participant {
           hold,
           granted -> {
             if (granted) {
-              partition.guarded(response, () -> granted(hold, step, response));
+              responses.guarded(response, () -> granted(hold, step, response));
             } else {
               response.complete(Request.retry("the transaction lost its place in a queue"));
             }
@@ -153,67 +225,41 @@ final class Participant {
   }
 
   private void granted(Hold hold, Step step, CompletableFuture<byte[]> response) {
-    if (partition.host.sharding().isSealed(partition.id())) {
+    if (host.sharding().isSealed(shardId)) {
       drop(hold);
       throw new NotCommittedException("the standby is applying changes");
     }
-    if (!partition.leads()
-        || !hold.keys.stream().allMatch(key -> partition.serves(Slots.of(key)))) {
+    if (!host.leads() || !hold.keys.stream().allMatch(key -> ownership.serves(Slots.of(key)))) {
       drop(hold);
       throw new NotCommittedException("a slot is moving");
     }
-    if (partition.load().count() && !hold.isExclusive()) {
-      partition.load().sample(hold.keys.get(ThreadLocalRandom.current().nextInt(hold.keys.size())));
-    }
+    host.keysLocked(hold.keys);
     proceed(hold, step, response);
   }
 
   private void proceed(Hold hold, Step step, CompletableFuture<byte[]> response) {
-    hold.addsData |= step.operations().stream().anyMatch(this::canAddData);
+    hold.addsData |= step.operations().stream().anyMatch(host::canAddData);
     if (hold.addsData) {
       run(hold, step, response);
     } else {
-      evenIfFull(() -> run(hold, step, response));
+      host.evenIfFull(() -> run(hold, step, response));
     }
-  }
-
-  private boolean canAddData(Operation operation) {
-    return switch (operation.kind()) {
-      case COMMAND, QUIET_COMMAND -> partition.host.canAddData(operation.args());
-      case STAMP, CHECK, FLUSH, EVENT -> false;
-    };
-  }
-
-  /// Runs work whose writes may use the reserve of a full disk.
-  private void evenIfFull(Runnable work) {
-    var _ =
-        partition
-            .shard()
-            .view()
-            .removing(
-                true,
-                () -> {
-                  work.run();
-                  return true;
-                });
   }
 
   private void run(Hold hold, Step step, CompletableFuture<byte[]> response) {
     Packet out = Request.done();
     try {
-      out.list(
-          new Interpreter(partition, hold, step.resp3()).tentatively(step.operations()),
-          result -> result.writeTo(out));
+      out.list(host.evaluate(hold, step), result -> result.writeTo(out));
       if (out.size() > Request.BYTES_MAX) {
         throw new LimitException("a shard's replies to one transaction exceed 64 MiB");
       }
       if (step.end() != Step.End.RELEASE) {
-        hold.effects.reserveIds(partition.databases());
+        hold.effects.reserveIds(databases);
       }
       if (step.end() == Step.End.PREPARE) {
         table.put(key(INTENT, hold.id), hold.toIntent());
         hold.prepared = true;
-        partition.afterCommit("prepared");
+        reachedAfterCommit("prepared");
       } else if (step.end() == Step.End.COMMIT) {
         commit(hold, step.others());
       }
@@ -226,9 +272,9 @@ final class Participant {
       return;
     }
     if (step.end() == Step.End.RELEASE) {
-      partition.respondToRead(response, out);
+      responses.respondToRead(response, out);
     } else {
-      partition.respond(response, out);
+      responses.respond(response, out);
     }
     if (!hold.prepared) {
       drop(hold);
@@ -236,31 +282,29 @@ final class Participant {
   }
 
   private void commit(Hold hold, List<Integer> others) {
-    partition.databases().begin(hold.millis);
-    hold.applyTo(partition.databases());
+    databases.begin(hold.millis);
+    hold.applyTo(databases);
     if (others.isEmpty()) {
       return;
     }
-    partition.host.sharding().reached("deciding");
+    host.sharding().reached("deciding");
     Packet value = new Packet();
     table.put(key(DECISION, hold.id), value.list(others, value::integer).toBytes());
-    partition.afterCommit("decided");
+    reachedAfterCommit("decided");
     decisions.put(hold.id, new Decision(others, deliver(hold.id, others)));
   }
 
   /// Reports a commit to the other shards, once the open batch is durable.
   private CompletableFuture<?> deliver(UUID id, List<Integer> others) {
-    Sharding sharding = partition.host.sharding();
+    Sharding sharding = host.sharding();
     CompletableFuture<Boolean> durable = new CompletableFuture<>();
-    partition
-        .shard()
-        .afterCommit(
-            failure -> {
-              var _ =
-                  failure == null
-                      ? durable.complete(true)
-                      : durable.completeExceptionally(failure.cause());
-            });
+    host.afterCommit(
+        failure -> {
+          var _ =
+              failure == null
+                  ? durable.complete(true)
+                  : durable.completeExceptionally(failure.cause());
+        });
     return durable.thenCompose(
         _ ->
             CompletableFuture.allOf(
@@ -272,75 +316,82 @@ final class Participant {
   }
 
   /// Ends a transaction. Doing so again has no effect.
-  void finish(UUID id, boolean committed) {
+  private void finish(UUID id, boolean committed) {
     Hold hold = holds.get(id);
     if (hold == null) {
       return;
     }
     if (hold.prepared) {
-      partition.host.sharding().reached("finishing");
+      host.sharding().reached("finishing");
       if (committed) {
         // Rejecting this would only keep the keys locked: the outcome is decided.
-        partition.databases().begin(hold.millis);
-        evenIfFull(() -> hold.applyTo(partition.databases()));
+        databases.begin(hold.millis);
+        host.evenIfFull(() -> hold.applyTo(databases));
       }
       table.delete(key(INTENT, id));
-      partition.afterCommit("finished");
+      reachedAfterCommit("finished");
     }
     drop(hold);
+  }
+
+  /// Reports a step of the protocol once the open batch has committed.
+  private void reachedAfterCommit(String step) {
+    host.afterLateCommit(
+        failure -> {
+          if (failure == null) {
+            host.sharding().reached(step);
+          }
+        });
   }
 
   /// Commands that wait for the keys run before the next transaction gets them.
   private void drop(Hold hold) {
     holds.remove(hold.id);
     locks.release(hold);
-    partition.host.keysReleased();
+    host.keysReleased();
     if (!holds.isEmpty()) {
-      partition.later(this::grant);
+      host.later(this::grant);
     }
   }
 
   private void grant() {
     if (locks.grantNext()) {
-      partition.later(this::grant);
+      host.later(this::grant);
     }
   }
 
   /// Returns whether the transaction is decided, and whether it committed.
-  Packet resolve(UUID id) {
+  private Packet resolve(UUID id) {
     return Request.done().flag(!holds.containsKey(id)).flag(decisions.containsKey(id));
   }
 
-  void heartbeat(UUID id) {
-    require(id).heardAt = System.nanoTime();
-  }
-
-  Packet inDoubt() {
+  private Packet inDoubt() {
     List<Reply> items = new ArrayList<>();
     holds.values().stream()
         .filter(hold -> hold.prepared)
         .forEach(hold -> items.add(describe(hold.id, "prepared", hold.home, hold.millis)));
-    decisions.forEach(
-        (id, each) -> items.add(describe(id, "committed", partition.id(), each.millis)));
+    decisions.forEach((id, each) -> items.add(describe(id, "committed", shardId, each.millis)));
     return Request.done().reply(Reply.array(items));
   }
 
   private Reply describe(UUID id, String state, int home, long since) {
     return Reply.array(
         Reply.bulk(id.toString()),
-        Reply.of(partition.id()),
+        Reply.of(shardId),
         Reply.bulk(state),
         Reply.of(home),
-        Reply.of(System.currentTimeMillis() - since));
+        Reply.of(host.currentTimeMillis() - since));
   }
 
   /// On the leader, finishes the work of silent coordinators and forgets delivered decisions.
-  void tick(boolean mayWrite) {
+  public void tick(boolean mayWrite) {
     for (Hold hold : List.copyOf(holds.values())) {
-      boolean silent = System.nanoTime() - hold.heardAt >= SILENCE_NANOS;
+      boolean silent = host.nanoTime() - hold.heardAt >= SILENCE_NANOS;
       if (silent && !hold.prepared) {
         drop(hold);
-      } else if (silent && mayWrite && !hold.resolving) {
+      } else if (silent
+          && mayWrite
+          && (!hold.resolving || host.nanoTime() - hold.askedAt >= SILENCE_NANOS)) {
         askHome(hold);
       }
     }
@@ -356,21 +407,21 @@ final class Participant {
   }
 
   private void askHome(Hold hold) {
-    Sharding sharding = partition.host.sharding();
+    Sharding sharding = host.sharding();
     if (sharding.isDeleted(hold.home)) {
       finish(hold.id, false);
       return;
     }
     hold.resolving = true;
+    hold.askedAt = host.nanoTime();
     var _ =
         Request.send(sharding, Request.RESOLVE.to(hold.home).id(hold.id))
-            .orTimeout(2, TimeUnit.SECONDS)
             .whenComplete(
                 (in, error) ->
-                    partition.later(
+                    host.later(
                         () -> {
                           hold.resolving = false;
-                          if (error == null && in.flag() && partition.leads()) {
+                          if (error == null && in.flag() && host.leads()) {
                             finish(hold.id, in.flag());
                           }
                         }));

@@ -12,7 +12,6 @@ import dev.varve.server.datatype.KeyListener;
 import dev.varve.server.datatype.Slots;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
-import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.ClientLatency;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.NotCommittedException;
@@ -61,6 +60,7 @@ public final class Partition {
   private final Committer committer;
   private final Databases databases;
   private final Transfer transfer;
+  private final Responses responses;
   private final Stamps stamps = new Stamps();
   private final Load load = new Load();
   private final Map<UUID, Image> pins = new HashMap<>();
@@ -82,7 +82,9 @@ public final class Partition {
     intentBytesMax = Math.min(24 << 20, store.options().memory().bytes() / 20);
     databases = new Databases(shard.view(), new Changes(host.listener(shard)), readBytesMax);
     ownership = new Ownership(shard.view(), id);
-    participant = new Participant(this);
+    TransactionHost surroundings = new TransactionHost(this);
+    responses = new Responses(surroundings);
+    participant = new Participant(id, shard.view(), databases, ownership, surroundings);
     transfer =
         new Transfer(
             databases,
@@ -99,7 +101,7 @@ public final class Partition {
   private final class Migrations implements Transfer.Surroundings {
     @Override
     public boolean isLocked(IntPredicate slots) {
-      return participant.locks.anyWithin(slots);
+      return participant.holdsAny(slots);
     }
 
     @Override
@@ -230,7 +232,7 @@ public final class Partition {
 
   /// Returns whether the shard serves the key and no transaction holds it.
   public boolean isAvailable(byte[] key) {
-    return serves(Slots.of(key)) && !participant.locks.isLocked(key);
+    return serves(Slots.of(key)) && !participant.holds(key);
   }
 
   /// Returns whether a transaction holds any key.
@@ -259,7 +261,7 @@ public final class Partition {
             shard.submit();
           }
           if (leads()) {
-            guarded(response, () -> dispatch(kind, in, response));
+            responses.guarded(response, () -> dispatch(kind, in, response));
           } else {
             response.complete(Request.retry(String.valueOf(notLeader().getMessage())));
           }
@@ -269,18 +271,7 @@ public final class Partition {
 
   private void dispatch(Request kind, Packet.Reader in, CompletableFuture<byte[]> response) {
     switch (kind) {
-      case STEP -> participant.step(Step.read(in), response);
-      case FINISH -> {
-        participant.finish(in.id(), in.flag());
-        // The keys are free already, and a command that reads them commits with or after this.
-        shard.afterLateCommit(responder(response, Request.done()));
-      }
-      case RESOLVE -> respond(response, participant.resolve(in.id()));
-      case HEARTBEAT -> {
-        participant.heartbeat(in.id());
-        response.complete(Request.done().toBytes());
-      }
-      case IN_DOUBT -> respond(response, participant.inDoubt());
+      case STEP, FINISH, RESOLVE, HEARTBEAT, IN_DOUBT -> participant.handle(kind, in, response);
       case PIN -> {
         UUID transaction = participant.require(in.id()).id;
         boolean keep = in.flag();
@@ -297,7 +288,7 @@ public final class Partition {
         response.complete(Request.done().bytes(pin.nextPage()).toBytes());
       }
       case PUBLISH ->
-          respond(
+          responses.respond(
               response,
               Request.done()
                   .reply(host.publish(new Args(in.list(in::bytes).toArray(byte[][]::new)))));
@@ -307,7 +298,8 @@ public final class Partition {
       }
       default -> {
         databases.begin(System.currentTimeMillis());
-        respond(response, transfer.handle(kind, in).integer(latency.slowdown(System.nanoTime())));
+        responses.respond(
+            response, transfer.handle(kind, in).integer(latency.slowdown(System.nanoTime())));
       }
     }
   }
@@ -334,58 +326,6 @@ public final class Partition {
                 }));
   }
 
-  /// Runs `work`. If it fails, undoes its writes and responds with the error.
-  void guarded(CompletableFuture<byte[]> response, Runnable work) {
-    try {
-      work.run();
-    } catch (RuntimeException | Error e) {
-      shard.view().rollback(0);
-      response.complete(failure(e));
-    }
-  }
-
-  private byte[] failure(Throwable cause) {
-    return cause instanceof NotCommittedException
-        ? Request.retry(String.valueOf(cause.getMessage()))
-        : Request.rejected(((Reply.Failure) host.errorReply(cause)).text());
-  }
-
-  /// Responds once the open batch has committed.
-  void respond(CompletableFuture<byte[]> response, Packet result) {
-    shard.afterCommit(responder(response, result));
-  }
-
-  /// Like [#respond], for a request that wrote nothing. Another command's write can fail the batch,
-  /// as on a full disk, and the request can then be repeated.
-  void respondToRead(CompletableFuture<byte[]> response, Packet result) {
-    shard.afterCommit(
-        failure ->
-            response.complete(
-                failure == null
-                    ? result.toBytes()
-                    : Request.retry(String.valueOf(failure.cause().getMessage()))));
-  }
-
-  private Shard.Completion responder(CompletableFuture<byte[]> response, Packet result) {
-    return failure ->
-        response.complete(
-            failure == null
-                ? result.toBytes()
-                : failure.outcomeUnknown()
-                    ? Request.unknown(String.valueOf(failure.cause().getMessage()))
-                    : failure(failure.cause()));
-  }
-
-  /// Reports a protocol step once the open batch has committed.
-  void afterCommit(String step) {
-    shard.afterLateCommit(
-        failure -> {
-          if (failure == null) {
-            host.sharding().reached(step);
-          }
-        });
-  }
-
   /// Runs `task` after the waiting ones.
   void later(Runnable task) {
     shard.execute(
@@ -402,7 +342,7 @@ public final class Partition {
     return CompletableFuture.supplyAsync(
         () -> {
           enter();
-          Hold hold = new Hold(Hold.DRY_RUN, id, List.of());
+          Hold hold = new Hold(Hold.DRY_RUN, id, List.of(), System.currentTimeMillis());
           List<Operation.Result> results =
               new Interpreter(this, hold, resp3).tentatively(operations);
           return new Rehearsal(results, hold.effects.events());

@@ -10,7 +10,6 @@ import dev.varve.server.partition.Step;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.shard.NotCommittedException;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -21,15 +20,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// One attempt at a transaction, as its coordinator drives it. Its methods block.
+/// One attempt at a transaction, as its coordinator drives it. Its methods block, but only through
+/// the `waiter` that it is given.
 ///
 /// They throw [NotCommittedException] if another attempt may succeed, and [CommandException] if the
 /// transaction has failed or, with the code `UNCERTAIN`, if its outcome is unknown.
-final class Attempt {
+public final class Attempt {
   /// The transaction's share of one shard.
   private static final class Part {
     final int shard;
@@ -44,8 +43,8 @@ final class Attempt {
     }
   }
 
-  final UUID id = new UUID(ThreadLocalRandom.current().nextLong(), Ids.NEXT.incrementAndGet());
-  final long startedAt = System.nanoTime();
+  final UUID id;
+  private final Consumer<CompletableFuture<?>> waiter;
   private final Sharding sharding;
   private final boolean resp3;
   private final NavigableMap<Integer, Part> parts = new TreeMap<>();
@@ -53,13 +52,18 @@ final class Attempt {
   private final Part home;
   private boolean ended;
 
-  /// Makes ids unique even if two processes seed their random numbers alike.
-  private static final class Ids {
-    static final AtomicLong NEXT = new AtomicLong(new SecureRandom().nextLong());
-  }
-
   /// Creates a transaction that locks `keys`, and the whole of each of `shards`.
-  Attempt(Sharding sharding, List<byte[]> keys, List<Integer> shards, boolean resp3) {
+  ///
+  /// @param waiter acts like [Request#await]
+  public Attempt(
+      UUID id,
+      Sharding sharding,
+      Consumer<CompletableFuture<?>> waiter,
+      List<byte[]> keys,
+      List<Integer> shards,
+      boolean resp3) {
+    this.id = id;
+    this.waiter = waiter;
     this.sharding = sharding;
     this.resp3 = resp3;
     shards.forEach(shard -> parts.put(shard, new Part(shard)));
@@ -84,12 +88,12 @@ final class Attempt {
     return parts.keySet();
   }
 
-  int shardOf(byte[] key) {
+  public int shardOf(byte[] key) {
     return requireNonNull(shardBySlot.get(Slots.of(key)));
   }
 
   /// Queues an operation. Its result is available after [#flush], [#release] or [#commit].
-  Supplier<Operation.Result> add(int shard, Operation operation) {
+  public Supplier<Operation.Result> add(int shard, Operation operation) {
     Part part = requireNonNull(parts.get(shard));
     int index = part.results.size() + part.queued.size();
     part.queued.add(operation);
@@ -97,7 +101,7 @@ final class Attempt {
   }
 
   /// Takes all locks and runs the queued operations.
-  void flush() {
+  public void flush() {
     keep(parts.values());
   }
 
@@ -110,7 +114,7 @@ final class Attempt {
   }
 
   /// Ends a transaction that writes nothing, and confirms its reads.
-  void release() {
+  public void release() {
     Part last = parts.lastEntry().getValue();
     Collection<Part> earlier = parts.headMap(last.shard).values();
     if (!last.locked && earlier.stream().allMatch(this::isLocal)) {
@@ -125,7 +129,7 @@ final class Attempt {
     ended = true;
   }
 
-  void commit() {
+  public void commit() {
     List<Part> others = parts.values().stream().filter(part -> part != home).toList();
     if (!others.isEmpty()) {
       // The last locks can be taken by the steps that follow, still in ascending order.
@@ -141,7 +145,7 @@ final class Attempt {
       sharding.reached("all-prepared");
     }
     try {
-      Request.await(send(home, Step.End.COMMIT, others.stream().map(part -> part.shard).toList()));
+      waiter.accept(send(home, Step.End.COMMIT, others.stream().map(part -> part.shard).toList()));
     } catch (NotCommittedException | CommandException e) {
       throw e;
     } catch (RuntimeException e) {
@@ -158,13 +162,14 @@ final class Attempt {
   private void awaitAll(Collection<Part> targets, Step.End end) {
     List<CompletableFuture<?>> sent = new ArrayList<>();
     targets.forEach(part -> sent.add(send(part, end, List.of())));
-    sent.forEach(Attempt::await);
+    sent.forEach(this::await);
   }
 
   /// Before the decision, a request with an unknown outcome merely fails the attempt.
-  static <T> T await(CompletableFuture<T> response) {
+  <T> T await(CompletableFuture<T> response) {
     try {
-      return Request.await(response);
+      waiter.accept(response);
+      return response.resultNow();
     } catch (NotCommittedException | CommandException e) {
       throw e;
     } catch (RuntimeException e) {
@@ -197,7 +202,7 @@ final class Attempt {
 
   /// Releases the locks of an attempt that has certainly not committed. A shard that misses this
   /// finds out from the home.
-  void abortUnlessEnded() {
+  public void abortUnlessEnded() {
     for (Part part : parts.values()) {
       if (!ended && part.known) {
         var _ = Request.send(sharding, Request.FINISH.to(part.shard).id(id).flag(false));
@@ -206,7 +211,7 @@ final class Attempt {
   }
 
   /// May be called from any thread.
-  void heartbeat() {
+  public void heartbeat() {
     for (int shard : parts.keySet()) {
       var _ = Request.send(sharding, Request.HEARTBEAT.to(shard).id(id));
     }

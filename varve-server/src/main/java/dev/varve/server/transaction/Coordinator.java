@@ -10,17 +10,20 @@ import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.NotCommittedException;
+import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -63,11 +66,19 @@ public final class Coordinator implements AutoCloseable {
       int running,
       int waiting) {}
 
+  /// Makes ids unique even if two processes seed their random numbers alike.
+  private static final class Ids {
+    static final AtomicLong NEXT = new AtomicLong(new SecureRandom().nextLong());
+  }
+
   final Sharding sharding;
   private final Partition scratch;
   private final Scheduler scheduler =
       new Scheduler(RUNNING_MAX, WAITING_MAX, System::nanoTime, THREADS);
-  private final Set<Attempt> active = ConcurrentHashMap.newKeySet();
+
+  /// The open attempts, and when they began.
+  private final Map<Attempt, Long> active = new ConcurrentHashMap<>();
+
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("varve-heartbeat").factory());
@@ -92,12 +103,12 @@ public final class Coordinator implements AutoCloseable {
   }
 
   private void heartbeat() {
-    for (Attempt transaction : active) {
-      if (System.nanoTime() - transaction.startedAt
-          > TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_MILLIS)) {
-        transaction.heartbeat();
-      }
-    }
+    active.forEach(
+        (transaction, began) -> {
+          if (System.nanoTime() - began > TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_MILLIS)) {
+            transaction.heartbeat();
+          }
+        });
   }
 
   /// Runs blocking work when its turn comes.
@@ -172,7 +183,7 @@ public final class Coordinator implements AutoCloseable {
     try {
       List<Operation.Result> results =
           attempt(
-              () -> new Attempt(sharding, keys, List.of(), script.resp3()),
+              () -> newAttempt(keys, List.of(), script.resp3()),
               transaction -> new Execution(script, transaction, scratch).run());
       committed.increment();
       nanos.add(System.nanoTime() - began);
@@ -184,12 +195,17 @@ public final class Coordinator implements AutoCloseable {
     }
   }
 
+  Attempt newAttempt(List<byte[]> keys, List<Integer> shards, boolean resp3) {
+    UUID id = new UUID(ThreadLocalRandom.current().nextLong(), Ids.NEXT.incrementAndGet());
+    return new Attempt(id, sharding, Request::await, keys, shards, resp3);
+  }
+
   /// Runs `body`, with a new transaction each time, until it no longer asks for another attempt.
   <T> T attempt(Supplier<Attempt> factory, Function<Attempt, T> body) {
     long began = System.nanoTime();
     for (int pauseMillis = 2; ; pauseMillis = Math.min(2 * pauseMillis, 64)) {
       Attempt transaction = factory.get();
-      active.add(transaction);
+      active.put(transaction, System.nanoTime());
       try {
         return body.apply(transaction);
       } catch (NotCommittedException e) {
@@ -208,7 +224,7 @@ public final class Coordinator implements AutoCloseable {
   /// Returns the stamps of keys. Blocks.
   public Map<DatabaseKey, Long> stamps(int database, List<byte[]> keys) {
     return attempt(
-        () -> new Attempt(sharding, keys, List.of(), false),
+        () -> newAttempt(keys, List.of(), false),
         transaction -> {
           Map<DatabaseKey, Supplier<Operation.Result>> asked = new HashMap<>();
           keys.forEach(

@@ -41,7 +41,7 @@ public record WholeShards(Coordinator coordinator) {
 
   private <T> T onAll(Function<Attempt, T> body) {
     return coordinator.attempt(
-        () -> new Attempt(sharding(), List.of(), sharding().shards(), false), body);
+        () -> coordinator.newAttempt(List.of(), sharding().shards(), false), body);
   }
 
   /// Empties the databases from `first` up to, but excluding, `end` in all shards, atomically.
@@ -118,7 +118,7 @@ public record WholeShards(Coordinator coordinator) {
   /// The lock makes the query wait for transactions that have committed but not yet finished.
   private Reply query(int shard, int database, Args args) {
     return coordinator.attempt(
-        () -> new Attempt(sharding(), List.of(), List.of(shard), false),
+        () -> coordinator.newAttempt(List.of(), List.of(shard), false),
         transaction -> {
           Supplier<Operation.Result> result =
               transaction.add(shard, new Operation(Operation.Kind.COMMAND, database, args, true));
@@ -150,7 +150,7 @@ public record WholeShards(Coordinator coordinator) {
     T result =
         sharding().isUpgraded() && sharding().writeRefusal() == null
             ? ShardCoordinator.betweenCommits(
-                message -> Attempt.await(Request.sendSql(sharding(), 0, message)),
+                message -> transaction.await(Request.sendSql(sharding(), 0, message)),
                 () -> whileLocked.apply(pinLocked(transaction, keep)))
             : whileLocked.apply(pinLocked(transaction, keep));
     if (result == null) {
@@ -174,7 +174,7 @@ public record WholeShards(Coordinator coordinator) {
     BitSet owned = new BitSet();
     int claims = 0;
     for (var each : asked.entrySet()) {
-      Packet.Reader in = Attempt.await(each.getValue());
+      Packet.Reader in = transaction.await(each.getValue());
       indexes.put(each.getKey(), in.number());
       BitSet slots = BitSet.valueOf(in.bytes());
       claims += slots.cardinality();
@@ -200,7 +200,8 @@ public record WholeShards(Coordinator coordinator) {
               while (!unread.isEmpty()) {
                 int shard = unread.remove();
                 byte[] page =
-                    Attempt.await(
+                    transaction
+                        .await(
                             Request.send(
                                 sharding(), Request.PINNED_PAGE.to(shard).id(transaction.id)))
                         .bytes();

@@ -10,6 +10,7 @@ import dev.varve.server.reply.Packet;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -44,22 +45,23 @@ final class TransactionTest {
   /// A shard without slots can be deleted at any time, and its decision would go with it.
   @Test
   void the_first_shard_decides_a_transaction_on_whole_shards() {
-    new Attempt(leading(2), List.of(), List.of(0, 1, 2), false).commit();
+    new Attempt(new UUID(0, 1), leading(2), Request::await, List.of(), List.of(0, 1, 2), false)
+        .commit();
     assertEquals("0 COMMIT", steps.getLast());
   }
 
   @Test
   void a_write_sends_one_message_to_the_other_node() {
-    new Attempt(leading(1), KEYS, List.of(), false).commit();
+    new Attempt(new UUID(0, 1), leading(1), Request::await, KEYS, List.of(), false).commit();
     assertEquals(List.of("1 KEEP", "2 PREPARE", "1 COMMIT"), steps);
   }
 
   @Test
   void a_read_holds_its_earlier_locks_until_it_has_the_last() {
-    new Attempt(leading(1), KEYS, List.of(), false).release();
+    new Attempt(new UUID(0, 1), leading(1), Request::await, KEYS, List.of(), false).release();
     assertEquals(List.of("1 KEEP", "2 RELEASE", "1 RELEASE"), steps);
     steps.clear();
-    new Attempt(leading(2), KEYS, List.of(), false).release();
+    new Attempt(new UUID(0, 1), leading(2), Request::await, KEYS, List.of(), false).release();
     assertEquals(List.of("1 KEEP", "2 KEEP", "1 RELEASE", "2 RELEASE"), steps);
   }
 }
