@@ -17,12 +17,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// Kills, with SIGKILL and at a random moment, a process that writes to a store on a real
 /// directory, and opens what it left: at every level each acknowledged commit must be there, whole,
@@ -160,18 +160,9 @@ final class KillRig {
         Thread.ofPlatform()
             .daemon()
             .start(() -> Commands.kill(process, START_SECONDS_MAX * 1000, ending::strike));
-    KillAnswers acknowledged = new KillAnswers();
+    KillAnswers acknowledged;
     try (BufferedReader lines = process.inputReader(StandardCharsets.US_ASCII)) {
-      @Nullable String line = lines.readLine();
-      killer.start();
-      for (String next = lines.readLine(); next != null && line != null; next = lines.readLine()) {
-        // What follows the last line end was cut off by the kill.
-        if (!acknowledged.add(line)) {
-          // A line that was printed in part, because there was nothing to print it with.
-          findings.count("broken lines", 1);
-        }
-        line = next;
-      }
+      acknowledged = read(lines.lines().iterator(), killer::start, findings);
     } finally {
       late.interrupt();
       var _ = process.destroyForcibly();
@@ -184,6 +175,25 @@ final class KillRig {
     boolean mayBeEarly = ending.mayBeEarly() || (failed && hardship != Hardship.NONE);
     if (acknowledged.isEmpty() && !mayBeEarly) {
       throw new PromiseBroken("the writer acknowledged nothing");
+    }
+    return acknowledged;
+  }
+
+  /// Reads a writer's output until it ends.
+  ///
+  /// @param countdown starts once an answer counts, since a slow writer may print no other
+  static KillAnswers read(Iterator<String> lines, Runnable countdown, Findings findings) {
+    KillAnswers acknowledged = new KillAnswers();
+    // The kill may have cut off the last line, so each waits for the next.
+    for (String line = lines.hasNext() ? lines.next() : ""; lines.hasNext(); line = lines.next()) {
+      boolean wasEmpty = acknowledged.isEmpty();
+      if (!acknowledged.add(line)) {
+        // A line that was printed in part, because there was nothing to print it with.
+        findings.count("broken lines", 1);
+      }
+      if (wasEmpty && !acknowledged.isEmpty()) {
+        countdown.run();
+      }
     }
     return acknowledged;
   }
