@@ -8,6 +8,7 @@ import dev.varve.server.sql.SessionObjects;
 import dev.varve.server.sql.SqlClient;
 import dev.varve.server.sql.Tags;
 import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Failures;
 import dev.varve.sql.session.SqlResult;
@@ -50,6 +51,9 @@ final class Backend {
   private @Nullable Replication replication;
   private boolean failed;
   private boolean ready;
+
+  /// The format of the last simple query, whose description holds for as long as its plan.
+  private RowFormat lastFormat = RowFormat.of(List.of(), false);
 
   /// Whether messages are ignored until the next Sync.
   private boolean skipping;
@@ -358,7 +362,8 @@ final class Backend {
         boolean binary =
             statement instanceof Statement.Fetch fetch
                 && names.isBinaryCursor(fetch.cursor().text());
-        RowFormat format = RowFormat.of(result.columns(), binary);
+        RowFormat format =
+            binary ? RowFormat.of(result.columns(), true) : textFormat(result.columns());
         format.describe(out, true, client.settings());
         tag = Tags.counting(statement).apply(format.send(out, result, 0, client.settings()));
       }
@@ -370,6 +375,13 @@ final class Backend {
     }
     complete(tag);
     out.flushIfFull();
+  }
+
+  private RowFormat textFormat(List<ResultColumn> columns) {
+    if (lastFormat.columns() != columns) {
+      lastFormat = RowFormat.of(columns, false);
+    }
+    return lastFormat;
   }
 
   /// Pools test a connection with an empty query, which must fail on a former leader.

@@ -182,6 +182,32 @@ final class PgMessagesTest {
   }
 
   @Test
+  void a_repeated_query_is_described_anew_after_a_change() throws IOException {
+    try (WireClient client = new WireClient(server)) {
+      client.query("CREATE TEMP TABLE repeated (a int)");
+      Set<String> seen = new HashSet<>();
+      for (String change :
+          List.of(
+              "ALTER TABLE repeated RENAME a TO U&\"\\00e9\"",
+              "SET client_encoding = LATIN1",
+              "ALTER TABLE repeated ADD b text",
+              "ALTER TABLE repeated ALTER b TYPE varchar(5)",
+              "ALTER TABLE repeated ADD c point",
+              "SET planar_points = on")) {
+        client.query(change);
+        client.parse("", "TABLE repeated").bind("", "", false).send('D', "P").sync();
+        String expected = client.description;
+        assertTrue(seen.add(expected), change);
+        for (int i = 0; i < 2; i++) {
+          client.description = "";
+          client.query("SELECT * FROM repeated WHERE 1 = 1");
+          assertEquals(expected, client.description, change);
+        }
+      }
+    }
+  }
+
+  @Test
   void binary_values_are_in_the_encoding_of_the_client() throws IOException {
     try (WireClient client = new WireClient(server)) {
       client.query("SET client_encoding = LATIN1");
