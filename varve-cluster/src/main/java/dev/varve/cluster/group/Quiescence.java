@@ -27,7 +27,11 @@ final class Quiescence {
   /// A shorter election timeout could pass between two reports.
   private static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
 
-  private record Heard(long term, long logEnd, long at) {}
+  private record Heard(long term, long logEnd, long at) {
+    boolean isValid() {
+      return System.nanoTime() - at < VALID_NANOS;
+    }
+  }
 
   private final Heartbeats heartbeats;
   private final RaftLog log;
@@ -56,6 +60,7 @@ final class Quiescence {
 
   /// @param idle whether the last entry is some seconds old
   void tick(boolean idle) {
+    members.values().removeIf(last -> !last.isValid());
     applied = machine.appliedThrough();
     offers.set(idle && leads.getAsBoolean());
     boolean quiet = term() > 0;
@@ -94,6 +99,6 @@ final class Quiescence {
     return last != null
         && last.term == votes.getTerm()
         && last.logEnd == log.end()
-        && System.nanoTime() - last.at < VALID_NANOS;
+        && last.isValid();
   }
 }
