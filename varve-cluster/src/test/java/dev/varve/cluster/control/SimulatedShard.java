@@ -1,6 +1,5 @@
 package dev.varve.cluster.control;
 
-
 import dev.varve.cluster.storage.Layout;
 import dev.varve.cluster.task.SimulatedTasks;
 import dev.varve.server.cluster.LayoutStatus;
