@@ -1,5 +1,8 @@
 package dev.varve.sql.storage;
 
+import dev.varve.kv.Cursor;
+import dev.varve.kv.EngineKind;
+import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Table;
@@ -16,6 +19,7 @@ import dev.varve.sql.storage.row.SeriesKey;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Adds changes of segments and loose entries to a batch, and keeps the recorded size right. The
 /// caller holds the commit lock.
@@ -84,7 +88,29 @@ final class SegmentChanges {
     size += RowCodec.fullLength(row) - row.length;
   }
 
-  void delete(byte[] key, long valueSize) {
+  /// Deletes the loose entries in a range for which a test, called in order, holds.
+  void removeLoose(KeyRange span, Predicate<Cursor> obsolete) {
+    // A range delete is shorter in the log, but would slow the reads of an LSM tree.
+    boolean asRanges = view.space.engine() != EngineKind.LSM;
+    try (Cursor loose = view.stored.cursor(span)) {
+      for (boolean valid = loose.seekToFirst(); valid; valid = valid && loose.next()) {
+        byte[] first = loose.key();
+        byte[] last = null;
+        for (; valid && obsolete.test(loose); valid = loose.next()) {
+          last = loose.key();
+          size -= view.counted(last.length) + RowCodec.fullLength(loose.borrowValue());
+          if (!asRanges) {
+            batch.delete(keyspace, last);
+          }
+        }
+        if (last != null && asRanges) {
+          batch.deleteRange(keyspace, KeyRange.closed(first, last));
+        }
+      }
+    }
+  }
+
+  private void delete(byte[] key, long valueSize) {
     batch.delete(keyspace, key);
     size -= view.counted(key.length) + valueSize;
   }

@@ -13,7 +13,6 @@ import dev.varve.sql.storage.column.SegmentEncoder.Encoded;
 import dev.varve.sql.storage.column.SegmentLimits;
 import dev.varve.sql.storage.column.SeriesEntries;
 import dev.varve.sql.storage.column.SeriesView;
-import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.type.SqlException;
 import java.util.ArrayList;
@@ -247,15 +246,12 @@ final class SegmentMerges {
     SegmentChanges changes =
         new SegmentChanges(store, new SeriesView(store.columns, view.space, keyspace, true), batch);
     // A loose entry that has changed since the snapshot stays, and overrides the merged row.
-    try (Cursor loose = view.stored.cursor(run.keys(view.rowPrefix))) {
-      for (loose.seekToFirst(); loose.isValid(); loose.next()) {
-        byte[] latest = keyspace.get(loose.key());
-        if (latest == null) {
-          return null;
-        }
-        if (loose.borrowValue().compareTo(latest) == 0) {
-          changes.delete(loose.key(), RowCodec.fullLength(latest));
-        }
+    try (Cursor read = view.stored.cursor(run.keys(view.rowPrefix))) {
+      read.seekToFirst();
+      changes.removeLoose(run.keys(view.rowPrefix), latest -> isUnchanged(latest, read));
+      if (read.isValid()) {
+        // The merge has read an entry that no longer exists.
+        return null;
       }
     }
     run.segments.forEach(changes::removeHeader);
@@ -263,6 +259,17 @@ final class SegmentMerges {
     run.segments.forEach(changes::removeOutside);
     changes.finish();
     return batch;
+  }
+
+  /// Compares an entry with the next one of the snapshot, and moves past that if it has the same
+  /// key.
+  private static boolean isUnchanged(Cursor latest, Cursor read) {
+    if (!read.isValid() || latest.borrowKey().compareTo(read.key()) != 0) {
+      return false;
+    }
+    boolean same = latest.borrowValue().compareTo(read.value()) == 0;
+    read.next();
+    return same;
   }
 
   /// Waits for a running merge, and starts no other.

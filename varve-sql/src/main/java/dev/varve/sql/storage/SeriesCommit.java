@@ -3,7 +3,6 @@ package dev.varve.sql.storage;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.Cursor;
-import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.RangeEstimate;
@@ -32,9 +31,6 @@ import org.jspecify.annotations.Nullable;
 final class SeriesCommit {
   private static final int LOOSE_BYTES_MAX = 64 << 10;
 
-  /// A commit rewrites a segment of up to this many rows as soon as that is due.
-  private static final int QUICK_ROWS = 4096;
-
   private final SqlStore store;
   private final Table table;
   private final WriteSet writes;
@@ -61,7 +57,11 @@ final class SeriesCommit {
   static boolean isDue(Segment segment, long count, long bytes) {
     return count >= Math.max(1, SegmentLimits.changesMax(segment.rows))
         || bytes
-            >= Math.max(LOOSE_BYTES_MAX, segment.rows > QUICK_ROWS ? segment.header.weight / 8 : 0);
+            >= Math.max(
+                LOOSE_BYTES_MAX,
+                segment.rows >= Threshold.LARGE_SEGMENT_ROWS.standard
+                    ? segment.header.weight / 8
+                    : 0);
   }
 
   /// Returns whether the commit exceeds the table's size limit or adds an expired row.
@@ -138,16 +138,21 @@ final class SeriesCommit {
       bytes +=
           version != null && version.value() != null ? RowCodec.fullLength(version.value()) : 0;
     }
-    if (segment != null && segment.rows > QUICK_ROWS) {
+    if (segment != null && store.tuning.reaches(Threshold.LARGE_SEGMENT_ROWS, segment.rows)) {
       RangeEstimate loose = view.stored.estimate(span);
-      if (2 * (count + loose.count()) >= segment.rows
+      if (!isDue(segment, count + loose.count(), bytes + loose.bytes())) {
+        return false;
+      }
+      boolean worthwhile =
+          2 * (count + loose.count()) >= segment.rows
+              || !store.tuning.reaches(
+                  Threshold.MERGED_BYTES_PER_CHANGE, segment.header.weight / count);
+      if (worthwhile
           && batch.byteSize()
               < SegmentLimits.of(store.storage.store(), store.tuning, table).bytes()) {
         return true;
       }
-      if (isDue(segment, count + loose.count(), bytes + loose.bytes())) {
-        mayMerge(segment.last, segment.last);
-      }
+      mayMerge(segment.last, segment.last);
       return false;
     }
     try (Cursor loose = view.stored.cursor(span)) {
@@ -184,7 +189,7 @@ final class SeriesCommit {
   }
 
   private void rewrite(KeyRange span, @Nullable Segment segment) {
-    removeLoose(span);
+    changes.removeLoose(span, _ -> true);
     if (segment != null) {
       changes.removeHeader(segment);
     }
@@ -207,25 +212,6 @@ final class SeriesCommit {
     }
     if (segment != null) {
       changes.removeOutside(segment);
-    }
-  }
-
-  /// One range delete is shorter in the log, but would slow the reads of an LSM tree.
-  private void removeLoose(KeyRange span) {
-    byte[] first = null;
-    byte[] last = null;
-    try (Cursor loose = view.stored.cursor(span)) {
-      for (loose.seekToFirst(); loose.isValid(); loose.next()) {
-        last = loose.key();
-        first = first == null ? last : first;
-        changes.size -= view.counted(last.length) + RowCodec.fullLength(loose.borrowValue());
-        if (table.space().engine() == EngineKind.LSM) {
-          batch.delete(keyspace, last);
-        }
-      }
-    }
-    if (first != null && last != null && table.space().engine() != EngineKind.LSM) {
-      batch.deleteRange(keyspace, KeyRange.closed(first, last));
     }
   }
 }

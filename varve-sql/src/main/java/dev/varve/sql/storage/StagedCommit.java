@@ -187,7 +187,9 @@ public final class StagedCommit {
       long batchBytes = StagedCommits.batchBytes(store);
       long bytes = batchBytes;
       try (WriteScan scan = writes.scan(staging, rest, false, Integer.MAX_VALUE)) {
-        for (int keys = 0; keys < stepKeys && bytes > 0; keys++) {
+        // Each step may rewrite a whole segment.
+        int keysMax = state.space.columnar() && stepKeys > 1 ? 4 * stepKeys : stepKeys;
+        for (int keys = 0; keys < keysMax && bytes > 0; keys++) {
           byte[] key = scan.next();
           if (key == null) {
             break;
@@ -210,7 +212,7 @@ public final class StagedCommit {
           Math.min(
               BATCHES_PER_DELETION * batchBytes,
               store.storage.store().diskSpace().availableBytes() / 16);
-      if (undeleted > 0 && (last == null || state.space.columnar() || undeleted >= kept)) {
+      if (undeleted > 0 && (last == null || undeleted >= kept)) {
         batch.deleteRange(
             staging, writes.entries(last == null ? all : all.intersect(KeyRange.atMost(last))));
         undeleted = 0;

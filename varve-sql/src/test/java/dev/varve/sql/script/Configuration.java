@@ -9,6 +9,8 @@ import static dev.varve.sql.tuning.Threshold.DIVIDED_MEMORY_ROWS;
 import static dev.varve.sql.tuning.Threshold.DIVIDED_RANGE_ROWS;
 import static dev.varve.sql.tuning.Threshold.GATHERED_ROWS;
 import static dev.varve.sql.tuning.Threshold.INDEX_SORT_BYTES;
+import static dev.varve.sql.tuning.Threshold.LARGE_SEGMENT_ROWS;
+import static dev.varve.sql.tuning.Threshold.MERGED_BYTES_PER_CHANGE;
 import static dev.varve.sql.tuning.Threshold.RUN_BYTES;
 import static dev.varve.sql.tuning.Threshold.SEGMENT_ROWS;
 import static dev.varve.sql.tuning.Threshold.SENT_LIST_ROWS;
@@ -39,8 +41,21 @@ enum Configuration {
   STAGING(Map.of(STAGED_BYTES, 1, STAGED_FILE_BYTES, 500, STAGED_STEP_KEYS, 2, BULK_WRITES, 1)),
   PARALLEL(
       with(fastPaths(), Map.of(DIVIDED_RANGE_ROWS, 0, DIVIDED_MEMORY_ROWS, 2, SHARED_GROUPS, 4))),
-  /// Tables are column tables, and each insert writes a segment.
-  COLUMNS(with(fastPaths(), Map.of(APPENDED_ROWS, 1, GATHERED_ROWS, 1, DICTIONARY_MEMO_ROWS, 1))),
+  /// Tables are column tables, each insert writes a segment, and changes merge in the background.
+  COLUMNS(
+      with(
+          fastPaths(),
+          Map.of(
+              APPENDED_ROWS,
+              1,
+              GATHERED_ROWS,
+              1,
+              DICTIONARY_MEMO_ROWS,
+              1,
+              LARGE_SEGMENT_ROWS,
+              1,
+              MERGED_BYTES_PER_CHANGE,
+              0))),
   /// Tables are column tables with tiny segments between single rows, and threads read them.
   SEGMENTS(Map.of(APPENDED_ROWS, 4, GATHERED_ROWS, 3, SEGMENT_ROWS, 2, SHARED_GROUPS, 1)),
   NO_INDEX_SCANS(Map.of()),
@@ -82,6 +97,8 @@ enum Configuration {
             APPENDED_ROWS,
             GATHERED_ROWS,
             SEGMENT_ROWS,
+            LARGE_SEGMENT_ROWS,
+            MERGED_BYTES_PER_CHANGE,
             DICTIONARY_MEMO_ROWS);
     Map<Threshold, Integer> values = new EnumMap<>(Threshold.class);
     EnumSet.complementOf(others).forEach(each -> values.put(each, each.minimum));

@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -373,6 +374,16 @@ class ColumnStoreTest {
     run(session, "UPDATE t SET k = k WHERE mod(id, 6) = 0");
     await(() -> watched.count(SeriesKey.ROW) < 256);
     assertEquals(before, run(session, state));
+  }
+
+  @Test
+  void a_commit_rewrites_the_segments_of_which_it_changes_a_tenth() {
+    run(session, "CREATE TABLE t WITH (engine = columnar) AS SELECT generate_series(1, 20000) id");
+    List<Long> loose = new CopyOnWriteArrayList<>();
+    watched.afterCommit = () -> loose.add(watched.count(SeriesKey.ROW));
+    run(session, "DELETE FROM t WHERE mod(id, 10) = 0");
+    assertEquals(Set.of(0L), Set.copyOf(loose));
+    assertEquals("18000,180000000", run(session, "SELECT count(*), sum(id) FROM t"));
   }
 
   @Test

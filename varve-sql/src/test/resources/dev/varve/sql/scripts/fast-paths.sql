@@ -184,6 +184,12 @@ CREATE TABLE t (n integer) WITH (engine = columnar) => @varve ok
 INSERT INTO t SELECT nullif(i, 9) FROM generate_series(1, 9) i => @varve ok 9
 SELECT count(*), count(n), min(n), max(n) FROM t => @varve 9|8|1|8
 
+## A change to a segment is merged later
+CREATE TABLE t (n integer) WITH (engine = columnar) => @varve ok
+INSERT INTO t SELECT generate_series(1, 9) => @varve ok 9
+DELETE FROM t WHERE n = 4 => @varve ok 1
+SELECT sum(n) FROM t => @varve 41
+
 ## Long rows are staged as files
 CREATE TABLE t (n integer PRIMARY KEY, s text) => ok
 INSERT INTO t SELECT i, repeat('x', 1000) FROM generate_series(1, 3) i => ok 3

@@ -34,6 +34,9 @@ public final class Segment implements SortedRows, WholeSegment {
     byte[] largeValue(LargeValue value);
   }
 
+  /// A search first tries this many rows from [#following] on, whose keys are mostly decoded.
+  private static final int NEAR_ROWS = 63;
+
   public final SeriesKey last;
   public final int rows;
   public final SegmentHeader header;
@@ -97,10 +100,14 @@ public final class Segment implements SortedRows, WholeSegment {
 
   @Override
   public int find(SeriesKey key) {
-    boolean follows = following > 0 && following < rows && compare(following, key) == 0;
-    int row = follows ? following : rank(key);
+    int end = Math.min(rows, following + NEAR_ROWS);
+    int row =
+        following > 0 && following < rows && compare(following - 1, key) < 0
+            ? rankNear(key, following, end)
+            : end;
+    row = row == end ? rank(key) : row;
     following = row + 1;
-    return follows || (row < rows && compare(row, key) == 0) ? row : -1;
+    return row < rows && compare(row, key) == 0 ? row : -1;
   }
 
   private ColumnReader part(int index) {

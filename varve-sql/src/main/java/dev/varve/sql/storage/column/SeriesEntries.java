@@ -261,9 +261,7 @@ public final class SeriesEntries implements Entries {
     int end = Math.min(high, low + max);
     return looseKey == null || looseKey.isAfter(segment().last)
         ? end
-        : low == end || segment().compare(low, looseKey) >= 0
-            ? low
-            : segment().rank(looseKey, low, end);
+        : segment().rankNear(looseKey, low, end);
   }
 
   /// Adds the current row to a writer, with some that follow it in its segment.

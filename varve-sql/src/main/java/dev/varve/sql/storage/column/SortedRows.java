@@ -46,4 +46,14 @@ public interface SortedRows {
     }
     return low;
   }
+
+  /// Like [#rank(SeriesKey, int, int)], and faster if the result is near `least`.
+  default int rankNear(SeriesKey key, int least, int greatest) {
+    int low = least;
+    int step = 1;
+    for (; low + step <= greatest && compare(low + step - 1, key) < 0; step *= 2) {
+      low += step;
+    }
+    return rank(key, low, Math.min(greatest, low + step - 1));
+  }
 }
