@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /// Moves the keys of one shard to another and back, in an idle cluster and under load. Three nodes
@@ -34,6 +35,8 @@ import java.util.stream.Stream;
 final class MigrationBenchmark {
   private static final long IDLE_BYTES = Integer.getInteger("megabytes", 40) * 1_000_000L;
   private static final long ROW_BYTES = Integer.getInteger("rowMegabytes", 10) * 1_000_000L;
+  private static final int READINGS = Integer.getInteger("readings", 3_000_000);
+  private static final int ROBOTS = Integer.getInteger("robots", 30);
   private static final int KEYS = Integer.getInteger("keys", 100_000);
   private static final int MOVES = Integer.getInteger("moves", 3);
   private static final Duration BASELINE = Duration.ofSeconds(Integer.getInteger("seconds", 3));
@@ -74,6 +77,9 @@ final class MigrationBenchmark {
       }
       if (ROW_BYTES > 0) {
         benchmark.rows(1000);
+      }
+      if (READINGS > 0) {
+        benchmark.series();
       }
     } finally {
       Disk.delete(root);
@@ -141,6 +147,43 @@ final class MigrationBenchmark {
     String count = sql("SELECT 'rows: ' || count(*) FROM moving");
     assertTrue(count.contains("rows: " + bytes / (Long.BYTES + valueBytes)), count);
     print("rows", 0, valueBytes, bytes, seconds, " | ");
+  }
+
+  /// Moves a time series once, while a client inserts a row for each robot in turn.
+  private void series() {
+    sql("DROP TABLE IF EXISTS moving");
+    sql(
+        "CREATE TABLE readings (robot int, at timestamp NOT NULL, volts real) TIMESERIES (at)"
+            + " DISTRIBUTE BY (robot)");
+    cluster.awaitBalanced();
+    String insert =
+        "INSERT INTO readings SELECT 1 + g %% %d, timestamp_secs(g), g %% 977 FROM"
+            + " generate_series(%d, %d) g";
+    for (int first = 0; first < READINGS; first += 500_000) {
+      sql(insert.formatted(ROBOTS, first, Math.min(READINGS, first + 500_000) - 1));
+    }
+    long robots =
+        LongStream.rangeClosed(1, ROBOTS)
+            .filter(robot -> HashSlots.of(robot) <= range.last())
+            .count();
+    long began = System.nanoTime();
+    var _ = move();
+    long wait = 0;
+    int rows = READINGS;
+    while (Nodes.call(cluster.port(0), "CLUSTER", "LAYOUT").contains("\"balancing\":true")) {
+      long sent = System.nanoTime();
+      sql(
+          "INSERT INTO readings VALUES (%d, timestamp_secs(%d), 0)"
+              .formatted(1 + rows % ROBOTS, rows));
+      wait = Math.max(wait, System.nanoTime() - sent);
+      rows++;
+      Waits.pause(Duration.ofMillis(50));
+    }
+    double seconds = (System.nanoTime() - began) / 1e9;
+    assertTrue(sql("SELECT 'rows: ' || count(*) FROM readings").contains("rows: " + rows));
+    System.out.printf(
+        "%ntime series: %,d rows of %d robots in %.1f s; longest insert %d ms%n",
+        robots * READINGS / ROBOTS, robots, seconds, wait / 1_000_000);
   }
 
   private String sql(String statement) {

@@ -26,6 +26,7 @@ public final class Interrupts implements LockOwner {
   private final Notices notices;
   private final Activity activity;
   private volatile Cancellation current = new Cancellation(0);
+  private volatile boolean yields;
   private long limit;
   private long start;
 
@@ -272,5 +273,15 @@ public final class Interrupts implements LockOwner {
           "the statement exceeded its timeout of " + limit / 1_000_000 + " ms",
           new java.util.concurrent.TimeoutException());
     }
+  }
+
+  @Override
+  public boolean yields() {
+    return yields;
+  }
+
+  /// Makes [#yields] true. The session must have a lock timeout.
+  public void yieldInDeadlocks() {
+    yields = true;
   }
 }

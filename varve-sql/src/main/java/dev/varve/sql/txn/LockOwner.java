@@ -16,4 +16,9 @@ public interface LockOwner {
 
   /// Notes whether the session makes progress, and returns the previous state.
   boolean setWorking(boolean working);
+
+  /// Returns whether the session ends a deadlock by its lock timeout, so that no other is a victim.
+  default boolean yields() {
+    return false;
+  }
 }

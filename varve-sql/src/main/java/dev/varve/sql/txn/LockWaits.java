@@ -66,7 +66,7 @@ public final class LockWaits {
     }
   }
 
-  /// Returns the sessions that a session waits for, directly or not.
+  /// Returns the sessions that a session waits for, directly or through some that do not yield.
   public Set<LockOwner> allBlockers(LockOwner waiter) {
     return reachable(blockers(waiter));
   }
@@ -74,7 +74,8 @@ public final class LockWaits {
   private Set<LockOwner> reachable(List<LockOwner> holders) {
     Set<LockOwner> seen = new HashSet<>(holders);
     for (Deque<LockOwner> open = new ArrayDeque<>(seen); !open.isEmpty(); ) {
-      for (LockOwner further : blockers(open.remove())) {
+      LockOwner next = open.remove();
+      for (LockOwner further : next.yields() ? List.<LockOwner>of() : blockers(next)) {
         if (seen.add(further)) {
           open.add(further);
         }

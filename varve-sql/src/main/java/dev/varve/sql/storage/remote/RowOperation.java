@@ -29,7 +29,9 @@ public enum RowOperation {
   NEXT_PAGE(21),
   /// The steps of a `RowTransfer`.
   TAKE(22),
-  PUT(23);
+  PUT(23),
+  /// Needs cluster version 3.
+  COUNT(24);
 
   private static final List<RowOperation> ALL = List.of(values());
 

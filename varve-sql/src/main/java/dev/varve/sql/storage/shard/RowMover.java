@@ -2,36 +2,27 @@ package dev.varve.sql.storage.shard;
 
 import dev.varve.kv.Isolation;
 import dev.varve.kv.VarveException;
-import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.setting.SettingTable;
-import dev.varve.sql.shard.MessageReader;
-import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardLink;
-import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.storage.Feature;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.SqlTransaction;
-import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.remote.LeaderBranches;
-import dev.varve.sql.storage.remote.RemoteRows;
-import dev.varve.sql.storage.remote.RowOperation;
 import dev.varve.sql.storage.remote.ShardCoordinator;
 import dev.varve.sql.storage.remote.SlotMap;
-import dev.varve.sql.storage.remote.StatementShards;
-import dev.varve.sql.storage.schema.ShardSchema;
+import dev.varve.sql.storage.shard.SlotMove.Amount;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Moves the rows of distributed tables to the shards that the cluster's layout gives their slots.
@@ -42,8 +33,6 @@ import org.jspecify.annotations.Nullable;
 /// @threads safe; steps run one at a time
 public final class RowMover implements Feature {
   private static final int FIRST_STEP_SLOTS = 16;
-  private static final long STEP_ROWS = 2000;
-  private static final long STEP_BYTES = 1 << 20;
   private static final int BLOCKERS_MAX = 8;
 
   /// How long a step waits for open transactions. Each failure doubles it, so that long ones delay
@@ -71,9 +60,13 @@ public final class RowMover implements Feature {
   // Guarded by this.
   private int stepSlots = FIRST_STEP_SLOTS;
   private long waitMillis = FIRST_WAIT_MILLIS;
-  private long rows;
-  private long bytes;
-  private long examined;
+  private @Nullable SlotSizes sizes;
+
+  /// The slots that [#sizes] covers, and that have not moved since.
+  private BitSet counted = new BitSet();
+
+  /// The slots of steps that have failed for a lock. They are locked before any of their rows.
+  private final BitSet contended = new BitSet();
 
   /// Creates the mover of a store.
   public RowMover(ShardCoordinator coordinator) {
@@ -161,39 +154,62 @@ public final class RowMover implements Feature {
     SlotMap map = coordinator.slots;
     ShardLink link = coordinator.link;
     if (map == SlotMap.INITIAL) {
-      change(new Interrupts(), new BitSet(), SlotMap.decode(map.encoded), _ -> {});
+      change(new BitSet(), SlotMap.decode(map.encoded));
       return 0;
     }
     int first = map.firstMisplaced(link::plannedShard);
     if (first == HashSlots.COUNT) {
       stepSlots = FIRST_STEP_SLOTS;
+      sizes = null;
+      contended.clear();
       obstacle.set(null);
       return dismiss(map);
     }
     int from = map.shardOf(first);
     int to = link.plannedShard(first);
+    BitSet waiting = new BitSet();
+    IntStream.range(first, HashSlots.COUNT)
+        .filter(slot -> map.shardOf(slot) == from && link.plannedShard(slot) == to)
+        .forEach(waiting::set);
+    return waiting.isEmpty() || from == to
+        ? 0
+        : step(map, new SlotMove(waiting, from, to), slotsAtLeast);
+  }
+
+  /// Moves the first of the waiting slots.
+  private long step(SlotMap map, SlotMove waiting, int slotsAtLeast) {
+    boolean installed = map.shards().contains(waiting.to());
     BitSet slots = new BitSet();
-    Step step = new Step(slots, from, to, new Interrupts());
-    running = step;
+    waiting.slots().stream()
+        .limit(Math.max(installed ? stepSlots : 1, slotsAtLeast))
+        .forEach(slots::set);
+    Step step = new Step(slots, waiting.from(), waiting.to(), new Interrupts());
+    boolean counts = installed && slotsAtLeast == 0 && coordinator.link.numbersCommits();
     try {
-      int left = Math.max(stepSlots, slotsAtLeast);
-      for (int slot = first; slot < HashSlots.COUNT && left > 0; slot++) {
-        if (map.shardOf(slot) == from && link.plannedShard(slot) == to) {
-          slots.set(slot);
-          left--;
-        }
+      SlotSizes known = counts ? count(waiting) : new SlotSizes();
+      if (counts) {
+        slots.and(counted);
       }
-      if (slots.isEmpty()) {
+      double expected = known.trim(slots);
+      running = step;
+      if (coordinator.link.plannedShard(slots.nextSetBit(0)) != step.to) {
+        // The cluster may have deleted the target before it counted as used.
         return 0;
       }
-      change(step.session, slots, map.moving(slots, to), context -> move(context, slots, from, to));
-      resize(slots.cardinality());
+      Amount moved = move(step, map, counts && !contended.intersects(slots));
+      counted.andNot(slots);
+      if (installed) {
+        resize(slots, known.fill(moved.rows(), moved.bytes(), moved.skipped()), expected);
+      }
       obstacle.set(null);
-      return bytes;
+      return moved.bytes();
     } catch (SqlException | VarveException e) {
       // A smaller step waits for fewer transactions, and may fit a shard that is nearly full.
-      stepSlots = Math.max(1, stepSlots / 2);
-      if (e instanceof SqlException sql && sql.state() == SqlState.LOCK_NOT_AVAILABLE) {
+      stepSlots = Math.max(1, Math.min(stepSlots, slots.cardinality()) / 2);
+      if (e instanceof SqlException sql
+          && (sql.state() == SqlState.LOCK_NOT_AVAILABLE
+              || sql.state() == SqlState.DEADLOCK_DETECTED)) {
+        contended.or(slots);
         obstacle.compareAndSet(null, step.waitsFor("an open transaction"));
       } else {
         obstacle.set(step.waitsFor("another attempt, after: " + e.getMessage()));
@@ -204,13 +220,43 @@ public final class RowMover implements Feature {
     }
   }
 
-  /// A step also grows while it moves little of what it reads, as in a table without a slot index.
-  private void resize(int moved) {
-    double fill =
-        Math.min(
-            Math.max((double) rows / STEP_ROWS, (double) bytes / STEP_BYTES),
-            16.0 * rows / Math.max(1, examined - rows));
-    stepSlots = Math.clamp((long) (moved / Math.max(fill, 0.125)), 1, HashSlots.COUNT);
+  /// Counts the rows of all waiting slots at once, unless those of the first are known.
+  private SlotSizes count(SlotMove waiting) {
+    if (sizes == null || !counted.get(waiting.slots().nextSetBit(0))) {
+      try (SqlTransaction transaction =
+          coordinator.store.begin(Isolation.READ_COMMITTED, false, new Interrupts())) {
+        sizes = transaction.run(0, waiting::count);
+      }
+      counted = waiting.slots();
+    }
+    return sizes;
+  }
+
+  /// Corrects for counts that are outdated, or unknown before cluster version 3.
+  private void resize(BitSet moved, double fill, double expected) {
+    double excess = fill <= 1.5 * expected ? 0 : fill / Math.max(1, expected);
+    int base = excess > 2 ? moved.cardinality() : stepSlots;
+    stepSlots = Math.clamp((long) (base / Math.max(excess, 0.125)), 1, HashSlots.COUNT);
+  }
+
+  private Amount move(Step step, SlotMap map, boolean locksLate) {
+    SlotMove move = new SlotMove(step.slots, step.from, step.to);
+    try (SqlTransaction transaction = begin(step.session)) {
+      Amount moved = Amount.NONE;
+      if (locksLate) {
+        long began = System.nanoTime();
+        moved = transaction.run(0, move::moveColumnStore);
+        // The more work a failure would lose, the longer the step waits.
+        limitWaits(
+            step.session,
+            Math.max(step.session.lockTimeoutMillis(), (System.nanoTime() - began) / 1_000_000));
+        coordinator.link.reached("sql-copied");
+      }
+      LeaderBranches.of(transaction).lockSlots(step.slots, true);
+      moved = moved.plus(transaction.run(0, move::moveRest));
+      commit(transaction, map.moving(step.slots, step.to));
+      return moved;
+    }
   }
 
   /// Forgets a shard without slots that the cluster wants to delete.
@@ -219,70 +265,37 @@ public final class RowMover implements Feature {
       if (shard != ShardAccess.LOCAL
           && !map.holdsSlots(shard)
           && coordinator.link.isLeaving(shard)) {
-        change(new Interrupts(), anySlot(), map.without(shard), _ -> {});
+        change(anySlot(), map.without(shard));
         return 0;
       }
     }
     return -1;
   }
 
-  private void change(
-      Interrupts session, BitSet slots, SlotMap changed, Consumer<StatementContext> work) {
-
-    session.settings().set(SettingTable.LOCK_TIMEOUT, waitMillis, false);
-    waitMillis = Math.min(WAIT_MILLIS_MAX, 2 * waitMillis);
-    try (SqlTransaction transaction =
-        coordinator.store.begin(Isolation.READ_COMMITTED, false, session)) {
+  private void change(BitSet slots, SlotMap changed) {
+    try (SqlTransaction transaction = begin(new Interrupts())) {
       LeaderBranches.of(transaction).lockSlots(slots, true);
-      transaction.run(
-          0,
-          context -> {
-            work.accept(context);
-            return true;
-          });
-      LeaderBranches.of(transaction).changedSlots = changed;
-      coordinator.link.reached("sql-moved");
-      transaction.commit();
+      // The first snapshot after an upgrade starts the numbering of commits.
+      transaction.run(0, _ -> true);
+      commit(transaction, changed);
     }
+  }
+
+  private SqlTransaction begin(Interrupts session) {
+    limitWaits(session, waitMillis);
+    waitMillis = Math.min(WAIT_MILLIS_MAX, 2 * waitMillis);
+    session.yieldInDeadlocks();
+    return coordinator.store.begin(Isolation.READ_COMMITTED, false, session);
+  }
+
+  private static void limitWaits(Interrupts session, long millis) {
+    session.settings().set(SettingTable.LOCK_TIMEOUT, Math.min(WAIT_MILLIS_MAX, millis), false);
+  }
+
+  private void commit(SqlTransaction transaction, SlotMap changed) {
+    LeaderBranches.of(transaction).changedSlots = changed;
+    coordinator.link.reached("sql-moved");
+    transaction.commit();
     waitMillis = FIRST_WAIT_MILLIS;
-  }
-
-  private void move(StatementContext context, BitSet slots, int from, int to) {
-    rows = 0;
-    bytes = 0;
-    examined = 0;
-    StatementShards shards = StatementShards.of(context);
-    shards.write(slots);
-    if (!shards.shards().contains(to)) {
-      ShardSchema.install(context, to);
-      context.advance();
-    }
-    CompletableFuture<byte[]> stored = CompletableFuture.completedFuture(ShardMessage.EMPTY);
-    for (Table table : tables(context.schema())) {
-      for (boolean more = !Distribution.isReference(table); more; ) {
-        RowTransfer.Page page = take(context, from, table, slots);
-        if (page.count() > 0) {
-          var _ = shards.await(stored);
-          stored = call(context, to, RowOperation.PUT, table, page.rows());
-        }
-        rows += page.count();
-        bytes += page.rows().length;
-        examined += page.examined();
-        more = page.more();
-      }
-    }
-  }
-
-  private static RowTransfer.Page take(
-      StatementContext context, int shard, Table table, BitSet slots) {
-    byte[] reply =
-        context.shards().await(call(context, shard, RowOperation.TAKE, table, slots.toByteArray()));
-    return RowTransfer.Page.read(new MessageReader(reply));
-  }
-
-  private static CompletableFuture<byte[]> call(
-      StatementContext context, int shard, RowOperation step, Table table, byte[] operand) {
-    MessageWriter request = RemoteRows.request(context, true).number(step.code).number(table.id());
-    return context.shards().call(shard, request.bytes(operand).toBytes(), false);
   }
 }

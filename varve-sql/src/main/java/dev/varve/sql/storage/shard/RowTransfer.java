@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// not change, so no constraint, trigger or sync sees this.
 final class RowTransfer {
   private final StatementContext context;
+  private final Object[] value = new Object[1];
 
   /// The scan of the table that is being taken.
   private @Nullable RowCursor cursor;
@@ -35,6 +36,7 @@ final class RowTransfer {
   RowTransfer(StatementContext context) {
     this.context = context;
     context.transaction().purpose(SqlTransaction.Purpose.MOVE);
+    context.transaction().session().yieldInDeadlocks();
   }
 
   /// Some rows, and how many were read to find them.
@@ -50,6 +52,24 @@ final class RowTransfer {
 
   private TableRows rows(Table table) {
     return context.transaction().rows(table, context.schema(), LockMode.ROW_EXCLUSIVE);
+  }
+
+  /// Counts the rows of some slots, without a lock.
+  SlotSizes count(Table table, BitSet slots) {
+    int column = requireNonNull(Distribution.of(table)).column();
+    long rowBytes =
+        context.estimateBytes(table.space())
+            / Math.max(1, context.transaction().state(table.space()).rows);
+    SlotSizes sizes = new SlotSizes();
+    while (advance(table, column, slots)) {
+      sizes.addRow(slot(), rowBytes, !indexed);
+    }
+    return sizes;
+  }
+
+  private int slot() {
+    requireNonNull(cursor).read(value, 0);
+    return HashSlots.of(value[0]);
   }
 
   /// Deletes and returns the next rows of some slots.
@@ -78,13 +98,16 @@ final class RowTransfer {
     MessageWriter page = new MessageWriter();
     int count = 0;
     long examined = 0;
-    Object[] value = new Object[1];
+
     while (page.size() < RemoteRows.MESSAGE_BYTES && advance(table, column, slots)) {
       examined++;
-      requireNonNull(cursor).read(value, 0);
-      if (slots.get(HashSlots.of(value[0]))) {
+      if (slots.get(slot())) {
         WriteSet.Node node =
-            rows.lock(context, rows.writes, cursor.key(), WriteSet.WRITE | WriteSet.REMOVE);
+            rows.lock(
+                context,
+                rows.writes,
+                requireNonNull(cursor).key(),
+                WriteSet.WRITE | WriteSet.REMOVE);
         // Retention may have deleted the row since the snapshot.
         byte[] stored = rows.writes.latest(node);
         if (stored != null) {

@@ -120,6 +120,7 @@ public final class ShardRows {
               null);
       case NEXT_PAGE -> writePage(in.integer(), out);
       case TAKE -> transfer().take(table, BitSet.valueOf(in.bytes())).write(out);
+      case COUNT -> transfer().count(table, BitSet.valueOf(in.bytes())).write(out);
       case PUT -> transfer().put(table, in.bytes());
       default -> define(operation, table, in);
     }

@@ -1,0 +1,198 @@
+package dev.varve.sql.storage.shard;
+
+import static dev.varve.sql.storage.shard.ShardTransactionTest.number;
+import static dev.varve.sql.storage.shard.ShardTransactionTest.run;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.varve.Varve;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.tuning.Tuning;
+import dev.varve.sql.type.HashSlots;
+import dev.varve.testing.Samples;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The steps of a move, and the writers that they meet.
+class RowMoveTest {
+  private static final int ROBOTS = 6;
+  private static final int ROWS = 2500;
+
+  private TestShards shards;
+  private Session session;
+
+  @AfterEach
+  void close() {
+    shards.close();
+  }
+
+  private void create(String layout, int rows, Tuning tuning) {
+    shards = new TestShards(3, Varve::inMemory, tuning);
+    shards.move(0, HashSlots.COUNT - 1, 1);
+    session = shards.session();
+    run(
+        session,
+        "CREATE TABLE readings (robot int, at timestamp NOT NULL, n int) "
+            + layout
+            + " DISTRIBUTE BY (robot)");
+    run(
+        session,
+        "INSERT INTO readings SELECT g %% %d, timestamp_secs(g), 0 FROM generate_series(1, %d) g"
+            .formatted(ROBOTS, ROBOTS * rows));
+  }
+
+  private void moveRobot(long robot, int shard) {
+    shards.move(HashSlots.of(robot), HashSlots.of(robot), shard);
+  }
+
+  /// Runs an action when the next step has moved the present rows, and has yet to lock its slots.
+  private AtomicInteger beforeLock(Runnable action) {
+    AtomicInteger times = new AtomicInteger();
+    shards.onStep =
+        (_, step) -> {
+          if (step.equals("sql-copied") && times.getAndIncrement() == 0) {
+            action.run();
+          }
+        };
+    return times;
+  }
+
+  private static CompletableFuture<Void> start(Runnable action) {
+    return CompletableFuture.runAsync(action, Thread.ofPlatform()::start);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "WITH (slot_index = false)", "TIMESERIES (at)"})
+  void a_step_takes_one_large_slot(String layout) {
+    create(layout, ROWS, Tuning.STANDARD);
+    Set<Long> arrived = new TreeSet<>();
+    shards.onStep =
+        (_, step) -> {
+          if (step.equals("sql-moved")) {
+            arrived.add(shards.rows(2));
+          }
+        };
+    shards.move(0, HashSlots.COUNT - 1, 2);
+    arrived.add(shards.rows(2));
+    assertEquals(
+        LongStream.rangeClosed(0, ROBOTS).mapToObj(robots -> robots * ROWS).toList(),
+        List.copyOf(arrived));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"TIMESERIES (at), 2", "TIMESERIES (at), 0", "WITH (engine = columnar), 2"})
+  void rows_are_inserted_while_their_slot_moves(String layout, int target) {
+    create(layout, 300, new Tuning(Map.of(Threshold.STAGED_BYTES, 8 << 10), Set.of()));
+    run(session, "SET lock_timeout = 1");
+    AtomicInteger attempts =
+        beforeLock(
+            () ->
+                run(
+                    session,
+                    "INSERT INTO readings VALUES (1, '1960-01-01', 1), (1, '2030-01-01', 2)"));
+    moveRobot(1, target);
+    assertEquals(1, attempts.get());
+    assertEquals(302, shards.rows(target));
+    assertEquals(1500, shards.rows(1));
+    assertEquals(3, number(session, "SELECT sum(n) FROM readings WHERE robot = 1"));
+  }
+
+  /// The client's wait is the one that completes the cycle.
+  @ParameterizedTest
+  @CsvSource({
+    "UPDATE readings SET n = 1 WHERE robot = 1, 11, 11",
+    "ALTER TABLE readings ALTER n TYPE bigint USING 2, 11, 122",
+    "TRUNCATE readings, 0, 0"
+  })
+  void the_move_is_the_victim_of_a_deadlock(String change, long moved, long sum) {
+    create("TIMESERIES (at)", 10, Tuning.STANDARD);
+    session.begin();
+    run(session, "INSERT INTO readings VALUES (1, '2030-01-01', 0)");
+    CompletableFuture<Boolean> copied = new CompletableFuture<>();
+    AtomicInteger attempts = beforeLock(() -> copied.complete(true));
+    CompletableFuture<Void> move = start(() -> moveRobot(1, 2));
+    copied.join();
+    LockSupport.parkNanos(20_000_000);
+    run(session, change);
+    session.commit();
+    move.join();
+    assertEquals(1, attempts.get());
+    assertEquals(moved, shards.rows(2));
+    assertEquals(sum, number(session, "SELECT coalesce(sum(n), 0)::bigint FROM readings"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void a_change_of_leader_before_the_lock_loses_nothing(int victim) {
+    create("TIMESERIES (at)", 300, new Tuning(Map.of(Threshold.STAGED_BYTES, 8 << 10), Set.of()));
+    AtomicInteger attempts = beforeLock(() -> shards.elect(victim));
+    moveRobot(1, 2);
+    assertEquals(2, attempts.get());
+    assertEquals(List.of(1500L, 300L), List.of(shards.rows(1), shards.rows(2)));
+  }
+
+  /// Each client has its own robot, and repeats its statements on an ordinary table.
+  @ParameterizedTest
+  @CsvSource({"TIMESERIES (at), 4096", "WITH (engine = columnar), 1000000"})
+  void no_write_fails_or_is_lost_while_slots_move(String layout, int stagedBytes) {
+    create(
+        layout,
+        100,
+        new Tuning(
+            Map.of(Threshold.STAGED_BYTES, stagedBytes, Threshold.LARGE_SEGMENT_ROWS, 50),
+            Set.of()));
+    run(session, "CREATE INDEX ON readings (n)");
+    run(session, "CREATE TABLE twin AS TABLE readings");
+    CompletableFuture<Void> moves =
+        start(
+            () -> {
+              Random random = new Random(1);
+              for (int left = Samples.size(15, 500); left > 0; left--) {
+                moveRobot(random.nextInt(3), random.nextInt(3));
+              }
+            });
+    Stream.of(0, 1, 2)
+        .map(robot -> start(() -> write(robot, moves)))
+        .toList()
+        .forEach(CompletableFuture::join);
+    moves.join();
+    assertEquals(
+        0,
+        number(
+            session,
+            "SELECT count(*) FROM ((TABLE twin EXCEPT ALL TABLE readings) UNION ALL (TABLE readings"
+                + " EXCEPT ALL TABLE twin)) d"));
+    assertEquals(
+        2 * number(session, "SELECT count(*) FROM twin"),
+        shards.rows(0) + shards.rows(1) + shards.rows(2));
+  }
+
+  private void write(int robot, CompletableFuture<?> until) {
+    Random random = new Random(robot);
+    Session client = shards.session();
+    while (!until.isDone()) {
+      String sql =
+          switch (random.nextInt(12)) {
+            case 0 -> "UPDATE # SET n = n + 1 WHERE robot = $ AND at < timestamp_secs(@)";
+            case 1 -> "UPDATE # SET at = timestamp_secs(@) WHERE robot = $ AND n = mod(@, 5)";
+            case 2 -> "DELETE FROM # WHERE robot = $ AND mod(n, 9) = mod(@, 9)";
+            default -> "INSERT INTO # VALUES ($, timestamp_secs(@), mod(@, 9))";
+          };
+      sql = sql.replace("$", "" + robot).replace("@", "" + random.nextInt(800));
+      run(client, sql.replace("#", "readings"));
+      run(client, sql.replace("#", "twin"));
+    }
+  }
+}
