@@ -41,6 +41,11 @@ public final class LeaderBranches extends Branches {
   /// Whether a commit of cluster version 2 is between its first intent and its decision.
   volatile boolean deciding;
 
+  /// The slots that a serializable transaction has read, and the map of its snapshot.
+  private final BitSet readSlots = new BitSet(0);
+
+  private SlotMap readMap = SlotMap.INITIAL;
+
   private boolean locksSlots;
 
   private @Nullable BranchCommit commit;
@@ -76,6 +81,13 @@ public final class LeaderBranches extends Branches {
       leader.slotLocks.exclude(transaction.session(), slots);
     } else {
       leader.slotLocks.share(transaction.session(), slots);
+    }
+  }
+
+  void noteRead(SlotMap map, BitSet slots) {
+    if (transaction.validatesReads()) {
+      readMap = map;
+      readSlots.or(slots);
     }
   }
 
@@ -124,13 +136,23 @@ public final class LeaderBranches extends Branches {
 
   @Override
   CompletableFuture<Void> commitChecked(Supplier<CompletableFuture<Void>> local) {
+    if (!readSlots.isEmpty()) {
+      // A shard cannot validate the reads of a slot that has left it.
+      lockSlots(readSlots, false);
+      if (!readMap.agrees(leader.slots, readSlots)) {
+        throw transaction.conflict();
+      }
+    }
     commit = new BranchCommit(this, local);
     return commit.run();
   }
 
   @Override
   public void save(Consumer<byte[]> pieces) {
-    if (hasChanges() || locksSlots || any(ShardMessage.DEPENDS | ShardMessage.LOCKS)) {
+    if (hasChanges()
+        || locksSlots
+        || !readSlots.isEmpty()
+        || any(ShardMessage.DEPENDS | ShardMessage.LOCKS)) {
       throw PreparedTransactions.unsupported(
           "changed, locked or serializably read a distributed table");
     }

@@ -96,6 +96,7 @@ final class LeaderStatement extends StatementShards {
     if (needsCut()) {
       cutTransaction(wanted);
     }
+    owner.noteRead(slots(), wanted);
     BitSet shards = slots().shardsOf(wanted);
     boolean first = !hasRead && opened.isEmpty() && local == null;
     // Nothing can repeat a function that is called while a result is being read.

@@ -1,5 +1,6 @@
 package dev.varve.sql.storage.shard;
 
+import static dev.varve.sql.storage.shard.ShardTransactionTest.failure;
 import static dev.varve.sql.storage.shard.ShardTransactionTest.number;
 import static dev.varve.sql.storage.shard.ShardTransactionTest.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -21,6 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -141,6 +143,33 @@ class RowMoveTest {
     moveRobot(1, 2);
     assertEquals(2, attempts.get());
     assertEquals(List.of(1500L, 300L), List.of(shards.rows(1), shards.rows(2)));
+  }
+
+  /// Each transaction inserts a row whose absence the other has read.
+  @ParameterizedTest
+  @CsvSource({"1, 2", "1, 0", "0, 2"})
+  void a_move_hides_no_serialization_conflict(int from, int to) {
+    create("", 0, Tuning.STANDARD);
+    moveRobot(1, from);
+    Session other = shards.session();
+    run(session, "BEGIN ISOLATION LEVEL SERIALIZABLE");
+    assertEquals(0, number(session, "SELECT count(*) FROM readings WHERE robot = 1 "));
+    moveRobot(1, to);
+    run(other, "BEGIN ISOLATION LEVEL SERIALIZABLE");
+    assertEquals(0, number(other, "SELECT count(*) FROM readings WHERE robot = 2"));
+    run(other, "INSERT INTO readings VALUES (1, '2030-01-01', 0)");
+    other.commit();
+    run(session, "INSERT INTO readings VALUES (2, '2030-01-01', 0)");
+    assertEquals("40001", failure(session::commit));
+  }
+
+  @Test
+  void serializable_reads_that_could_move_are_not_prepared() {
+    create("", 0, Tuning.STANDARD);
+    moveRobot(1, 0);
+    run(session, "BEGIN ISOLATION LEVEL SERIALIZABLE");
+    assertEquals(0, number(session, "SELECT count(*) FROM readings WHERE robot = 1"));
+    assertEquals("0A000", failure(() -> run(session, "PREPARE TRANSACTION 'p'")));
   }
 
   /// Each client has its own robot, and repeats its statements on an ordinary table.
