@@ -23,8 +23,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/// Random transactions on three shards under faults. The history must be strictly serializable, and
-/// the healed cluster must release everything and commit again.
+/// Random transactions and moves on three shards under faults. The history must be strictly
+/// serializable, and the healed cluster must release everything and commit again.
 @NullMarked
 final class CommitScenario {
   private static final int SHARDS = 3;
@@ -49,6 +49,7 @@ final class CommitScenario {
   private final int keys;
   private final double dawdling;
   private final double deputies;
+  private final double moves;
   private Duration timeout;
   private boolean healed;
 
@@ -60,10 +61,11 @@ final class CommitScenario {
     dawdling = simulation.pick(List.of(0.0, 0.1, 0.3));
     timeout = simulation.millis(30, 2000);
     deputies = simulation.pick(List.of(0.0, 0.3, 1.0));
+    moves = simulation.pick(List.of(0.0, 0.0, 0.2, 1.0));
   }
 
-  static int shardOf(int key) {
-    return key % SHARDS;
+  static int shardOf(int key, Map<Integer, Integer> places) {
+    return places.getOrDefault(key, key % SHARDS);
   }
 
   private ReplicatedLog.Machine<Consumer<State>> replica(Seat seat) {
@@ -156,6 +158,12 @@ final class CommitScenario {
             () -> {
               var _ = !leader.ended && leader.transact(chosen, writes);
             });
+        if (simulation.chance(moves)) {
+          node.spawn(
+              () ->
+                  leader.move(
+                      simulation.random().nextInt(keys), simulation.random().nextInt(SHARDS)));
+        }
       }
     }
     if (!healed) {
@@ -168,12 +176,13 @@ final class CommitScenario {
         && leader.open
         && simulation.chance(deputies)) {
       boolean writes = simulation.chance(0.4);
+      int home = simulation.chance(moves / 2) ? simulation.random().nextInt(SHARDS) : seat.shard;
       List<Integer> chosen =
           simulation
               .random()
               .ints(writes ? 1 : 4, 0, keys / SHARDS)
               .distinct()
-              .mapToObj(index -> index * SHARDS + seat.shard)
+              .mapToObj(index -> index * SHARDS + home)
               .toList();
       seat.node.spawn(() -> leader.transact(chosen, writes));
     }
@@ -212,6 +221,14 @@ final class CommitScenario {
     ModelCoordinator last = (ModelCoordinator) requireNonNull(leader(0));
     List<Integer> all = IntStream.range(0, keys).boxed().toList();
     checkHistory();
+    // A shard acknowledges decisions during later commits, so each needs keys again.
+    last.node.spawn(() -> all.forEach(key -> last.move(key, key % SHARDS)));
+    assertTrue(
+        simulation.runUntil(
+            Duration.ofSeconds(60),
+            () -> all.stream().allMatch(key -> shardOf(key, last.state.places) == key % SHARDS)),
+        "no progress");
+    settle();
     for (int round = 0; round < 3; round++) {
       last.node.spawn(() -> assertTrue(last.transact(all, keys), "no progress"));
       settle();
@@ -221,7 +238,9 @@ final class CommitScenario {
   }
 
   private void checkHistory() {
+    Map<Integer, Integer> places = requireNonNull(leader(0)).state.places;
     history.check(
-        key -> requireNonNull(leader(shardOf(key))).state.rows.getOrDefault(key, List.of()));
+        key ->
+            requireNonNull(leader(shardOf(key, places))).state.rows.getOrDefault(key, List.of()));
   }
 }

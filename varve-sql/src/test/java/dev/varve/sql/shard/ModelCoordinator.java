@@ -3,11 +3,17 @@ package dev.varve.sql.shard;
 import dev.varve.simulation.Node;
 import dev.varve.sql.shard.History.Outcome;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -18,8 +24,19 @@ final class ModelCoordinator extends ModelLeader {
     void run(ModelShard target, Part part, Agenda agenda, Runnable earlyReply);
   }
 
+  /// Stands for a [Permit].
+  record Issued(Agenda agenda, Map<Integer, Integer> places, Barrier barrier) {}
+
   private final Sequencer sequencer;
   private final ShardOrder turns = new ShardOrder();
+
+  /// The keys that each transaction keeps from moving.
+  private final Map<Integer, Set<Integer>> slotLocks = new TreeMap<>();
+
+  /// The shards that have had a permit.
+  private final BitSet holders = new BitSet();
+
+  private BitSet moving = new BitSet();
 
   ModelCoordinator(CommitScenario cluster, Node node, State state) {
     super(cluster, node, 0, state);
@@ -57,50 +74,173 @@ final class ModelCoordinator extends ModelLeader {
   }
 
   /// Answers as `Permits` does.
-  Agenda permit(int target) {
+  Issued permit(int target) {
     boolean races;
-    Agenda agenda;
+    Issued issued;
     try (ShardOrder.Turn turn =
         turns.request(ShardOrder.Kind.ONE_PHASE, dataShards(List.of(target)))) {
       node.await(turn.granted);
       races = sequencer.observe(state.decisions::containsKey);
-      agenda = agenda(target);
+      holders.set(target);
+      issued = new Issued(agenda(target), Map.copyOf(state.places), Barrier.of(moving));
     }
     if (races) {
       confirm();
     }
-    return agenda;
+    return issued;
+  }
+
+  /// Moves a key as `RowMover` does, unless another one is moving.
+  void move(int key, int to) {
+    int from = CommitScenario.shardOf(key, state.places);
+    if (ended || from == to || !moving.isEmpty()) {
+      return;
+    }
+    moving = BitSet.valueOf(new long[] {1L << key});
+    var _ =
+        attempt(() -> exclude(key, from))
+            && transact(cluster.history.begin(), run -> run.move(key, from, to));
+    moving = new BitSet();
+  }
+
+  private void exclude(int key, int from) {
+    Barrier barrier = Barrier.of(moving);
+    if (holders.get(from)) {
+      ask(
+          from,
+          (remote, agenda) -> {
+            remote.awaitClaims(barrier, agenda.at());
+            return true;
+          });
+    }
+    while (slotLocks.values().stream().anyMatch(keys -> keys.contains(key))) {
+      require(!ended);
+      node.sleep(Duration.ofMillis(20));
+    }
+  }
+
+  private <T> T ask(int target, BiFunction<ModelShard, Agenda, T> request) {
+    Agenda agenda = agenda(target);
+    return node.await(
+        cluster.<T>call(
+            node,
+            target,
+            (leader, reply) -> {
+              ModelShard remote = (ModelShard) leader;
+              remote.follow(agenda);
+              reply.complete(request.apply(remote, agenda));
+            }));
   }
 
   /// Reads some keys and writes the first few of them. Returns whether that has committed.
   boolean transact(List<Integer> keys, int writes) {
-    Run run = new Run();
+    return transact(cluster.history.begin(), run -> run.perform(keys, writes));
+  }
+
+  /// Takes over a deputy's transaction that has written one key, and commits it.
+  boolean adopt(History.Transaction record, int target, Tick permit) {
+    return transact(record, run -> run.adopt(target, permit));
+  }
+
+  private boolean transact(History.Transaction record, Consumer<Run> work) {
+    Run run = new Run(record);
     cluster.running.add(run.record.id);
     try {
-      boolean committed = attempt(() -> run.perform(keys, writes));
+      boolean committed = attempt(() -> work.accept(run));
       cluster.history.end(run.record, committed ? Outcome.COMMITTED : run.onFailure);
       return committed;
     } finally {
       cluster.running.remove(run.record.id);
       run.snapshot.close();
       parts.remove(run.record.id);
-      dataShards(keys).stream().forEach(run::end);
+      slotLocks.remove(run.record.id);
+      dataShards(run.visited).stream().forEach(run::end);
     }
   }
 
-  private static BitSet dataShards(Collection<Integer> keys) {
+  private static BitSet dataShards(Collection<Integer> all) {
     BitSet shards = new BitSet();
-    keys.forEach(key -> shards.set(CommitScenario.shardOf(key)));
+    all.forEach(shards::set);
     shards.clear(0);
     return shards;
   }
 
   private final class Run implements CommitRound.Effects {
-    final History.Transaction record = cluster.history.begin();
+    final History.Transaction record;
     final Map<Integer, List<Integer>> view = Map.copyOf(state.rows);
     final Sequencer.Snapshot snapshot = sequencer.open(state.decisions::containsKey);
     final boolean keyed = cluster.simulation.chance(0.85);
+    final Map<Integer, Integer> places = Map.copyOf(state.places);
+    final Map<Integer, Integer> moved = new TreeMap<>();
+
+    /// The shard of each key that was read or written, and of each that was written.
+    final List<Integer> visited = new ArrayList<>();
+
+    final List<Integer> written = new ArrayList<>();
     Outcome onFailure = Outcome.ABORTED;
+
+    Run(History.Transaction record) {
+      this.record = record;
+    }
+
+    void adopt(int target, Tick permit) {
+      snapshot.close();
+      slotLocks.put(record.id, new TreeSet<>(record.writes));
+      visited.add(target);
+      written.add(target);
+      require(ask(target, (remote, _) -> remote.adopted(record.id, permit)));
+      cluster.dawdle(node);
+      commit(false);
+    }
+
+    void move(int key, int from, int to) {
+      require(sequencer.covers(snapshot.number(), from));
+      List<Integer> value =
+          (from == 0
+                  ? view
+                  : ask(
+                      from,
+                      (remote, agenda) -> {
+                        var rows = remote.viewAt(agenda.tick(snapshot.number()));
+                        remote.confirmReads();
+                        return rows;
+                      }))
+              .getOrDefault(key, List.of());
+      if (!value.isEmpty()) {
+        place(to, key, value);
+        // A value that stays stands for an empty range, in which a validation finds no change.
+        if (cluster.simulation.chance(0.5)) {
+          place(from, key, List.of());
+        }
+      }
+      moved.put(key, to);
+      snapshot.close();
+      commit(false);
+    }
+
+    private void place(int target, int key, List<Integer> value) {
+      visited.add(target);
+      written.add(target);
+      if (target == 0) {
+        ModelCoordinator.this.place(record.id, key, value);
+      } else {
+        ask(
+            target,
+            (remote, agenda) -> {
+              remote.viewAt(agenda.tick(snapshot.number()));
+              remote.place(record.id, key, value);
+              return true;
+            });
+      }
+    }
+
+    /// Keeps a key where the snapshot has it.
+    private void lockSlot(int key) {
+      if (slotLocks.computeIfAbsent(record.id, _ -> new TreeSet<>()).add(key)) {
+        require(!moving.get(key));
+        require(CommitScenario.shardOf(key, places) == CommitScenario.shardOf(key, state.places));
+      }
+    }
 
     void perform(List<Integer> keys, int writes) {
       record.writes.addAll(keys.subList(0, writes));
@@ -125,31 +265,30 @@ final class ModelCoordinator extends ModelLeader {
 
     private List<Integer> read(int key) {
       cluster.dawdle(node);
-      int target = CommitScenario.shardOf(key);
+      int target = CommitScenario.shardOf(key, places);
       boolean writes = record.writes.contains(key);
+      visited.add(target);
+      if (writes) {
+        lockSlot(key);
+        written.add(target);
+      }
       if (target == 0) {
         return access(record.id, view, key, writes);
       }
       require(sequencer.covers(snapshot.number(), target));
-      Agenda agenda = agenda(target);
-      return node.await(
-          cluster.<List<Integer>>call(
-              node,
-              target,
-              (leader, reply) -> {
-                ModelShard remote = (ModelShard) leader;
-                remote.follow(agenda);
-                reply.complete(remote.run(record.id, agenda.tick(snapshot.number()), key, writes));
-              }));
+      return ask(
+          target,
+          (remote, agenda) -> remote.run(record.id, agenda.tick(snapshot.number()), key, writes));
     }
 
     /// A transaction that has locked all of its keys is serializable without validation.
     private void commit(boolean validatesReads) {
-      BitSet involved = dataShards(record.reads.keySet());
-      boolean changesHere = !here().writes.isEmpty();
+      record.reads.keySet().forEach(this::lockSlot);
+      BitSet involved = dataShards(visited);
+      boolean changesHere = !here().writes.isEmpty() || !moved.isEmpty();
       boolean spans = involved.cardinality() > 1 || parts.containsKey(record.id);
       CommitRound round =
-          new CommitRound(dataShards(record.writes), changesHere, validatesReads && spans, keyed);
+          new CommitRound(dataShards(written), changesHere, validatesReads && spans, keyed);
       if (validatesReads && snapshot.racesDecision() && !changesHere && !round.hasTwoPhases()) {
         confirm();
       }
@@ -169,10 +308,7 @@ final class ModelCoordinator extends ModelLeader {
 
     private CompletableFuture<Boolean> send(int target, Step step) {
       Agenda agenda = agenda(target);
-      long keys =
-          record.reads.keySet().stream()
-              .filter(key -> CommitScenario.shardOf(key) == target)
-              .count();
+      long keys = Collections.frequency(visited, target);
       return cluster.call(
           node,
           target,
@@ -200,8 +336,8 @@ final class ModelCoordinator extends ModelLeader {
 
     @Override
     public void validate() {
-      BitSet readers = dataShards(record.reads.keySet());
-      readers.andNot(dataShards(record.writes));
+      BitSet readers = dataShards(visited);
+      readers.andNot(dataShards(written));
       onEach(readers, (remote, part, agenda, _) -> remote.validateOnly(part, agenda));
     }
 
@@ -218,7 +354,9 @@ final class ModelCoordinator extends ModelLeader {
             ModelCoordinator.this.validate(part);
             onFailure = Outcome.UNKNOWN;
             cluster.mayStrike();
-            return records.andThen(replica -> replica.rows.putAll(part.writes));
+            return records
+                .andThen(replica -> replica.rows.putAll(part.writes))
+                .andThen(replica -> replica.places.putAll(moved));
           });
       cluster.dawdle(node);
     }
@@ -226,14 +364,14 @@ final class ModelCoordinator extends ModelLeader {
     @Override
     public void commitAlone(Tick id) {
       onFailure = Outcome.UNKNOWN;
-      onEach(dataShards(record.writes), (remote, part, _, _) -> remote.commitAlone(part, id));
+      onEach(dataShards(written), (remote, part, _, _) -> remote.commitAlone(part, id));
       cluster.mayStrike();
     }
 
     @Override
     public void prepare(Tick id) {
       onEach(
-          dataShards(record.writes),
+          dataShards(written),
           (remote, part, agenda, vote) -> remote.prepare(part, id, keyed, agenda, vote));
     }
 
@@ -241,7 +379,7 @@ final class ModelCoordinator extends ModelLeader {
     public void decide(Tick id, List<Tick> obsolete) {
       commitWith(
           replica -> {
-            replica.decisions.put(id, dataShards(record.writes));
+            replica.decisions.put(id, dataShards(written));
             obsolete.forEach(replica.decisions::remove);
           });
     }

@@ -25,6 +25,9 @@ abstract class ModelLeader {
     final Map<Tick, Map<Integer, List<Integer>>> intents = new TreeMap<>();
     final Map<Tick, BitSet> decisions = new TreeMap<>();
     Tick horizon = Tick.ZERO;
+
+    /// On shard 0, the shard of each key that has moved. A key stands for a slot.
+    final Map<Integer, Integer> places = new TreeMap<>();
   }
 
   /// A transaction's part on this shard.
@@ -32,6 +35,9 @@ abstract class ModelLeader {
     final Map<Integer, List<Integer>> reads = new TreeMap<>();
     final Map<Integer, List<Integer>> writes = new TreeMap<>();
     boolean committing;
+
+    /// A move's row locks do not keep others from inserting, so the model gives it none.
+    boolean moves;
   }
 
   /// A conflict, or a request to the wrong leader.
@@ -149,13 +155,22 @@ abstract class ModelLeader {
     Part part = parts.computeIfAbsent(transaction, _ -> new Part());
     require(!part.committing);
     if (writes) {
-      require(parts.values().stream().noneMatch(other -> other.writes.containsKey(key)));
+      require(
+          parts.values().stream()
+              .noneMatch(other -> !other.moves && other.writes.containsKey(key)));
       require(isLatest(key, value));
       part.writes.put(key, Stream.concat(value.stream(), Stream.of(transaction)).toList());
     } else {
       part.reads.put(key, value);
     }
     return value;
+  }
+
+  /// Stores what a move leaves of a key on this shard.
+  final void place(int transaction, int key, List<Integer> value) {
+    Part part = parts.computeIfAbsent(transaction, _ -> new Part());
+    part.moves = true;
+    part.writes.put(key, value);
   }
 
   /// The caller holds the commit lock.

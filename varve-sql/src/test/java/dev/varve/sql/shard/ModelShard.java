@@ -1,11 +1,13 @@
 package dev.varve.sql.shard;
 
 import dev.varve.simulation.Node;
+import dev.varve.sql.txn.LockMode;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -20,6 +22,7 @@ final class ModelShard extends ModelLeader
 
   private ApplyOrder<Map<Integer, List<Integer>>> order = new ApplyOrder<>(Tick.ZERO, this);
   private final Set<Integer> ofDeputies = new HashSet<>();
+  private final Map<Integer, Claim> claims = new TreeMap<>();
   private long generation;
   private int views;
   private CompletableFuture<?> lastAlone = CompletableFuture.completedFuture(true);
@@ -118,21 +121,39 @@ final class ModelShard extends ModelLeader
     cluster.dawdle(node);
   }
 
-  List<Integer> run(int transaction, Tick snapshot, int key, boolean writes) {
+  Map<Integer, List<Integer>> viewAt(Tick snapshot) {
     reach(snapshot);
     Map<Integer, List<Integer>> view = order.read(snapshot);
     if (view == null) {
       throw new Rejected();
     }
     release(view);
-    List<Integer> value = access(transaction, view, key, writes);
+    return view;
+  }
+
+  /// Waits for the deputies that write in the slots of a barrier, as `Claims` does.
+  void awaitClaims(Barrier barrier, Tick raised) {
+    var _ = order.revoke(raised);
+    while (claims.values().stream().anyMatch(claim -> barrier.excludes(claim))) {
+      require(!ended);
+      node.sleep(Duration.ofMillis(20));
+    }
+    confirm();
+  }
+
+  private static Claim claimOf(int key) {
+    return new Claim(key, Map.of(1, LockMode.ROW_EXCLUSIVE));
+  }
+
+  List<Integer> run(int transaction, Tick snapshot, int key, boolean writes) {
+    List<Integer> value = access(transaction, viewAt(snapshot), key, writes);
     if (!writes) {
       confirmReads();
     }
     return value;
   }
 
-  private void confirmReads() {
+  void confirmReads() {
     if (order.mustStoreHorizon()) {
       storeHorizon();
     } else {
@@ -149,13 +170,23 @@ final class ModelShard extends ModelLeader
       boolean committed =
           attempt(
               () -> {
-                Tick permit = permit();
+                Tick permit = permit(keys);
                 Map<Integer, List<Integer>> view = node.await(order.capture());
                 release(view);
+                require(order.permits(permit));
                 keys.forEach(key -> record.reads.put(key, access(record.id, view, key, writes)));
                 if (writes) {
+                  claims.put(record.id, claimOf(keys.getFirst()));
                   record.writes.addAll(keys);
-                  finish(record.id, keys.size(), part -> commitPermitted(part, permit, finished));
+                  if (cluster.simulation.chance(0.5)) {
+                    // A slow statement lets a validation or a move pass its permit.
+                    node.sleep(cluster.simulation.millis(10, 300));
+                  }
+                  if (cluster.simulation.chance(0.2)) {
+                    handOver(record, permit);
+                  } else {
+                    finish(record.id, keys.size(), part -> commitPermitted(part, permit, finished));
+                  }
                 } else {
                   confirmReads();
                 }
@@ -163,19 +194,41 @@ final class ModelShard extends ModelLeader
       cluster.history.end(record, committed ? History.Outcome.COMMITTED : History.Outcome.UNKNOWN);
     } finally {
       ofDeputies.remove(record.id);
-      parts.remove(record.id);
+      claims.remove(record.id);
+      end(record.id);
       finished.complete(true);
     }
   }
 
-  private Tick permit() {
-    Agenda agenda =
+  /// Moves the session to the coordinator, which commits its transaction.
+  private void handOver(History.Transaction record, Tick permit) {
+    require(
         node.await(
-            cluster.<Agenda>call(
+            cluster.<Boolean>call(
+                node,
+                0,
+                (leader, reply) ->
+                    reply.complete(((ModelCoordinator) leader).adopt(record, shard, permit)))));
+  }
+
+  /// Gives up a claim, for which the coordinator has taken a lock. Returns false if it is lost.
+  boolean adopted(int transaction, Tick permit) {
+    return claims.remove(transaction) != null && permit.generation() == generation;
+  }
+
+  private Tick permit(List<Integer> keys) {
+    ModelCoordinator.Issued permit =
+        node.await(
+            cluster.<ModelCoordinator.Issued>call(
                 node,
                 0,
                 (leader, reply) -> reply.complete(((ModelCoordinator) leader).permit(shard))));
+    Agenda agenda = permit.agenda();
     follow(agenda);
+    for (int key : keys) {
+      require(CommitScenario.shardOf(key, permit.places()) == shard);
+      require(!permit.barrier().excludes(claimOf(key)));
+    }
     cluster.dawdle(node);
     return agenda.at();
   }
@@ -186,7 +239,9 @@ final class ModelShard extends ModelLeader
       cluster.dawdle(node);
       commitAlone(part, () -> order.admitEntered(permit));
     } else {
-      commitPermitted(part, permit(), finished);
+      Tick next = permit(List.of());
+      require(next.generation() == permit.generation());
+      commitPermitted(part, next, finished);
     }
   }
 
