@@ -7,6 +7,7 @@ import dev.varve.server.session.Service;
 import dev.varve.server.sql.SessionObjects;
 import dev.varve.server.sql.SqlClient;
 import dev.varve.server.sql.Tags;
+import dev.varve.server.tuning.Shortcut;
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
@@ -378,7 +379,7 @@ final class Backend {
   }
 
   private RowFormat textFormat(List<ResultColumn> columns) {
-    if (lastFormat.columns() != columns) {
+    if (lastFormat.columns() != columns || !service.tuning.allows(Shortcut.REUSED_DESCRIPTION)) {
       lastFormat = RowFormat.of(columns, false);
     }
     return lastFormat;

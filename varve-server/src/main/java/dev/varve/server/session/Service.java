@@ -52,7 +52,7 @@ public final class Service implements AutoCloseable {
   private static final long ACCESSES_BYTES_MAX = 128 << 20;
 
   public final Shard shard;
-  final Tuning tuning;
+  public final Tuning tuning;
   final Databases databases;
   public final Users users;
   final Logins logins;

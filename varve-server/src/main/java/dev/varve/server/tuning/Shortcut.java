@@ -19,5 +19,7 @@ public enum Shortcut {
   /// A long string overwrites the blocks of the one that it replaces.
   REUSED_BLOCKS,
   /// A hot value logs the changes of its pages, and writes the pages back later.
-  CHANGE_LOG
+  CHANGE_LOG,
+  /// A repeated simple query of a PostgreSQL client reuses the description of its columns.
+  REUSED_DESCRIPTION
 }

@@ -99,7 +99,7 @@ enum Configuration {
 
   private Set<Shortcut> disabled() {
     return switch (this) {
-      case NO_SHORTCUTS -> EnumSet.allOf(Shortcut.class);
+      case NO_SHORTCUTS -> EnumSet.complementOf(EnumSet.of(Shortcut.REUSED_DESCRIPTION));
       case SLOW_DISK, SSTABLES, BTREE -> Set.of(Shortcut.READ_CACHE);
       default -> Set.of();
     };

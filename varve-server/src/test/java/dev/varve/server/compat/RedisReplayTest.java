@@ -59,7 +59,8 @@ class RedisReplayTest {
     Set<Enum<?>> missing = new HashSet<>(List.of(Threshold.values()));
     missing.addAll(List.of(Shortcut.values()));
     Stream.of(Configuration.values()).map(Configuration::paths).forEach(missing::removeAll);
-    assertEquals(Set.of(), missing);
+    // No Redis command reaches it, so `PgMessagesTest` turns it off.
+    assertEquals(Set.of(Shortcut.REUSED_DESCRIPTION), missing);
   }
 
   @ParameterizedTest

@@ -4,14 +4,22 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.Varve;
+import dev.varve.kv.Store;
 import dev.varve.server.TestServer;
+import dev.varve.server.shard.LocalCommitter;
+import dev.varve.server.tuning.Shortcut;
+import dev.varve.server.tuning.Tuning;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Query messages, parameter types and the encoding of binary values.
 @NullMarked
@@ -181,9 +189,13 @@ final class PgMessagesTest {
     }
   }
 
-  @Test
-  void a_repeated_query_is_described_anew_after_a_change() throws IOException {
-    try (WireClient client = new WireClient(server)) {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_repeated_query_is_described_anew_after_a_change(boolean reuses) throws IOException {
+    Tuning tuning = new Tuning(Map.of(), reuses ? Set.of() : Set.of(Shortcut.REUSED_DESCRIPTION));
+    Store store = Varve.inMemory();
+    try (TestServer tuned = new TestServer(store, new LocalCommitter(store), tuning, "pg-port=0");
+        WireClient client = new WireClient(tuned)) {
       client.query("CREATE TEMP TABLE repeated (a int)");
       Set<String> seen = new HashSet<>();
       for (String change :
@@ -204,6 +216,7 @@ final class PgMessagesTest {
           assertEquals(expected, client.description, change);
         }
       }
+      assertTrue(tuning.marks.wasHit(Shortcut.REUSED_DESCRIPTION));
     }
   }
 
