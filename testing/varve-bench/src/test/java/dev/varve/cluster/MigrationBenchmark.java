@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
@@ -166,11 +167,10 @@ final class MigrationBenchmark {
         LongStream.rangeClosed(1, ROBOTS)
             .filter(robot -> HashSlots.of(robot) <= range.last())
             .count();
-    long began = System.nanoTime();
-    var _ = move();
+    CompletableFuture<Double> seconds = CompletableFuture.supplyAsync(this::moveRows);
     long wait = 0;
     int rows = READINGS;
-    while (Nodes.call(cluster.port(0), "CLUSTER", "LAYOUT").contains("\"balancing\":true")) {
+    while (!seconds.isDone()) {
       long sent = System.nanoTime();
       sql(
           "INSERT INTO readings VALUES (%d, timestamp_secs(%d), 0)"
@@ -179,11 +179,11 @@ final class MigrationBenchmark {
       rows++;
       Waits.pause(Duration.ofMillis(50));
     }
-    double seconds = (System.nanoTime() - began) / 1e9;
+
     assertTrue(sql("SELECT 'rows: ' || count(*) FROM readings").contains("rows: " + rows));
     System.out.printf(
         "%ntime series: %,d rows of %d robots in %.1f s; longest insert %d ms%n",
-        robots * READINGS / ROBOTS, robots, seconds, wait / 1_000_000);
+        robots * READINGS / ROBOTS, robots, seconds.join(), wait / 1_000_000);
   }
 
   private String sql(String statement) {
