@@ -143,10 +143,7 @@ final class SeriesCommit {
       if (!isDue(segment, count + loose.count(), bytes + loose.bytes())) {
         return false;
       }
-      boolean worthwhile =
-          2 * (count + loose.count()) >= segment.rows
-              || !store.tuning.reaches(
-                  Threshold.MERGED_BYTES_PER_CHANGE, segment.header.weight / count);
+      boolean worthwhile = 2 * (count + loose.count()) >= segment.rows || isCheap(segment, count);
       if (worthwhile
           && batch.byteSize()
               < SegmentLimits.of(store.storage.store(), store.tuning, table).bytes()) {
@@ -166,6 +163,13 @@ final class SeriesCommit {
         : store.tuning.reaches(Threshold.GATHERED_ROWS, count)
             || bytes >= LOOSE_BYTES_MAX
             || appendedFrom != null;
+  }
+
+  /// Returns whether a rewrite is as fast as storing some changes, and the disk has space for it.
+  private boolean isCheap(Segment segment, long count) {
+    return !store.tuning.reaches(Threshold.MERGED_BYTES_PER_CHANGE, segment.header.weight / count)
+        && 4 * (batch.byteSize() + segment.header.weight)
+            < store.storage.store().diskSpace().availableBytes();
   }
 
   /// Returns the last key that it wrote.

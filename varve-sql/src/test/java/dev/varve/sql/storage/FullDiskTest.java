@@ -143,6 +143,23 @@ class FullDiskTest {
     }
   }
 
+  @Test
+  void a_delete_needs_no_space_for_rewriting_its_segments() {
+    try (Database database = open();
+        Session session = database.session()) {
+      run(
+          session,
+          "CREATE TABLE t WITH (engine = columnar) AS SELECT g, random() a, random() b, random() c,"
+              + " random() d, random() e, random() f FROM generate_series(1, 120000) g");
+    }
+    volume.limit(usedBytes() + (3 << 20));
+    try (Database database = open();
+        Session session = database.session()) {
+      run(session, "DELETE FROM t WHERE g % 10 = 0");
+      assertEquals(108_000, count(session));
+    }
+  }
+
   /// Release 0.1 kept no reserve, so its full stores have no room to log a delete for each row.
   @ParameterizedTest
   @ValueSource(strings = {"btree", "lsm"})

@@ -35,7 +35,7 @@ public final class Segment implements SortedRows, WholeSegment {
   }
 
   /// A search first tries this many rows from [#following] on, whose keys are mostly decoded.
-  private static final int NEAR_ROWS = 63;
+  private static final int NEAR_ROWS = 64;
 
   public final SeriesKey last;
   public final int rows;
@@ -100,11 +100,12 @@ public final class Segment implements SortedRows, WholeSegment {
 
   @Override
   public int find(SeriesKey key) {
+    int order = following > 0 && following < rows ? compare(following, key) : 1;
+    if (order == 0) {
+      return following++;
+    }
     int end = Math.min(rows, following + NEAR_ROWS);
-    int row =
-        following > 0 && following < rows && compare(following - 1, key) < 0
-            ? rankNear(key, following, end)
-            : end;
+    int row = order < 0 ? rankNear(key, following + 1, end) : end;
     row = row == end ? rank(key) : row;
     following = row + 1;
     return row < rows && compare(row, key) == 0 ? row : -1;

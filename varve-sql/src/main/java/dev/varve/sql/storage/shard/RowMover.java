@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Moves the rows of distributed tables to the shards that the cluster's layout gives their slots.
 ///
-/// Each step is a transaction that locks a few slots, takes their rows out of one shard, puts them
-/// into another, and changes the [SlotMap]. Steps are sized so that writers wait only briefly.
+/// Each step is a transaction that takes the rows of a few slots out of one shard, puts them into
+/// another, and changes the [SlotMap]. Steps are as small as their slots allow, since writers wait
+/// for them.
 ///
 /// @threads safe; steps run one at a time
 public final class RowMover implements Feature {
