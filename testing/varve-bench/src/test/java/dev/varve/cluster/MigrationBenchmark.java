@@ -157,11 +157,12 @@ final class MigrationBenchmark {
         "CREATE TABLE readings (robot int, at timestamp NOT NULL, volts real) TIMESERIES (at)"
             + " DISTRIBUTE BY (robot)");
     cluster.awaitBalanced();
-    String insert =
-        "INSERT INTO readings SELECT 1 + g %% %d, timestamp_secs(g), g %% 977 FROM"
-            + " generate_series(%d, %d) g";
+
     for (int first = 0; first < READINGS; first += 500_000) {
-      sql(insert.formatted(ROBOTS, first, Math.min(READINGS, first + 500_000) - 1));
+      sql(
+          ("INSERT INTO readings SELECT 1 + g %% %d, timestamp_secs(g), g %% 977"
+                  + " FROM generate_series(%d, %d) g")
+              .formatted(ROBOTS, first, Math.min(READINGS, first + 500_000) - 1));
     }
     long robots =
         LongStream.rangeClosed(1, ROBOTS)
