@@ -99,6 +99,7 @@ final class ModelCoordinator extends ModelLeader {
     moving = BitSet.valueOf(new long[] {1L << key});
     var _ =
         attempt(() -> exclude(key, from))
+            && transact(cluster.history.begin(), run -> run.readAll(from))
             && transact(cluster.history.begin(), run -> run.move(key, from, to));
     moving = new BitSet();
   }
@@ -193,19 +194,21 @@ final class ModelCoordinator extends ModelLeader {
       commit(false);
     }
 
-    void move(int key, int from, int to) {
+    Map<Integer, List<Integer>> readAll(int from) {
       require(sequencer.covers(snapshot.number(), from));
-      List<Integer> value =
-          (from == 0
-                  ? view
-                  : ask(
-                      from,
-                      (remote, agenda) -> {
-                        var rows = remote.viewAt(agenda.tick(snapshot.number()));
-                        remote.confirmReads();
-                        return rows;
-                      }))
-              .getOrDefault(key, List.of());
+      return from == 0
+          ? view
+          : ask(
+              from,
+              (remote, agenda) -> {
+                var rows = remote.viewAt(agenda.tick(snapshot.number()));
+                remote.confirmReads();
+                return rows;
+              });
+    }
+
+    void move(int key, int from, int to) {
+      List<Integer> value = readAll(from).getOrDefault(key, List.of());
       if (!value.isEmpty()) {
         place(to, key, value);
         // A value that stays stands for an empty range, in which a validation finds no change.

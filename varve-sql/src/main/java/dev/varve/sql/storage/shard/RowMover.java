@@ -254,6 +254,7 @@ public final class RowMover implements Feature {
         coordinator.link.reached("sql-copied");
       }
       LeaderBranches.of(transaction).lockSlots(step.slots, true);
+      transaction.run(0, move::awaitCommits);
       moved = moved.plus(transaction.run(0, move::moveRest));
       commit(transaction, map.moving(step.slots, step.to));
       return moved;

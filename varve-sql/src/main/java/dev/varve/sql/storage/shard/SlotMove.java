@@ -50,6 +50,17 @@ record SlotMove(BitSet slots, int from, int to) {
     return move(context, tables);
   }
 
+  /// Waits for the source's commits whose outcome is unknown. They have released their slots, and a
+  /// snapshot may miss them, but a shard confirms such a snapshot only after they have ended.
+  byte[] awaitCommits(StatementContext context) {
+    if (tables(context).isEmpty()) {
+      return ShardMessage.EMPTY;
+    }
+    context.shards().read(slots);
+    byte[] nothing = RemoteRows.request(context, true).toBytes();
+    return context.shards().await(context.shards().call(from, nothing, false));
+  }
+
   /// Moves all remaining rows. The transaction has locked the slots against other writers.
   Amount moveRest(StatementContext context) {
     context.shards().write(slots);

@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
@@ -143,6 +144,35 @@ class RowMoveTest {
     moveRobot(1, 2);
     assertEquals(2, attempts.get());
     assertEquals(List.of(1500L, 300L), List.of(shards.rows(1), shards.rows(2)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "TIMESERIES (at)"})
+  void a_move_waits_for_a_commit_with_an_unknown_outcome(String layout) {
+    create(layout, 0, Tuning.STANDARD);
+    CompletableFuture<Boolean> replicated = new CompletableFuture<>();
+    beforeLock(
+        () -> {
+          session.begin();
+          run(session, "INSERT INTO readings VALUES (1, '2030-01-01', 0)");
+          CompletableFuture<Boolean> admitted = new CompletableFuture<>();
+          shards.beforeWrite =
+              shard -> {
+                if (shard == 1) {
+                  admitted.complete(true);
+                  replicated.join();
+                }
+              };
+          shards.losesReply = _ -> admitted.isDone();
+          try {
+            assertEquals("40003", failure(session::commit));
+          } finally {
+            shards.losesReply = _ -> false;
+            var _ = replicated.completeOnTimeout(true, 200, TimeUnit.MILLISECONDS);
+          }
+        });
+    moveRobot(1, 2);
+    assertEquals(List.of(0L, 1L), List.of(shards.rows(1), shards.rows(2)));
   }
 
   /// Each transaction inserts a row whose absence the other has read.

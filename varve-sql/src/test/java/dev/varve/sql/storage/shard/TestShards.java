@@ -40,6 +40,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -85,6 +86,9 @@ public final class TestShards implements AutoCloseable {
 
   /// Receives each batch that shard 0 writes.
   volatile Consumer<WriteBatch> onLocalWrite = _ -> {};
+
+  /// Receives the shard of each write, which it can delay.
+  volatile IntConsumer beforeWrite = _ -> {};
 
   /// The entries of the runs that intents have named, by id.
   final List<List<Change>> storedRuns = new CopyOnWriteArrayList<>();
@@ -462,6 +466,7 @@ public final class TestShards implements AutoCloseable {
     }
 
     private synchronized CompletableFuture<Void> write(WriteBatch batch) {
+      beforeWrite.accept(shard);
       confirmReads();
       checkRuns(batch);
       if (shard == 0) {
