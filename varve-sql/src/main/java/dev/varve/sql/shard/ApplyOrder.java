@@ -49,6 +49,11 @@ public final class ApplyOrder<V> {
   private final List<CompletableFuture<?>> permitted = new ArrayList<>();
   private final List<Unstored> unstored = new ArrayList<>();
   private final Map<Tick, Intent> intents = new LinkedHashMap<>();
+
+  /// The admitted commits of coordinators. One that its coordinator has given up maps to the last
+  /// agenda that listed it, and counts as decided there, because its other locks are free.
+  private final Map<Tick, Tick> admitted = new LinkedHashMap<>();
+
   private final Map<Tick, V> retained = new LinkedHashMap<>();
   private final NavigableMap<Tick, CompletableFuture<Boolean>> waiting = new TreeMap<>();
   private Agenda agenda = new Agenda(Tick.ZERO, List.of(), Map.of());
@@ -74,6 +79,7 @@ public final class ApplyOrder<V> {
     if (!next.at().isAfter(agenda.at())) {
       return;
     }
+    admitted.replaceAll((id, due) -> next.hasDropped(id) ? due.min(agenda.at()) : due);
     agenda = next;
     horizon = horizon.max(next.tick(0));
     for (var each = retained.entrySet().iterator(); each.hasNext(); ) {
@@ -129,6 +135,7 @@ public final class ApplyOrder<V> {
       return false;
     }
     horizon = horizon.max(id);
+    admitted.put(id, NEVER);
     replicating++;
     return true;
   }
@@ -175,9 +182,12 @@ public final class ApplyOrder<V> {
         .thenApply(_ -> true);
   }
 
-  /// Notes that an admitted commit is visible or has failed.
-  public synchronized void replicated() {
+  /// Notes that a commit is visible or has failed, by the tick with which it was admitted.
+  public synchronized void replicated(Tick id) {
     replicating--;
+    if (!admitted.remove(id, NEVER) && admitted.remove(id) != null) {
+      advance();
+    }
   }
 
   /// Returns the tick up to which the latest state no longer serves as a snapshot. Each commit
@@ -242,7 +252,10 @@ public final class ApplyOrder<V> {
   private Tick firstUnapplied() {
     Tick first = NEVER;
     for (Intent intent : intents.values()) {
-      first = first.isAfter(intent.decision) ? intent.decision : first;
+      first = first.min(intent.decision);
+    }
+    for (Tick due : admitted.values()) {
+      first = first.min(due);
     }
     return first;
   }

@@ -7,14 +7,14 @@ import java.util.List;
 
 /// The coordinator's steps for one commit. It waits only within its [Effects].
 ///
-/// @param writers the data shards with changes
+/// @param writers the data shards with changes or row locks
 /// @param needsDecision whether even a single writer needs two phases, as with changes on shard 0
 /// @param validates whether it is serializable, and depends on more than its only writer
 /// @param keyed whether key locks are enough to keep each intent valid
 public record CommitRound(BitSet writers, boolean needsDecision, boolean validates, boolean keyed) {
   /// The messages and writes of a commit. Each method returns when it has succeeded, or throws.
   public interface Effects {
-    /// Checks the reads and locks on the data shards without changes.
+    /// Checks the reads on the other data shards.
     void validate();
 
     /// Commits on shard 0 alone.

@@ -71,6 +71,7 @@ public final class ShardMessage {
   // In a second byte, which only the reply to `NUMBERED_RUN` has.
   public static final int KEYED = 256;
   public static final int UNSEALED = 512;
+  public static final int ROW_LOCKS = 1024;
 
   // The replies to `RESOLVE`.
   public static final int COMMITTED = 1;

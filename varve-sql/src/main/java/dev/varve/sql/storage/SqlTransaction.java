@@ -708,7 +708,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     boolean working = interrupts.working;
     interrupts.working = true;
     try {
-      if (!hasChanges()) {
+      if (!hasChanges() && intent() == CommitGate.Intent.NONE) {
         takeTicket();
         return;
       }

@@ -95,7 +95,7 @@ class CommitRaceTest implements ApplyOrder.Views<String> {
     assertFalse(order.mustStoreHorizon());
     Tick snapshot = snapshot();
     deliver();
-    order.replicated();
+    order.replicated(commit);
     assertTrue(order.mustStoreHorizon());
     order.stored(order.horizon());
     assertFalse(order.mustStoreHorizon());

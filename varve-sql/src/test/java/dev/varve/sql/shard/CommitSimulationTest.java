@@ -42,6 +42,7 @@ class CommitSimulationTest {
     "reads on other shards are not validated, CommitRound, run, validate, 0",
     "a validation does not exclude commits, CommitRound, turn, validates, 0",
     "a validated commit has one phase, CommitRound, hasTwoPhases, validates, 0",
+    "a snapshot ignores a commit that was given up, ApplyOrder, follow, hasDropped, 0",
     "views are never released, ApplyOrder, follow, isOpen, 1",
     "an intent overtakes a snapshot, ApplyOrder, advance, isAfter, 1",
     "a pending batch is acknowledged, ApplyOrder, appliedThrough, hasSucceeded, 1",

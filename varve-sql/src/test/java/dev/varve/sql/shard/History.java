@@ -53,7 +53,14 @@ final class History {
 
   void end(Transaction transaction, Outcome outcome) {
     transaction.outcome = outcome;
-    transaction.acknowledged = outcome == Outcome.COMMITTED ? ++events : Long.MAX_VALUE;
+    if (outcome == Outcome.COMMITTED) {
+      settle(transaction);
+    }
+  }
+
+  /// Notes that a transaction precedes all later ones, if it takes effect.
+  void settle(Transaction transaction) {
+    transaction.acknowledged = Math.min(transaction.acknowledged, ++events);
   }
 
   void check(IntFunction<List<Integer>> last) {

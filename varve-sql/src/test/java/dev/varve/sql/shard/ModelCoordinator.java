@@ -99,7 +99,6 @@ final class ModelCoordinator extends ModelLeader {
     moving = BitSet.valueOf(new long[] {1L << key});
     var _ =
         attempt(() -> exclude(key, from))
-            && transact(cluster.history.begin(), run -> run.readAll(from))
             && transact(cluster.history.begin(), run -> run.move(key, from, to));
     moving = new BitSet();
   }
@@ -149,6 +148,9 @@ final class ModelCoordinator extends ModelLeader {
     try {
       boolean committed = attempt(() -> work.accept(run));
       cluster.history.end(run.record, committed ? Outcome.COMMITTED : run.onFailure);
+      if (run.hasOnePhase) {
+        cluster.history.settle(run.record);
+      }
       return committed;
     } finally {
       cluster.running.remove(run.record.id);
@@ -179,6 +181,7 @@ final class ModelCoordinator extends ModelLeader {
 
     final List<Integer> written = new ArrayList<>();
     Outcome onFailure = Outcome.ABORTED;
+    boolean hasOnePhase;
 
     Run(History.Transaction record) {
       this.record = record;
@@ -366,6 +369,7 @@ final class ModelCoordinator extends ModelLeader {
 
     @Override
     public void commitAlone(Tick id) {
+      hasOnePhase = true;
       onFailure = Outcome.UNKNOWN;
       onEach(dataShards(written), (remote, part, _, _) -> remote.commitAlone(part, id));
       cluster.mayStrike();

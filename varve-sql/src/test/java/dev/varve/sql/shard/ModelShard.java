@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -237,7 +237,7 @@ final class ModelShard extends ModelLeader
     reach(permit);
     if (order.enter(permit, finished)) {
       cluster.dawdle(node);
-      commitAlone(part, () -> order.admitEntered(permit));
+      commitAlone(part, permit, order::admitEntered);
     } else {
       Tick next = permit(List.of());
       require(next.generation() == permit.generation());
@@ -276,18 +276,18 @@ final class ModelShard extends ModelLeader
 
   void commitAlone(Part part, Tick id) {
     reach(id);
-    commitAlone(part, () -> order.admit(id));
+    commitAlone(part, id, order::admit);
   }
 
-  private void commitAlone(Part part, BooleanSupplier admission) {
+  private void commitAlone(Part part, Tick id, Predicate<Tick> admission) {
     locked(
         () -> {
           validate(part);
-          require(admission.getAsBoolean());
+          require(admission.test(id));
           lastAlone = submit(entry(Tick.ZERO, part.writes, order.horizon()));
         });
     drain();
-    order.replicated();
+    order.replicated(id);
   }
 
   void prepare(Part part, Tick id, boolean keyed, Agenda agenda, Runnable vote) {

@@ -38,7 +38,8 @@ final class BranchCommit implements CommitRound.Effects {
     this.local = local;
     coordinator = branches.leader;
     transaction = branches.transaction;
-    writers = branches.having(ShardMessage.CHANGED);
+    // Only an intent keeps a new leader from granting the locks again before the commit is visible.
+    writers = branches.having(ShardMessage.CHANGED | ShardMessage.ROW_LOCKS);
     involved = branches.having(ShardMessage.CHANGED | ShardMessage.DEPENDS);
     changesHere = transaction.hasLocalChanges() || branches.changedSlots != null;
     // A staged commit takes long to apply, which its second phase does in the background.

@@ -289,9 +289,13 @@ final class Branch {
       transaction.close();
       return stale;
     }
-    int keyed = transaction.hasChanges() && transaction.mayPrepareKeys() ? ShardMessage.KEYED : 0;
+    int rowLocks = transaction.lockCount() > 0 ? ShardMessage.ROW_LOCKS : 0;
+    int keyed =
+        (transaction.hasChanges() || rowLocks != 0) && transaction.mayPrepareKeys()
+            ? ShardMessage.KEYED
+            : 0;
     int unsealed = transaction.needsSeal() ? ShardMessage.UNSEALED : 0;
-    return flags | keyed | unsealed | stale | ShardMessage.LIVE;
+    return flags | rowLocks | keyed | unsealed | stale | ShardMessage.LIVE;
   }
 
   private byte[] step(MessageReader in, CompletableFuture<byte[]> out) {
@@ -334,7 +338,7 @@ final class Branch {
       case ShardMessage.COMMIT -> {
         Tick commit = new Tick(generation, in.number());
         host.commits.reach(commit);
-        commit(host.commits.new Alone(() -> host.commits.order.admit(commit)));
+        commit(host.commits.new Alone(commit, host.commits.order::admit));
       }
       case ShardMessage.COMMIT_PERMITTED ->
           commit(PermittedWork.of(host, transaction).commit(in.flag()));

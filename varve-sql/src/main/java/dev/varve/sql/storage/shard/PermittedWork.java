@@ -129,7 +129,7 @@ final class PermittedWork implements Participant {
       if (host.commits.order.enter(last, ended)) {
         commits = true;
         host.link.reached("sql-permitted");
-        return host.commits.new Alone(() -> host.commits.order.admitEntered(last));
+        return host.commits.new Alone(last, host.commits.order::admitEntered);
       }
     }
     throw leaderLost();

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Connects a data shard's commits and snapshots to its [ApplyOrder].
@@ -138,10 +138,12 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
 
   /// A commit in one phase.
   final class Alone implements CommitGate {
-    private final BooleanSupplier admission;
+    private final Tick id;
+    private final Predicate<Tick> admission;
     private boolean admitted;
 
-    Alone(BooleanSupplier admission) {
+    Alone(Tick id, Predicate<Tick> admission) {
+      this.id = id;
       this.admission = admission;
     }
 
@@ -152,19 +154,25 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
 
     @Override
     public void finished(WriteBatch batch) {
-      // A rejected batch is tried again as a staged commit.
-      ended();
-      admitted = admission.getAsBoolean();
+      admitted = admission.test(id);
       if (!admitted) {
         throw aborted();
       }
       putHorizon(batch);
     }
 
+    /// A rejected batch is tried again as a staged commit. No snapshot may wait for it until then,
+    /// since the holder of the commit lock may wait for that snapshot.
+    @Override
+    public void failed(Throwable cause) {
+      ended();
+    }
+
     @Override
     public void ended() {
       if (admitted) {
-        order.replicated();
+        admitted = false;
+        order.replicated(id);
       }
     }
   }
