@@ -23,7 +23,8 @@ public interface Participant {
     PREPARED,
     APPENDS,
     CHANGES,
-    COPIES
+    COPIES,
+    MOVES
   }
 
   /// Why a mark is taken.

@@ -12,6 +12,7 @@ import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.ByteStrings;
 import dev.varve.sql.type.ColumnVector;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +85,13 @@ public final class RowCursor implements AutoCloseable {
   public void summarize(Predicate<WholeSegment> accepts) {
     if (rows instanceof SeriesEntries series) {
       series.summarize(accepts);
+    }
+  }
+
+  /// Lets a scan of the column store skip segments by their numbers.
+  public void skipSegments(LongPredicate accepts) {
+    if (rows instanceof SeriesEntries series) {
+      series.skip(accepts);
     }
   }
 

@@ -165,7 +165,7 @@ final class SeriesCommit {
             || appendedFrom != null;
   }
 
-  /// Returns whether a rewrite is as fast as storing some changes, and the disk has space for it.
+  /// Returns whether a rewrite is cheap for so many changes, and the disk has space for it.
   private boolean isCheap(Segment segment, long count) {
     return !store.tuning.reaches(Threshold.MERGED_BYTES_PER_CHANGE, segment.header.weight / count)
         && 4 * (batch.byteSize() + segment.header.weight)

@@ -79,6 +79,9 @@ public enum Shortcut {
 
   /// A deputy's short statement and its own commit run under one permit.
   SHARED_PERMITS,
+
+  /// The second pass of a move skips the column segments that the first has read.
+  TAKEN_SEGMENTS,
   /// The copy of a database reads its template's entries until it has its own.
   BORROWED_TABLES,
   /// A lookup by key, or an insert of one row, runs without operators.

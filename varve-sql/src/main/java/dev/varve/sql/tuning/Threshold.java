@@ -82,7 +82,7 @@ public enum Threshold {
   /// The rows of a large segment. A commit rewrites a smaller one as soon as that is due.
   LARGE_SEGMENT_ROWS(4097, 1),
   /// The size of a large segment, for each change to it, from which a commit leaves its rewrite to
-  /// the background. Rewriting that much takes about as long as storing a change by itself.
+  /// the background. Below it, a rewrite can delay the commit a little, but saves CPU time.
   MERGED_BYTES_PER_CHANGE(1024, 0),
   /// The rows at which a segment ends, if it has not before.
   SEGMENT_ROWS(Integer.MAX_VALUE, 1);

@@ -114,7 +114,7 @@ enum Configuration {
   Set<Shortcut> disabled() {
     return switch (this) {
       case NO_INDEX_SCANS -> EnumSet.of(Shortcut.INDEX_SCAN);
-      // The last five need shards, a template and a spill, so their own tests turn them off.
+      // The last six need shards, a template and a spill, so their own tests turn them off.
       case NO_SHORTCUTS ->
           EnumSet.complementOf(
               EnumSet.of(
@@ -122,6 +122,7 @@ enum Configuration {
                   Shortcut.KEYED_INTENTS,
                   Shortcut.PENDING_BATCHES,
                   Shortcut.SHARED_PERMITS,
+                  Shortcut.TAKEN_SEGMENTS,
                   Shortcut.BORROWED_TABLES,
                   Shortcut.MERGED_STREAKS));
       default -> Set.of();

@@ -15,6 +15,7 @@ import dev.varve.sql.txn.WriteScan;
 import dev.varve.sql.type.ColumnVector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ public final class SeriesEntries implements Entries {
   private final List<ZoneBound> laterBounds = new ArrayList<>(0);
   private @Nullable SeriesBatch batch;
   private @Nullable Predicate<WholeSegment> summary;
+  private @Nullable LongPredicate skipped;
   private boolean encodes;
   private boolean[] deferred = {};
   private Runnable afterClose = () -> {};
@@ -104,6 +106,12 @@ public final class SeriesEntries implements Entries {
   /// Offers each segment that the scan would return whole, and skips those that are accepted.
   public void summarize(Predicate<WholeSegment> accepts) {
     summary = accepts;
+  }
+
+  /// Offers the number of each segment that has one, and skips the rows of those that are accepted.
+  /// Their loose entries are still returned.
+  public void skip(LongPredicate accepts) {
+    skipped = accepts;
   }
 
   /// Adds a bound, in place of any on the same side of its column.
@@ -202,7 +210,9 @@ public final class SeriesEntries implements Entries {
     Segment found = view.segment(segments);
     segment = found;
     looseInSegment = 0;
-    if (excludes(found, bounds) || excludes(found, laterBounds)) {
+    if (excludes(found, bounds)
+        || excludes(found, laterBounds)
+        || (skipped != null && found.header.number != 0 && skipped.test(found.header.number))) {
       segmentsEnded = reverse ? from.isAfter(found.last) : found.last.isAfter(to);
     } else {
       low = found.rank(from);

@@ -45,9 +45,10 @@ public final class RowMover implements Feature {
   /// A step that cannot complete, and what it waits for.
   public record Obstacle(int first, int last, int from, int to, String cause) {}
 
-  private record Step(BitSet slots, int from, int to, Interrupts session) {
+  private record Step(SlotMove move, Interrupts session) {
     Obstacle waitsFor(String cause) {
-      return new Obstacle(slots.nextSetBit(0), slots.length() - 1, from, to, cause);
+      return new Obstacle(
+          move.slots().nextSetBit(0), move.slots().length() - 1, move.from(), move.to(), cause);
     }
   }
 
@@ -77,7 +78,7 @@ public final class RowMover implements Feature {
   /// Returns whether a shard has, or is about to get, a copy of the distributed tables.
   public boolean uses(int shard) {
     Step step = running;
-    return (step != null && step.to == shard) || coordinator.slots.shards().contains(shard);
+    return (step != null && step.move.to() == shard) || coordinator.slots.shards().contains(shard);
   }
 
   /// Returns what keeps rows from moving, or null. It names sessions that a call has seen in the
@@ -184,7 +185,7 @@ public final class RowMover implements Feature {
     waiting.slots().stream()
         .limit(Math.max(installed ? stepSlots : 1, slotsAtLeast))
         .forEach(slots::set);
-    Step step = new Step(slots, waiting.from(), waiting.to(), new Interrupts());
+    Step step = new Step(new SlotMove(slots, waiting.from(), waiting.to()), new Interrupts());
     boolean counts = installed && slotsAtLeast == 0 && coordinator.link.numbersCommits();
     try {
       SlotSizes known = counts ? count(waiting) : new SlotSizes();
@@ -193,11 +194,14 @@ public final class RowMover implements Feature {
       }
       double expected = known.trim(slots);
       running = step;
-      if (coordinator.link.plannedShard(slots.nextSetBit(0)) != step.to) {
+      if (coordinator.link.plannedShard(slots.nextSetBit(0)) != waiting.to()) {
         // The cluster may have deleted the target before it counted as used.
         return 0;
       }
-      Amount moved = move(step, map, counts && !contended.intersects(slots));
+      Amount moved =
+          !installed && slotsAtLeast == 0
+              ? install(step, map)
+              : move(step, map, counts && !contended.intersects(slots));
       counted.andNot(slots);
       if (installed) {
         resize(slots, known.fill(moved.rows(), moved.bytes(), moved.skipped()), expected);
@@ -240,8 +244,18 @@ public final class RowMover implements Feature {
     stepSlots = Math.clamp((long) (base / Math.max(excess, 0.125)), 1, HashSlots.COUNT);
   }
 
+  /// Gives a new shard the schema but no slot, so that its first rows move like any others.
+  private Amount install(Step step, SlotMap map) {
+    try (SqlTransaction transaction = begin(step.session)) {
+      LeaderBranches.of(transaction).lockSlots(step.move.slots(), true);
+      Amount none = transaction.run(0, step.move::install);
+      commit(transaction, map.moving(new BitSet(), step.move.to()));
+      return none;
+    }
+  }
+
   private Amount move(Step step, SlotMap map, boolean locksLate) {
-    SlotMove move = new SlotMove(step.slots, step.from, step.to);
+    SlotMove move = step.move;
     try (SqlTransaction transaction = begin(step.session)) {
       Amount moved = Amount.NONE;
       if (locksLate) {
@@ -253,10 +267,10 @@ public final class RowMover implements Feature {
             Math.max(step.session.lockTimeoutMillis(), (System.nanoTime() - began) / 1_000_000));
         coordinator.link.reached("sql-copied");
       }
-      LeaderBranches.of(transaction).lockSlots(step.slots, true);
-      transaction.run(0, move::awaitCommits);
+      LeaderBranches.of(transaction).lockSlots(move.slots(), true);
+
       moved = moved.plus(transaction.run(0, move::moveRest));
-      commit(transaction, map.moving(step.slots, step.to));
+      commit(transaction, map.moving(move.slots(), move.to()));
       return moved;
     }
   }

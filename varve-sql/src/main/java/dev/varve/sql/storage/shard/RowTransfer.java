@@ -19,6 +19,7 @@ import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.HashSlots;
 import java.util.BitSet;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Takes the rows of some slots out of a shard's table, and puts them into another's. The rows do
@@ -61,7 +62,7 @@ final class RowTransfer {
         context.estimateBytes(table.space())
             / Math.max(1, context.transaction().state(table.space()).rows);
     SlotSizes sizes = new SlotSizes();
-    while (advance(table, column, slots)) {
+    while (advance(table, column, slots, _ -> false)) {
       sizes.addRow(slot(), rowBytes, !indexed);
     }
     return sizes;
@@ -99,7 +100,8 @@ final class RowTransfer {
     int count = 0;
     long examined = 0;
 
-    while (page.size() < RemoteRows.MESSAGE_BYTES && advance(table, column, slots)) {
+    LongPredicate taken = TakenSegments.of(context, table, slots);
+    while (page.size() < RemoteRows.MESSAGE_BYTES && advance(table, column, slots, taken)) {
       examined++;
       if (slots.get(slot())) {
         WriteSet.Node node =
@@ -121,7 +123,7 @@ final class RowTransfer {
   }
 
   /// Moves to the next row that may be in the slots. At the table's end there is no cursor.
-  private boolean advance(Table table, int column, BitSet slots) {
+  private boolean advance(Table table, int column, BitSet slots, LongPredicate skipsSegment) {
     while (cursor == null || !cursor.next()) {
       int first = slots.nextSetBit(cursor == null ? 0 : nextSlot);
       if (cursor != null) {
@@ -141,6 +143,7 @@ final class RowTransfer {
           index == null
               ? context.scan(table, columns)
               : context.scan(table, index, range, false, columns);
+      cursor.skipSegments(skipsSegment);
     }
     return true;
   }

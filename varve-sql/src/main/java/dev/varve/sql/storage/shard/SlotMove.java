@@ -50,25 +50,19 @@ record SlotMove(BitSet slots, int from, int to) {
     return move(context, tables);
   }
 
-  /// Waits for the source's commits whose outcome is unknown. They have released their slots, and a
-  /// snapshot may miss them, but a shard confirms such a snapshot only after they have ended.
-  byte[] awaitCommits(StatementContext context) {
-    if (tables(context).isEmpty()) {
-      return ShardMessage.EMPTY;
-    }
-    context.shards().read(slots);
-    byte[] nothing = RemoteRows.request(context, true).toBytes();
-    return context.shards().await(context.shards().call(from, nothing, false));
-  }
-
-  /// Moves all remaining rows. The transaction has locked the slots against other writers.
-  Amount moveRest(StatementContext context) {
+  /// Gives the target the schema, unless it has it. The transaction has locked some slots.
+  Amount install(StatementContext context) {
     context.shards().write(slots);
     if (!context.shards().shards().contains(to)) {
       ShardSchema.install(context, to);
       context.advance();
     }
-    return move(context, tables(context));
+    return Amount.NONE;
+  }
+
+  /// Moves all remaining rows. The transaction has locked the slots against other writers.
+  Amount moveRest(StatementContext context) {
+    return install(context).plus(move(context, tables(context)));
   }
 
   private Amount move(StatementContext context, List<Table> tables) {

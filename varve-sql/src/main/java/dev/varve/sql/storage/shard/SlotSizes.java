@@ -15,8 +15,15 @@ final class SlotSizes {
   /// A step may exceed those until it moves one in this many of the rows that it reads.
   private static final double READS_PER_ROW = 8;
 
+  /// Rows with a slot index fill at most this many steps, however long the scans of other tables
+  /// take, because their writers wait.
+  private static final double INDEXED_STEPS_MAX = 2;
+
   private final long[] rows = new long[HashSlots.COUNT];
   private final long[] bytes = new long[HashSlots.COUNT];
+
+  /// The size of each slot's rows that have a slot index, in steps.
+  private final double[] indexed = new double[HashSlots.COUNT];
 
   /// The rows of the tables without a slot index, which each step reads.
   private long scanned;
@@ -26,8 +33,11 @@ final class SlotSizes {
   /// @param skipped the rows of other slots that it is known to read
   double fill(long moved, long movedBytes, long skipped) {
     return Math.min(
-        Math.max(moved / STEP_ROWS, movedBytes / STEP_BYTES),
-        READS_PER_ROW * moved / (1 + Math.max(scanned, skipped)));
+        steps(moved, movedBytes), READS_PER_ROW * moved / (1 + Math.max(scanned, skipped)));
+  }
+
+  private static double steps(long count, long size) {
+    return Math.max(count / STEP_ROWS, size / STEP_BYTES);
   }
 
   void addRow(int slot, long size, boolean isScanned) {
@@ -40,14 +50,17 @@ final class SlotSizes {
   double trim(BitSet slots) {
     long keptRows = 0;
     long keptBytes = 0;
+    double keptIndexed = 0;
     for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
       if (keptRows > 0
           && rows[slot] > 0
-          && fill(keptRows + rows[slot], keptBytes + bytes[slot], 0) > 1) {
+          && (fill(keptRows + rows[slot], keptBytes + bytes[slot], 0) > 1
+              || keptIndexed + indexed[slot] > INDEXED_STEPS_MAX)) {
         slots.clear(slot, HashSlots.COUNT);
       } else {
         keptRows += rows[slot];
         keptBytes += bytes[slot];
+        keptIndexed += indexed[slot];
       }
     }
     return fill(keptRows, keptBytes, 0);
@@ -62,16 +75,20 @@ final class SlotSizes {
     }
   }
 
-  /// Adds what [#write] has written.
+  /// Adds what [#write] has written for one table.
   void add(MessageReader in) {
-    scanned += in.number();
+    long read = in.number();
+    scanned += read;
     while (in.hasMore()) {
       int slot = in.integer();
       if (slot < 0 || slot >= HashSlots.COUNT) {
         throw MessageReader.malformed();
       }
-      rows[slot] += in.number();
-      bytes[slot] += in.number();
+      long count = in.number();
+      long size = in.number();
+      rows[slot] += count;
+      bytes[slot] += size;
+      indexed[slot] += read == 0 ? steps(count, size) : 0;
     }
   }
 }

@@ -4,9 +4,11 @@ import static dev.varve.sql.storage.shard.ShardTransactionTest.failure;
 import static dev.varve.sql.storage.shard.ShardTransactionTest.number;
 import static dev.varve.sql.storage.shard.ShardTransactionTest.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.HashSlots;
@@ -110,6 +112,40 @@ class RowMoveTest {
     assertEquals(302, shards.rows(target));
     assertEquals(1500, shards.rows(1));
     assertEquals(3, number(session, "SELECT sum(n) FROM readings WHERE robot = 1"));
+  }
+
+  @Test
+  void rows_are_inserted_while_their_slot_moves_to_a_new_shard() {
+    create("TIMESERIES (at)", 10, Tuning.STANDARD);
+    shards.dismiss(2);
+    run(session, "SET lock_timeout = 1");
+    var _ = beforeLock(() -> run(session, "INSERT INTO readings VALUES (1, '2030-01-01', 2)"));
+    moveRobot(1, 2);
+    assertEquals(11, shards.rows(2));
+  }
+
+  /// Between the passes, one segment gets a loose row, one is rewritten and one is added.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void the_second_pass_finds_all_new_rows(boolean skips) {
+    Tuning tuning = new Tuning(Map.of(), skips ? Set.of() : Set.of(Shortcut.TAKEN_SEGMENTS));
+    create("TIMESERIES (at)", 0, tuning);
+    String load =
+        "INSERT INTO readings SELECT g % 6, timestamp_secs(g), hashtext(g::text) FROM"
+            + " generate_series(?::int, ?::int) g";
+    for (int first : List.of(0, 100_000, 200_000)) {
+      run(session, load, first, first + 11_999);
+    }
+    var _ =
+        beforeLock(
+            () -> {
+              run(session, load, 1, 1);
+              run(session, load, 100_000, 105_999);
+              run(session, load, 300_000, 311_999);
+            });
+    moveRobot(1, 2);
+    assertEquals(List.of(45_000L, 9001L), List.of(shards.rows(1), shards.rows(2)));
+    assertTrue(tuning.marks.wasHit(Shortcut.TAKEN_SEGMENTS));
   }
 
   /// The client's wait is the one that completes the cycle.

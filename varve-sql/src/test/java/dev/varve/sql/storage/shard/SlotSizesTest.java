@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SlotSizesTest {
@@ -52,5 +53,20 @@ class SlotSizesTest {
       received.trim(slots);
       assertTrue(slots.get(0));
     }
+  }
+
+  @Test
+  void a_large_time_series_does_not_make_a_step_take_many_indexed_rows() {
+    SlotSizes series = new SlotSizes();
+    SlotSizes table = new SlotSizes();
+    IntStream.range(0, 100_000).forEach(_ -> series.addRow(500, 10, true));
+    IntStream.range(0, 100).forEach(slot -> table.addRow(slot, 1 << 19, false));
+    SlotSizes received = new SlotSizes();
+    received.add(new MessageReader(encode(series)));
+    received.add(new MessageReader(encode(table)));
+    BitSet slots = new BitSet();
+    slots.set(0, 1000);
+    received.trim(slots);
+    assertEquals(4, slots.length());
   }
 }
