@@ -78,6 +78,7 @@ public final class SqlStore {
   public final AtomicInteger analyses = new AtomicInteger();
 
   final SubmittedCommits pipeline;
+  final RecentWrites recentWrites;
   public final PreparedTransactions prepared = new PreparedTransactions(this);
 
   /// Null unless this node can coordinate transactions on data shards.
@@ -116,6 +117,7 @@ public final class SqlStore {
     memory = storage.memory();
     columns = new ColumnStore(this);
     staged = new StagedCommits(this);
+    recentWrites = new RecentWrites(storage.store().options().memory().bytes());
     channels = new Channels(storage.store().options().memory().bytes());
     Optional<CatalogRecords> records =
         storage
@@ -669,6 +671,7 @@ public final class SqlStore {
             || decision != null
             || transaction.tables.hasAppended()
             || transaction.bulkWrites() > 0);
+    recentWrites.add(transaction, number);
     lastWrites.clear();
     transaction.submit();
     CompletableFuture<Void> flight = null;

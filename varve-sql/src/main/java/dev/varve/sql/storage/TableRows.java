@@ -184,7 +184,7 @@ public final class TableRows {
     return true;
   }
 
-  /// Locks a key for writing. With a fixed snapshot, the key must not have changed since then.
+  /// Locks a row for writing. With a fixed snapshot, the row must not have changed since then.
   public Node lock(StatementContext context, WriteSet set, byte[] key) {
     return lock(context, set, key, WriteSet.WRITE);
   }
@@ -197,8 +197,27 @@ public final class TableRows {
     return node;
   }
 
-  /// Returns whether another transaction changed a locked key after the statement's snapshot.
+  /// Locks a key that a new row needs. With a fixed snapshot, it must have the same value as then.
+  private Node lockNew(StatementContext context, WriteSet set, byte[] key) {
+    Node node = set.space.lock(set, key, WriteSet.WRITE);
+    if (transaction.hasFixedSnapshot() && hasOtherValue(context, node)) {
+      throw transaction.conflict();
+    }
+    return node;
+  }
+
+  /// Returns whether another transaction changed a locked row after the statement's snapshot. With
+  /// a fixed snapshot, a write of the same values counts too.
   public static boolean changed(StatementContext context, Node node) {
+    return hasOtherValue(context, node)
+        || (context.transaction.hasFixedSnapshot()
+            && node.set.space.lastCommit > context.view.commit
+            && node.version() == null
+            && context.transaction.store.recentWrites.isAfter(node.key, context.view.commit)
+            && context.view.get(node.set.space.space, node.key) != null);
+  }
+
+  private static boolean hasOtherValue(StatementContext context, Node node) {
     SpaceState state = SpaceState.of(node.set);
     return state.lastCommit > context.view.commit
         && node.version() == null
@@ -239,7 +258,7 @@ public final class TableRows {
     if (key == null || keys.index.deferral().deferrable()) {
       return null;
     }
-    Node node = lock(context, writes(keys.index), key);
+    Node node = lockNew(context, writes(keys.index), key);
     byte[] value = node.set.latest(node);
     return value != null && keys.index.primary() ? node.key : value;
   }
@@ -268,7 +287,7 @@ public final class TableRows {
       // No other transaction can have changed a key that contains this row's id.
       Node node =
           seriesPrefix == null
-              ? lock(context, writes, key)
+              ? lockNew(context, writes, key)
               : writes.space.lock(writes, key, WriteSet.WRITE);
       if (primary != null && writes.latest(node) != null) {
         throw duplicate(context, rules.keys(primary), row, existing);
@@ -457,7 +476,7 @@ public final class TableRows {
   /// the row's lock covers them.
   boolean addEntry(StatementContext context, Index index, byte[] key, byte[] rowKey) {
     WriteSet set = writes(index);
-    Node node = index.unique() ? lock(context, set, key) : set.space.lock(set, key, 0);
+    Node node = index.unique() ? lockNew(context, set, key) : set.space.lock(set, key, 0);
     byte[] owner = index.unique() ? set.latest(node) : null;
     if (owner != null && !Arrays.equals(owner, rowKey)) {
       return false;

@@ -197,7 +197,7 @@ public final class TableVerifier {
     return sum;
   }
 
-  private static long hash(long seed, byte[] bytes) {
+  static long hash(long seed, byte[] bytes) {
     long hash = seed + bytes.length;
     for (int i = 0; i < bytes.length + 2; i++) {
       hash = (hash + (i < bytes.length ? bytes[i] & 0xff : 256) + 1) * 0x9E3779B97F4A7C15L;
