@@ -165,12 +165,25 @@ public final class Catalog {
     return result;
   }
 
-  /// Returns true only if no dependency on an entry differs in another catalog.
+  /// Returns true only if no dependency on an entry differs in another catalog. A table can gain a
+  /// foreign key to an entry, or inherit from it, when it already depends on it.
   public boolean hasSameDependents(Catalog other, int id) {
-    return dependents.get(id) == other.dependents.get(id);
+    return this == other
+        || (dependents.get(id) == other.dependents.get(id)
+            && dependents(id).keySet().stream()
+                .allMatch(each -> links(each, id).equals(other.links(each, id))));
   }
 
-  /// Returns whether a table, its triggers and the foreign keys to it are the same in another
+  private List<?> links(int from, int to) {
+    Entry entry = find(from);
+    return entry != null && entry.definition() instanceof Table table
+        ? List.of(
+            table.ancestry().parents().contains(to),
+            table.foreignKeys().stream().filter(key -> key.parentId() == to).toList())
+        : List.of();
+  }
+
+  /// Returns whether a table, its triggers and the foreign keys to its rows are the same in another
   /// catalog.
   public boolean hasSameTable(Catalog other, int id) {
     Entry own = find(id);
@@ -179,7 +192,9 @@ public final class Catalog {
       return own == null && theirs == null;
     }
     return own.definition() == theirs.definition()
-        && referencesTo(id).equals(other.referencesTo(id))
+        && own.definition() instanceof Table table
+        && partitions.lineage(table).stream()
+            .allMatch(each -> referencesTo(each.id()).equals(other.referencesTo(each.id())))
         && triggers(id).equals(other.triggers(id));
   }
 

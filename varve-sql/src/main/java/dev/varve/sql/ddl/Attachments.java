@@ -36,7 +36,7 @@ record Attachments(DdlContext ddl) {
   }
 
   /// Saves a table and all below it again.
-  void renewTree(Table table) {
+  private void renewTree(Table table) {
     partitions().tree(table).forEach(this::renew);
   }
 

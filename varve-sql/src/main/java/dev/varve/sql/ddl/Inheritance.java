@@ -60,7 +60,7 @@ record Inheritance(DdlContext ddl, Catalog before, boolean only) {
         if (old != null) {
           passDown(old, table.id(), changed);
         }
-        renewReferenced(old, table);
+        lockReferenced(old, table);
       }
     }
     new PartitionTriggers(ddl).settle(changes, only);
@@ -68,13 +68,11 @@ record Inheritance(DdlContext ddl, Catalog before, boolean only) {
   }
 
   /// The writers of all partitions must see a new foreign key to their table.
-  private void renewReferenced(@Nullable Table old, Table table) {
+  private void lockReferenced(@Nullable Table old, Table table) {
     for (ForeignKey key : table.foreignKeys()) {
       Table parent = table(key.parentId());
-      if (parent.isPartitioned()
-          && table.bound() == null
-          && (old == null || !old.foreignKeys().contains(key))) {
-        new Attachments(ddl).renewTree(parent);
+      if (parent.isPartitioned() && (old == null || !old.foreignKeys().contains(key))) {
+        partitions().tree(parent).forEach(ddl.editor()::lock);
       }
     }
   }

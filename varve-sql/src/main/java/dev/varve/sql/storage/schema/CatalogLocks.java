@@ -3,6 +3,7 @@ package dev.varve.sql.storage.schema;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.SpaceState;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
@@ -10,6 +11,7 @@ import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.ValueCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Locks the entries and names that a schema change touches, as keys of the catalog's space.
 ///
@@ -38,8 +40,16 @@ final class CatalogLocks {
         after.names().stream().filter(name -> !oldNames.contains(name)).forEach(this::name);
         List<Dependency> old = before == null ? List.of() : before.dependencies();
         after.dependencies().stream().filter(d -> !old.contains(d)).forEach(d -> shared(d.on()));
+        parents(after).stream().filter(id -> !parents(before).contains(id)).forEach(this::shared);
       }
+      new RoleLocks(this, seen).cover(change, to);
     }
+  }
+
+  private static List<Integer> parents(@Nullable Entry entry) {
+    return entry != null && entry.definition() instanceof Table table
+        ? table.ancestry().parents()
+        : List.of();
   }
 
   /// Keeps others from changing an entry and, if it is to be redefined, from depending on it.
@@ -93,16 +103,16 @@ final class CatalogLocks {
     return ByteBuffer.allocate(5).put((byte) 'e').putInt(id).array();
   }
 
-  private void lock(byte[] key, int locks) {
+  void lock(byte[] key, int locks) {
     SpaceState catalog = transaction.store().catalog();
     catalog.lock(transaction.writes(catalog), key, locks);
   }
 
-  private Catalog latest() {
+  Catalog latest() {
     return transaction.store().schema().catalog();
   }
 
-  private void require(boolean unchanged) {
+  void require(boolean unchanged) {
     if (!unchanged) {
       throw transaction.conflict();
     }
