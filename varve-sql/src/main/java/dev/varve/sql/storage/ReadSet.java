@@ -3,15 +3,21 @@ package dev.varve.sql.storage;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.KeyRange;
+import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.txn.WriteSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// The key ranges that a serializable transaction has read.
 ///
@@ -73,6 +79,38 @@ final class ReadSet {
         || set.space.isExclusive(set.owner);
   }
 
+  /// Sets [SpaceState#lastRegrouping] for a change of the latest catalog.
+  static void noteRegrouping(SqlStore store, Catalog.Change change, long commit) {
+    Entry before = change.before();
+    Entry after = change.after();
+    Set<Integer> tables = new HashSet<>();
+    if (!parents(before).equals(parents(after))) {
+      tables.addAll(parents(before));
+      tables.addAll(parents(after));
+    }
+    if (before != null
+        && after != null
+        && (before.namespace() != after.namespace() || !before.name().equals(after.name()))) {
+      tables.add(change.id());
+    }
+    Schema schema = store.schema();
+    for (int id : tables) {
+      Table table = schema.findTable(id);
+      if (table != null) {
+        for (Table each : schema.catalog().partitions().lineage(table)) {
+          each.spaces().forEach(space -> store.open(space).lastRegrouping = commit);
+        }
+      }
+    }
+  }
+
+  private static List<Integer> parents(@Nullable Entry entry) {
+    if (entry == null || !(entry.definition() instanceof Table table)) {
+      return List.of();
+    }
+    return table.bound() != null ? List.of(table.bound().parent()) : table.ancestry().parents();
+  }
+
   boolean isUnchanged(SqlStore store, ReadView view) {
     for (Space source : rollUpSources) {
       SpaceState state = store.find(source);
@@ -82,7 +120,7 @@ final class ReadSet {
     }
     for (Map.Entry<Space, Set<KeyRange>> entry : ranges.entrySet()) {
       SpaceState state = store.find(entry.getKey());
-      if (state == null) {
+      if (state == null || state.lastRegrouping > view.commit) {
         return false;
       }
       if (state.lastCommit > store.commits()

@@ -46,6 +46,10 @@ public final class SpaceState extends SharedSpace {
   /// result. A refresh does not count, and neither does the retention of the source.
   public volatile long lastRollUpChange;
 
+  /// The last commit after which the table's name stands for other rows: it was renamed, or has
+  /// gained or lost a partition or a child.
+  volatile long lastRegrouping;
+
   /// On the coordinator, the last numbered snapshot that may lack a commit to the table's rows on a
   /// data shard.
   public final AtomicLong lastOutdatedSnapshot = new AtomicLong();

@@ -631,6 +631,7 @@ public final class SqlStore {
     }
     if (changed != null) {
       catalog.putChanges(batch, changed.catalog(), changes, lastId.get());
+      changes.forEach(change -> ReadSet.noteRegrouping(this, change, number));
     }
     Feature.Commit commit =
         new Feature.Commit(

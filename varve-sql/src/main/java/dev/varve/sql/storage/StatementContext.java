@@ -469,6 +469,12 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
 
   /// Waits while another transaction has locked one of the tables against readers.
   public void awaitReadable(List<Table> tables) {
+    if (transaction.validatesReads()) {
+      // A partitioned table has no rows to read, but it may get another partition.
+      tables.stream()
+          .filter(Table::isPartitioned)
+          .forEach(table -> transaction.noteRead(table.space(), Keys.all(table.space())));
+    }
     if (!keepOpen && !transaction.isEnded()) {
       transaction.locks().awaitReadable(tables);
     }
