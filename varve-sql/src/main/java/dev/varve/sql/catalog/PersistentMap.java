@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An immutable sorted map. It is an AVL tree in which a change copies one path and shares the
 /// rest.
-final class PersistentMap<K extends Comparable<K>, V> {
+public final class PersistentMap<K extends Comparable<K>, V> {
   private static final class Node<K, V> {
     final K key;
     final V value;
@@ -32,7 +32,8 @@ final class PersistentMap<K extends Comparable<K>, V> {
 
   private final @Nullable Node<K, V> root;
 
-  PersistentMap() {
+  /// Creates an empty map.
+  public PersistentMap() {
     this(null);
   }
 
@@ -44,7 +45,8 @@ final class PersistentMap<K extends Comparable<K>, V> {
     return root == null;
   }
 
-  @Nullable V get(K key) {
+  /// Returns a key's value, or null.
+  public @Nullable V get(K key) {
     for (Node<K, V> node = root; node != null; ) {
       int order = key.compareTo(node.key);
       if (order == 0) {
@@ -56,7 +58,7 @@ final class PersistentMap<K extends Comparable<K>, V> {
   }
 
   /// Sets a key's value; null removes the key.
-  PersistentMap<K, V> with(K key, @Nullable V value) {
+  public PersistentMap<K, V> with(K key, @Nullable V value) {
     return get(key) == value ? this : new PersistentMap<>(with(root, key, value));
   }
 
@@ -67,7 +69,8 @@ final class PersistentMap<K extends Comparable<K>, V> {
     return values;
   }
 
-  void forEach(BiConsumer<K, V> action) {
+  /// Passes the entries in key order.
+  public void forEach(BiConsumer<K, V> action) {
     visit(root, action);
   }
 

@@ -16,6 +16,7 @@ import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.tuning.Shortcut;
+import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.BulkSink;
 import dev.varve.sql.txn.Channels;
 import dev.varve.sql.txn.LockMode;
@@ -405,6 +406,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
         point(
             nesting.isActive() ? Participant.Point.NESTED_STATEMENT : Participant.Point.STATEMENT);
     int notices = interrupts.notices().count();
+    AdvisoryLocks.Counts sessionLocks = locks.ofSession();
     while (true) {
       interrupts.check();
       StatementContext context = new StatementContext(this, currentView().retain(), lastInsertId);
@@ -419,6 +421,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
           throw e;
         }
         interrupts.notices().keep(notices);
+        locks.restore(sessionLocks);
       }
     }
   }

@@ -164,6 +164,17 @@ public final class TransactionLocks {
     return advisory;
   }
 
+  AdvisoryLocks.Counts ofSession() {
+    AdvisoryLocks all = transaction.interrupts.advisoryLocks;
+    return all == null ? AdvisoryLocks.Counts.NONE : all.counts();
+  }
+
+  void restore(AdvisoryLocks.Counts earlier) {
+    if (advisory != null) {
+      advisory().restore(earlier);
+    }
+  }
+
   Mark mark() {
     return holds.isEmpty() && advisory == null
         ? Mark.NONE

@@ -2,12 +2,15 @@ package dev.varve.sql.txn;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.PersistentMap;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +24,31 @@ public final class AdvisoryLocks {
   private static final int COUNT_MAX = 10_000;
 
   /// A lock and its mode. Keys given as a pair of integers are apart from those given as one.
-  public record Request(long key, boolean pair, boolean shared) {}
+  public record Request(long key, boolean pair, boolean shared) implements Comparable<Request> {
+    private static final Comparator<Request> ORDER =
+        Comparator.comparingLong(Request::key)
+            .thenComparing(Request::pair)
+            .thenComparing(Request::shared);
+
+    @Override
+    public int compareTo(Request other) {
+      return ORDER.compare(this, other);
+    }
+  }
+
+  /// How often the session has taken each of its session locks, at one time.
+  public record Counts(PersistentMap<Request, Long> all) {
+    /// No locks.
+    public static final Counts NONE = new Counts(new PersistentMap<>());
+
+    long of(Request request) {
+      return Objects.requireNonNullElse(all.get(request), 0L);
+    }
+
+    Counts with(Request request, long count) {
+      return new Counts(all.with(request, count == 0 ? null : count));
+    }
+  }
 
   /// The locks of all sessions of a store.
   ///
@@ -72,7 +99,7 @@ public final class AdvisoryLocks {
 
   private static final class Held {
     final ModeLock.Hold hold;
-    long bySession;
+
     boolean byTransaction;
 
     Held(ModeLock.Hold hold) {
@@ -84,6 +111,7 @@ public final class AdvisoryLocks {
   private final LockOwner owner;
   private final Map<Request, Held> held = new HashMap<>();
   private final List<Request> ofTransaction = new ArrayList<>();
+  private Counts counts = Counts.NONE;
   private boolean transactionEnded;
 
   /// Creates a session's empty set of locks.
@@ -109,7 +137,7 @@ public final class AdvisoryLocks {
       held.put(request, known);
     }
     if (!forTransaction) {
-      known.bySession++;
+      counts = counts.with(request, counts.of(request) + 1);
     } else if (transactionEnded) {
       releaseIfUnused(request, known);
     } else if (!known.byTransaction) {
@@ -141,22 +169,39 @@ public final class AdvisoryLocks {
   /// Releases a session lock once, and returns false if it was not held.
   public boolean unlock(Request request) {
     Held known = held.get(request);
-    if (known == null || known.bySession == 0) {
+    if (known == null || counts.of(request) == 0) {
       return false;
     }
-    known.bySession--;
+    counts = counts.with(request, counts.of(request) - 1);
     releaseIfUnused(request, known);
     return true;
   }
 
   /// Releases all session locks.
   public void unlockAll() {
-    Map.copyOf(held)
-        .forEach(
-            (request, known) -> {
-              known.bySession = 0;
-              releaseIfUnused(request, known);
-            });
+    counts = Counts.NONE;
+    Map.copyOf(held).forEach(this::releaseIfUnused);
+  }
+
+  /// Returns the session locks, for [#restore].
+  public Counts counts() {
+    return counts;
+  }
+
+  /// Undoes what a statement that runs again has done to the session locks. Those that it took stay
+  /// until the transaction ends, like its row locks. One that it released may have a new holder.
+  public void restore(Counts earlier) {
+    counts.all.forEach(
+        (request, _) -> {
+          var _ = earlier.of(request) > 0 || lock(request, true, false);
+        });
+    counts = Counts.NONE;
+    earlier.all.forEach(
+        (request, count) -> {
+          if (lock(request, false, false)) {
+            counts = counts.with(request, count);
+          }
+        });
   }
 
   /// Returns the locks that end with the transaction.
@@ -187,7 +232,7 @@ public final class AdvisoryLocks {
   }
 
   private void releaseIfUnused(Request request, Held known) {
-    if (known.bySession == 0 && !known.byTransaction) {
+    if (counts.of(request) == 0 && !known.byTransaction) {
       held.remove(request);
       known.hold.release();
       table.release(owner, request);

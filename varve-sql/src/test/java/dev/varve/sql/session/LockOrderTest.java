@@ -76,4 +76,24 @@ class LockOrderTest {
     assertEquals("", between.join());
     assertEquals("12", queued.join());
   }
+
+  @Test
+  void a_statement_that_runs_again_takes_and_releases_each_session_lock_once() {
+    Session holder =
+        session(
+            "CREATE TABLE t AS SELECT generate_series(1, 3) id, 0 n",
+            "BEGIN",
+            "DELETE FROM t WHERE id = 3");
+    Session worker =
+        session("SELECT pg_advisory_lock(11), pg_advisory_lock(12), pg_advisory_lock(12)");
+    CompletableFuture<String> claimed =
+        blocked(
+            worker,
+            "UPDATE t SET n = 1 WHERE pg_try_advisory_lock(id) RETURNING pg_advisory_unlock(10 +"
+                + " id)::int");
+    run(holder, "COMMIT");
+    assertEquals("1;1", claimed.join());
+    run(worker, "SELECT pg_advisory_unlock(1), pg_advisory_unlock(2)");
+    assertEquals("12", run(holder, "SELECT objid FROM pg_locks WHERE locktype = 'advisory'"));
+  }
 }
