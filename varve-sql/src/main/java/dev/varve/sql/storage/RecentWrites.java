@@ -5,55 +5,39 @@ import dev.varve.sql.txn.WriteScan;
 import dev.varve.sql.txn.WriteSet;
 import org.jspecify.annotations.Nullable;
 
-/// The commits that have last updated or deleted rows, for a bounded number of rows.
+/// The last updates and deletes of rows, with their commits.
 ///
 /// Comparing a row with a snapshot misses a write that has left or restored its values.
 /// Applications make such writes in order to conflict with each other.
 ///
 /// @threads safe
 final class RecentWrites {
-  private static final int KEYS_MIN = 1 << 10;
-  private static final int KEYS_MAX = 1 << 14;
+  private static final int WRITES_MIN = 1 << 11;
+  private static final int WRITES_MAX = 1 << 15;
 
-  /// A key takes 64 bytes, so the history has 1/256 of the store's memory.
-  private static final long BUDGET_PER_KEY = 64 * 256;
+  /// A write takes 32 bytes, so the history has 1/256 of the store's memory.
+  private static final long BUDGET_PER_WRITE = 32 * 256;
 
-  /// A table from the hashes of keys to commits, with linear probing. A free slot has the commit 0.
-  private static final class Generation {
-    final long[] hashes;
-    final long[] commits;
-    int size;
+  private final int capacity;
 
-    Generation(int slots) {
-      hashes = new long[slots];
-      commits = new long[slots];
-    }
+  // A ring of the writes, which are numbered from 1.
+  private long[] hashes = {};
+  private long[] commits = {};
+  private long written;
 
-    int slotOf(long hash) {
-      int mask = hashes.length - 1;
-      int slot = (int) hash & mask;
-      while (commits[slot] != 0 && hashes[slot] != hash) {
-        slot = (slot + 1) & mask;
-      }
-      return slot;
-    }
-
-    long commitOf(long hash) {
-      return commits[slotOf(hash)];
-    }
-  }
-
-  private final int keysMax;
-  private Generation newer = new Generation(1);
-  private Generation older = new Generation(1);
+  // Chains of the writes by hash, newest first. Only searches extend them, which keeps commits
+  // cheap.
+  private long[] heads = {};
+  private long[] earlier = {};
+  private long chained;
 
   RecentWrites(long memory) {
-    keysMax = Integer.highestOneBit(Math.clamp(memory / BUDGET_PER_KEY, KEYS_MIN, KEYS_MAX));
+    capacity = Integer.highestOneBit(Math.clamp(memory / BUDGET_PER_WRITE, WRITES_MIN, WRITES_MAX));
   }
 
   /// Notes the writes of a transaction that still has its locks. Only the first keys of a large
   /// write set count, so that it does not displace the whole history.
-  void add(SqlTransaction transaction, long commit) {
+  synchronized void add(SqlTransaction transaction, long commit) {
     for (WriteSet writes : transaction.writeSets()) {
       // Only tables have rules, but those of a prepared transaction may not have them yet.
       if (SpaceState.of(writes).rules != null || transaction.inheritsLocks) {
@@ -63,7 +47,7 @@ final class RecentWrites {
   }
 
   private void add(WriteSet writes, long commit) {
-    int left = keysMax / 4;
+    int left = capacity / 8;
     if (!writes.hasStagedWrites()) {
       for (WriteSet.Node node = writes.first(); node != null && left-- > 0; node = node.next) {
         addUnlessNew(node.key, node.version(), commit);
@@ -83,22 +67,47 @@ final class RecentWrites {
     }
   }
 
-  synchronized void add(byte[] key, long commit) {
-    if (newer.size == newer.hashes.length / 2) {
-      older = newer;
-      newer = new Generation(2 * keysMax);
+  /// The caller holds this object's monitor.
+  void add(byte[] key, long commit) {
+    if (written == 0) {
+      hashes = new long[capacity];
+      commits = new long[capacity];
     }
-    long hash = hash(key);
-    int slot = newer.slotOf(hash);
-    newer.size += newer.commits[slot] == 0 ? 1 : 0;
-    newer.hashes[slot] = hash;
-    newer.commits[slot] = commit;
+    int slot = slot(++written);
+    hashes[slot] = hash(key);
+    commits[slot] = commit;
   }
 
   /// Returns whether a row is known to have been written after a commit.
   synchronized boolean isAfter(byte[] key, long commit) {
+    long forgotten = Math.max(0, written - capacity);
+    chainAfter(forgotten);
     long hash = hash(key);
-    return newer.commitOf(hash) > commit || older.commitOf(hash) > commit;
+    for (long write = heads[slot(hash)];
+        write > forgotten && commits[slot(write)] > commit;
+        write = earlier[slot(write)]) {
+      if (hashes[slot(write)] == hash) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void chainAfter(long forgotten) {
+    if (heads.length == 0) {
+      heads = new long[capacity];
+      earlier = new long[capacity];
+    }
+    for (long write = Math.max(chained, forgotten) + 1; write <= written; write++) {
+      int chain = slot(hashes[slot(write)]);
+      earlier[slot(write)] = heads[chain];
+      heads[chain] = write;
+    }
+    chained = written;
+  }
+
+  private int slot(long number) {
+    return (int) number & (capacity - 1);
   }
 
   private static long hash(byte[] key) {

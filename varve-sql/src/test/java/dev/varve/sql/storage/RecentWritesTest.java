@@ -135,8 +135,11 @@ class RecentWritesTest {
       int id = random.nextInt(5000);
       byte[] key = ByteBuffer.allocate(4).putInt(id).array();
       int written = last.getOrDefault(id, 0);
-      assertFalse(history.isAfter(key, written));
-      assertTrue(written == 0 || commit - written > 1024 || history.isAfter(key, written - 1));
+      // For long stretches, nothing searches.
+      if (commit % 10_000 > 3000) {
+        assertFalse(history.isAfter(key, written));
+        assertEquals(written > 0 && commit - written <= 2048, history.isAfter(key, written - 1));
+      }
       history.add(key, commit);
       last.put(id, commit);
     }
