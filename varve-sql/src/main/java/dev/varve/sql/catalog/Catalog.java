@@ -191,9 +191,10 @@ public final class Catalog {
     if (own == null || theirs == null) {
       return own == null && theirs == null;
     }
+    List<Table> lineage =
+        own.definition() instanceof Table table ? partitions.lineage(table) : List.of();
     return own.definition() == theirs.definition()
-        && own.definition() instanceof Table table
-        && partitions.lineage(table).stream()
+        && lineage.stream()
             .allMatch(each -> referencesTo(each.id()).equals(other.referencesTo(each.id())))
         && triggers(id).equals(other.triggers(id));
   }

@@ -51,8 +51,7 @@ public final class Partitions {
     if (table.isPartitioned()) {
       next = new Partitions(with(table.id(), value, family(table.id()).members), bySpace);
     }
-    for (int parent :
-        table.bound() != null ? List.of(table.bound().parent()) : table.ancestry().parents()) {
+    for (int parent : parents(table)) {
       Family family = family(parent);
       next =
           new Partitions(
@@ -133,6 +132,15 @@ public final class Partitions {
   /// Returns the table of which another is a partition, or null.
   public @Nullable Table parent(Table table) {
     return table.bound() == null ? null : family(table.bound().parent()).table;
+  }
+
+  /// Returns the ids of the tables of which an entry is a partition or a child.
+  public static List<Integer> parents(@Nullable Entry entry) {
+    return entry != null && entry.definition() instanceof Table table ? parents(table) : List.of();
+  }
+
+  private static List<Integer> parents(Table table) {
+    return table.bound() != null ? List.of(table.bound().parent()) : table.ancestry().parents();
   }
 
   /// Returns a table and those above it, nearest first.

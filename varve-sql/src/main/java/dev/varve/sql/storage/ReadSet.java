@@ -1,5 +1,6 @@
 package dev.varve.sql.storage;
 
+import static dev.varve.sql.catalog.Partitions.parents;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.KeyRange;
@@ -13,11 +14,9 @@ import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.txn.WriteSet;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
 /// The key ranges that a serializable transaction has read.
 ///
@@ -102,13 +101,6 @@ final class ReadSet {
         }
       }
     }
-  }
-
-  private static List<Integer> parents(@Nullable Entry entry) {
-    if (entry == null || !(entry.definition() instanceof Table table)) {
-      return List.of();
-    }
-    return table.bound() != null ? List.of(table.bound().parent()) : table.ancestry().parents();
   }
 
   boolean isUnchanged(SqlStore store, ReadView view) {

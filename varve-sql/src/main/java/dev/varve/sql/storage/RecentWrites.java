@@ -74,7 +74,7 @@ final class RecentWrites {
       commits = new long[capacity];
     }
     int slot = slot(++written);
-    hashes[slot] = hash(key);
+    hashes[slot] = Keys.hash(0, key);
     commits[slot] = commit;
   }
 
@@ -82,7 +82,7 @@ final class RecentWrites {
   synchronized boolean isAfter(byte[] key, long commit) {
     long forgotten = Math.max(0, written - capacity);
     chainAfter(forgotten);
-    long hash = hash(key);
+    long hash = Keys.hash(0, key);
     for (long write = heads[slot(hash)];
         write > forgotten && commits[slot(write)] > commit;
         write = earlier[slot(write)]) {
@@ -94,7 +94,7 @@ final class RecentWrites {
   }
 
   private void chainAfter(long forgotten) {
-    if (heads.length == 0) {
+    if (earlier.length == 0) {
       heads = new long[capacity];
       earlier = new long[capacity];
     }
@@ -108,9 +108,5 @@ final class RecentWrites {
 
   private int slot(long number) {
     return (int) number & (capacity - 1);
-  }
-
-  private static long hash(byte[] key) {
-    return TableVerifier.hash(0, key);
   }
 }

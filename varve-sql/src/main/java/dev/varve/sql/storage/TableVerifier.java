@@ -146,7 +146,7 @@ public final class TableVerifier {
           for (int i = 0;
               value instanceof PieceReference reference && i < reference.pieces();
               i++) {
-            difference += hash(reference.length(i), reference.key(space, i));
+            difference += Keys.hash(reference.length(i), reference.key(space, i));
           }
         }
       }
@@ -154,7 +154,7 @@ public final class TableVerifier {
     try (Entries pieces = context.entries(space, Keys.all(space), false)) {
       while (pieces.next()) {
         context.checkCancelled();
-        difference -= hash(pieces.value().length(), pieces.key());
+        difference -= Keys.hash(pieces.value().length(), pieces.key());
       }
     }
     if (difference != 0) {
@@ -182,7 +182,7 @@ public final class TableVerifier {
     }
     long sum = 0;
     for (byte[] key : keys.entries(context, row, rowKey)) {
-      sum += hash(hash(1, key), rowKey);
+      sum += Keys.hash(Keys.hash(1, key), rowKey);
     }
     return sum;
   }
@@ -191,19 +191,10 @@ public final class TableVerifier {
     long sum = 0;
     try (Entries entries = context.entries(index.space(), Keys.all(index.space()), false)) {
       while (!index.primary() && entries.next()) {
-        sum += hash(hash(1, entries.key()), entries.value().toArray());
+        sum += Keys.hash(Keys.hash(1, entries.key()), entries.value().toArray());
       }
     }
     return sum;
-  }
-
-  static long hash(long seed, byte[] bytes) {
-    long hash = seed + bytes.length;
-    for (int i = 0; i < bytes.length + 2; i++) {
-      hash = (hash + (i < bytes.length ? bytes[i] & 0xff : 256) + 1) * 0x9E3779B97F4A7C15L;
-      hash ^= hash >>> 29;
-    }
-    return hash;
   }
 
   private void countDifferences(Table table, IndexKeys keys) {

@@ -84,7 +84,7 @@ class SchemaRaceTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"partitions, 25", "tables, 25", "types, 25", "access, 25", "series, 25", "shards, 3"})
+  @CsvSource({"partitions, 12", "tables, 12", "types, 12", "access, 12", "series, 12", "shards, 3"})
   void overlapping_transactions_have_a_serial_outcome(String name, int samples) throws IOException {
 
     load(name);

@@ -314,4 +314,14 @@ public final class Keys {
     }
     return key;
   }
+
+  /// Returns a hash of 64 bits, which is never stored.
+  public static long hash(long seed, byte[] bytes) {
+    long hash = seed + bytes.length;
+    for (int i = 0; i < bytes.length + 2; i++) {
+      hash = (hash + (i < bytes.length ? bytes[i] & 0xff : 256) + 1) * 0x9E3779B97F4A7C15L;
+      hash ^= hash >>> 29;
+    }
+    return hash;
+  }
 }

@@ -1,9 +1,10 @@
 package dev.varve.sql.storage.schema;
 
+import static dev.varve.sql.catalog.Partitions.parents;
+
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
-import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.SpaceState;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
@@ -11,7 +12,6 @@ import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.ValueCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Locks the entries and names that a schema change touches, as keys of the catalog's space.
 ///
@@ -44,12 +44,6 @@ final class CatalogLocks {
       }
       new RoleLocks(this, seen).cover(change, to);
     }
-  }
-
-  private static List<Integer> parents(@Nullable Entry entry) {
-    return entry != null && entry.definition() instanceof Table table
-        ? table.ancestry().parents()
-        : List.of();
   }
 
   /// Keeps others from changing an entry and, if it is to be redefined, from depending on it.

@@ -7,12 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
+import dev.varve.kv.Isolation;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.storage.Interrupts;
+import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.testing.Samples;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -146,6 +151,35 @@ class RowMoveTest {
     moveRobot(1, 2);
     assertEquals(List.of(45_000L, 9001L), List.of(shards.rows(1), shards.rows(2)));
     assertTrue(tuning.marks.wasHit(Shortcut.TAKEN_SEGMENTS));
+  }
+
+  @Test
+  void a_pass_that_runs_again_skips_no_segment() {
+    create("TIMESERIES (at)", 0, Tuning.STANDARD);
+    run(
+        session,
+        "INSERT INTO readings SELECT g % 6, timestamp_secs(g), hashtext(g::text) FROM"
+            + " generate_series(1, 12000) g");
+    BitSet slot = new BitSet();
+    slot.set(HashSlots.of(1L));
+    List<Long> moved = new ArrayList<>();
+    try (SqlTransaction transaction =
+        shards
+            .coordinator()
+            .coordinator()
+            .store
+            .begin(Isolation.READ_COMMITTED, false, new Interrupts())) {
+      transaction.run(
+          0,
+          context -> {
+            moved.add(new SlotMove(slot, 1, 2).moveColumnStore(context).rows());
+            if (moved.size() == 1) {
+              throw transaction.conflict();
+            }
+            return true;
+          });
+    }
+    assertEquals(List.of(2000L, 2000L), moved);
   }
 
   /// The client's wait is the one that completes the cycle.
