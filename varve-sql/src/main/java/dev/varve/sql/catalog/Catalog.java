@@ -183,7 +183,7 @@ public final class Catalog {
         : List.of();
   }
 
-  /// Returns whether a table, its triggers and the foreign keys to its rows are the same in another
+  /// Returns whether a table, its triggers and the foreign keys to it are the same in another
   /// catalog.
   public boolean hasSameTable(Catalog other, int id) {
     Entry own = find(id);
@@ -191,11 +191,8 @@ public final class Catalog {
     if (own == null || theirs == null) {
       return own == null && theirs == null;
     }
-    List<Table> lineage =
-        own.definition() instanceof Table table ? partitions.lineage(table) : List.of();
     return own.definition() == theirs.definition()
-        && lineage.stream()
-            .allMatch(each -> referencesTo(each.id()).equals(other.referencesTo(each.id())))
+        && referencesTo(id).equals(other.referencesTo(id))
         && triggers(id).equals(other.triggers(id));
   }
 

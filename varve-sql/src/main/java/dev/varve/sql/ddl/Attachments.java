@@ -36,7 +36,7 @@ record Attachments(DdlContext ddl) {
   }
 
   /// Saves a table and all below it again.
-  private void renewTree(Table table) {
+  void renewTree(Table table) {
     partitions().tree(table).forEach(this::renew);
   }
 

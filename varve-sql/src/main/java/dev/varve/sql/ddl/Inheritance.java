@@ -60,19 +60,19 @@ record Inheritance(DdlContext ddl, Catalog before, boolean only) {
         if (old != null) {
           passDown(old, table.id(), changed);
         }
-        lockReferenced(old, table);
+        renewReferenced(old, table);
       }
     }
     new PartitionTriggers(ddl).settle(changes, only);
     changed.forEach(id -> requireComplete(table(id)));
   }
 
-  /// The writers of all partitions must see a new foreign key to their table.
-  private void lockReferenced(@Nullable Table old, Table table) {
+  /// The writers and schema changes of all partitions must see a new foreign key to their table.
+  private void renewReferenced(@Nullable Table old, Table table) {
     for (ForeignKey key : table.foreignKeys()) {
       Table parent = table(key.parentId());
       if (parent.isPartitioned() && (old == null || !old.foreignKeys().contains(key))) {
-        partitions().tree(parent).forEach(ddl.editor()::lock);
+        new Attachments(ddl).renewTree(parent);
       }
     }
   }

@@ -112,6 +112,8 @@ class SchemaRaceTest {
       value = {
         "partitions | ALTER TABLE c ATTACH PARTITION other DEFAULT | DELETE FROM p11",
         "partitions | ALTER TABLE other ADD FOREIGN KEY (id) REFERENCES p | DELETE FROM p11",
+        "partitions | ALTER TABLE other ADD FOREIGN KEY (id) REFERENCES p | ALTER TABLE p1 DETACH"
+            + " PARTITION p11",
         "access | ALTER TABLE t OWNER TO staff | DROP ROLE staff",
         "access | DROP ROLE staff | GRANT staff TO guests",
         "access | GRANT guests TO staff | GRANT staff TO guests",
