@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Whoever gets a lock sees what its last holder has written on another shard.
+/// The next holder of a lock sees what the last one has written on another shard.
 class LockHandoverTest {
   private final TestShards shards = new TestShards(3);
   private final Session first = shards.session();
