@@ -51,6 +51,7 @@ record Inheritance(DdlContext ddl, Catalog before, boolean only) {
   void settle() {
     List<Catalog.Change> changes = ddl.schema().catalog().changesSince(before);
     Set<Integer> changed = new TreeSet<>();
+    Set<Integer> renewed = new HashSet<>();
     for (Catalog.Change change : changes) {
       Table old = old(change.id());
       if (change.after() != null
@@ -60,7 +61,7 @@ record Inheritance(DdlContext ddl, Catalog before, boolean only) {
         if (old != null) {
           passDown(old, table.id(), changed);
         }
-        renewReferenced(old, table);
+        renewReferenced(old, table, renewed);
       }
     }
     new PartitionTriggers(ddl).settle(changes, only);
@@ -68,10 +69,12 @@ record Inheritance(DdlContext ddl, Catalog before, boolean only) {
   }
 
   /// The writers and schema changes of all partitions must see a new foreign key to their table.
-  private void renewReferenced(@Nullable Table old, Table table) {
+  private void renewReferenced(@Nullable Table old, Table table, Set<Integer> renewed) {
     for (ForeignKey key : table.foreignKeys()) {
       Table parent = table(key.parentId());
-      if (parent.isPartitioned() && (old == null || !old.foreignKeys().contains(key))) {
+      if (parent.isPartitioned()
+          && (old == null || !old.foreignKeys().contains(key))
+          && renewed.add(parent.id())) {
         new Attachments(ddl).renewTree(parent);
       }
     }
