@@ -335,7 +335,7 @@ public final class Prepared {
 
   /// Waits while another transaction keeps readers out of one of the statement's tables.
   public void awaitTables(StatementContext context) {
-    context.awaitReadable(tables);
+    context.beginReading(tables);
   }
 
   /// Plans the query of a materialized view, as its owner would run it.

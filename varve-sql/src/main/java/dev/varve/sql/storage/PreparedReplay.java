@@ -170,12 +170,17 @@ final class PreparedReplay {
     }
   }
 
-  /// Adds what needs the whole catalog, and commits.
-  void commit() {
+  /// Follows the last chunk, because an entry may need later ones.
+  void applyEntries() {
     if (!entries.isEmpty()) {
       List.copyOf(entries.keySet()).forEach(this::entry);
       transaction.changedSchema = transaction.interrupts.schema(catalog);
     }
+  }
+
+  /// Adds what needs the whole catalog, and commits.
+  void commit() {
+    applyEntries();
     for (Position each : sequences) {
       Entry entry = catalog.find(each.id);
       if (entry != null

@@ -110,6 +110,7 @@ public final class PreparedTransactions {
       var _ = store.reserveIds(header.lastId);
       PreparedReplay replay = newHolder(header);
       records.forEachChunk(header, replay::read);
+      replay.applyEntries();
       held.put(header.name, new Held(header, replay.transaction, new AtomicBoolean()));
       validated.add(replay.transaction);
     }
@@ -153,6 +154,7 @@ public final class PreparedTransactions {
                   })
               .write();
       replay.read(last);
+      replay.applyEntries();
       decide(transaction, own, records.putChunk(header, count[0], last));
       awaitDurable();
     } finally {

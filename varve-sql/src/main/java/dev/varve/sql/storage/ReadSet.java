@@ -8,15 +8,17 @@ import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
-import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.txn.WriteSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The key ranges that a serializable transaction has read.
 ///
@@ -59,10 +61,11 @@ final class ReadSet {
   /// count for their whole space.
   boolean isWrittenBy(SqlTransaction writer) {
     boolean[] found = {false};
+    Set<Space> regrouped = regroupedBy(writer);
     forEach(
         (space, range) -> {
           WriteSet set = writer.findWrites(space);
-          found[0] = found[0] || (set != null && mayWrite(set, range));
+          found[0] = found[0] || regrouped.contains(space) || (set != null && mayWrite(set, range));
         });
     return found[0];
   }
@@ -78,8 +81,23 @@ final class ReadSet {
         || set.space.isExclusive(set.owner);
   }
 
+  private static Set<Space> regroupedBy(SqlTransaction writer) {
+    if (writer.changedSchema == null) {
+      return Set.of();
+    }
+    Catalog own = writer.changedSchema.catalog();
+    return own.changesSince(own.base()).stream()
+        .flatMap(change -> regrouped(writer.store.schema(), change))
+        .collect(Collectors.toSet());
+  }
+
   /// Sets [SpaceState#lastRegrouping] for a change of the latest catalog.
   static void noteRegrouping(SqlStore store, Catalog.Change change, long commit) {
+    regrouped(store.schema(), change).forEach(space -> store.open(space).lastRegrouping = commit);
+  }
+
+  /// Returns the spaces of the tables whose names stand for other rows after a change.
+  private static Stream<Space> regrouped(Schema schema, Catalog.Change change) {
     Entry before = change.before();
     Entry after = change.after();
     Set<Integer> tables = new HashSet<>();
@@ -92,15 +110,11 @@ final class ReadSet {
         && (before.namespace() != after.namespace() || !before.name().equals(after.name()))) {
       tables.add(change.id());
     }
-    Schema schema = store.schema();
-    for (int id : tables) {
-      Table table = schema.findTable(id);
-      if (table != null) {
-        for (Table each : schema.catalog().partitions().lineage(table)) {
-          each.spaces().forEach(space -> store.open(space).lastRegrouping = commit);
-        }
-      }
-    }
+    return tables.stream()
+        .map(schema::findTable)
+        .filter(Objects::nonNull)
+        .flatMap(table -> schema.catalog().partitions().lineage(table).stream())
+        .flatMap(table -> table.spaces().stream());
   }
 
   boolean isUnchanged(SqlStore store, ReadView view) {

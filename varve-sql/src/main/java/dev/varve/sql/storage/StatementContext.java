@@ -467,8 +467,8 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     return transaction.locks().advisory();
   }
 
-  /// Waits while another transaction has locked one of the tables against readers.
-  public void awaitReadable(List<Table> tables) {
+  /// Notes that the statement reads some tables, and waits while one is locked against readers.
+  public void beginReading(List<Table> tables) {
     if (transaction.validatesReads()) {
       // A partitioned table has no rows to read, but it may get another partition.
       tables.stream()

@@ -167,6 +167,31 @@ class PreparedTransactionTest {
   }
 
   @Test
+  void serializable_reads_cover_later_partitions() {
+    play(
+        """
+        CREATE TABLE read (n int) PARTITION BY LIST (n)
+        CREATE TABLE grown (n int) PARTITION BY LIST (n)
+        CREATE TABLE family (n int)
+        CREATE TABLE more AS SELECT 1 AS n
+        CREATE TABLE log (n int)
+        BEGIN ISOLATION LEVEL SERIALIZABLE
+        CREATE TABLE part PARTITION OF grown DEFAULT
+        INSERT INTO part SELECT count(*) FROM (TABLE read UNION TABLE family) x
+        """,
+        """
+        SET default_transaction_isolation = serializable
+        ALTER TABLE read ATTACH PARTITION more DEFAULT => !40001
+        ALTER TABLE more INHERIT family => !40001
+        CREATE TABLE unrelated () INHERITS (log)
+        BEGIN
+        INSERT INTO log SELECT count(*) FROM grown
+        PREPARE TRANSACTION 'y' => !40001
+        COMMIT PREPARED 'x'
+        """);
+  }
+
+  @Test
   void replication_slots_get_the_changes_at_the_commit() {
     play(
         """

@@ -2,6 +2,7 @@ package dev.varve.sql.session;
 
 import static dev.varve.sql.session.Scripts.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.sql.storage.shard.TestShards;
@@ -135,6 +136,7 @@ INSERT INTO t VALUES (1, '2030-01-01') ON CONFLICT DO NOTHING RETURNING id
           outcome(
               serializable,
               "BEGIN ISOLATION LEVEL SERIALIZABLE; INSERT INTO side VALUES (1); " + read);
+      assertFalse(before.startsWith("!"), read + before);
       outcome(snapshot, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
     }
 
