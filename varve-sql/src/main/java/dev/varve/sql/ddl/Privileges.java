@@ -403,8 +403,8 @@ public final class Privileges {
       throw new SqlException(
           SqlState.SERIALIZATION_FAILURE,
           Names.quote(entry.name())
-              + " was dropped or replaced after this transaction's snapshot; the transaction was"
-              + " rolled back and can be retried");
+              + " was dropped or replaced after this transaction's snapshot; roll back and retry"
+              + " the transaction");
     }
     return current;
   }

@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs statements, one at a time, in at most one transaction. Every failure is a [SqlException].
 ///
 /// A failed statement changes nothing and leaves the transaction usable, except that SQLSTATEs
-/// 40001 and 40P01 abort it.
+/// 40001 and 40P01 abort it until it is rolled back, at least to its last savepoint.
 ///
 /// @threads safe; calls other than [#cancel] wait for each other
 /// @lifetime until [#close]

@@ -44,7 +44,7 @@ final class TableLocking {
       statement.tables().forEach(this::lock);
     } catch (SqlException e) {
       if (e.state().code().startsWith("40")) {
-        transaction.close();
+        transaction.abort();
       } else {
         transaction.rollbackTo(start);
       }

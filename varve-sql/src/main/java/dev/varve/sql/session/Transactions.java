@@ -4,6 +4,7 @@ import static dev.varve.sql.setting.SettingTable.DEFAULT_ISOLATION;
 import static dev.varve.sql.setting.SettingTable.DEFAULT_READ_ONLY;
 import static dev.varve.sql.setting.SettingTable.TRANSACTION_ISOLATION;
 import static dev.varve.sql.setting.SettingTable.TRANSACTION_READ_ONLY;
+import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.Isolation;
 import dev.varve.sql.ddl.TemporaryObjects;
@@ -300,12 +301,18 @@ final class Transactions {
 
   void savepoint(String name) {
     savepoints.add(new Savepoint(name, require().mark(), settings.mark(), cursors.mark()));
+    noteSavepoints();
+  }
+
+  private void noteSavepoints() {
+    requireNonNull(open).onAbort(savepoints.isEmpty() ? null : () -> undo(savepoints.getLast()));
   }
 
   void rollbackTo(String name) {
     savepoints.subList(find(name) + 1, savepoints.size()).clear();
     interrupts.activity().aborted(false);
     undo(savepoints.getLast());
+    require().resume();
   }
 
   private void undo(Savepoint savepoint) {
@@ -319,6 +326,7 @@ final class Transactions {
     List<Savepoint> released = savepoints.subList(find(name), savepoints.size());
     settings.restoreModes(released.getFirst().settings());
     released.clear();
+    noteSavepoints();
   }
 
   private int find(String name) {

@@ -2,6 +2,8 @@ package dev.varve.sql.storage;
 
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
+import dev.varve.sql.catalog.DatabaseSettings;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Grants;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.TaggedRecord;
@@ -21,13 +23,40 @@ import org.jspecify.annotations.Nullable;
 
 /// Stores large objects in a space of their own, as `docs/format/sql.md` describes. The lock on an
 /// object's header covers its pages.
-record LargeObjectPages(StatementContext context, int database) implements LargeObjects {
+public record LargeObjectPages(StatementContext context, int database) implements LargeObjects {
   static final Space SPACE = new Space(Integer.MAX_VALUE, EngineKind.LSM);
   private static final long OID_END = 1L << 32;
 
   private static final int HEADER = 0;
   private static final int PAGE = 1;
   private static final int COMMENTED = 2;
+
+  /// Returns whether a role has become the owner or a grantee of an object after a statement's
+  /// snapshot.
+  public static boolean hasNewMention(StatementContext context, String role) {
+    SpaceState state = context.transaction.store.find(SPACE);
+    if (state == null || state.lastCommit <= context.view.commit) {
+      return false;
+    }
+    try (StatementContext latest =
+        new StatementContext(context, context.transaction.store.view(), context.schema())) {
+      for (Entry database : DatabaseSettings.all(latest.view.schema.catalog())) {
+        LargeObjectPages seen = new LargeObjectPages(context, database.id());
+        for (Iterator<Header> all = new LargeObjectPages(latest, database.id()).all();
+            all.hasNext(); ) {
+          Header header = all.next();
+          if (mentions(header, role) && !mentions(seen.find(header.oid()), role)) {
+            return true;
+          }
+        }
+      }
+      return false;
+    }
+  }
+
+  private static boolean mentions(@Nullable Header header, String role) {
+    return header != null && header.grants().roles().contains(role);
+  }
 
   private SqlTransaction transaction() {
     return context.transaction;
@@ -161,6 +190,11 @@ record LargeObjectPages(StatementContext context, int database) implements Large
 
   @Override
   public void put(Header header) {
+    for (String role : header.grants().roles()) {
+      if (!mentions(find(header.oid()), role)) {
+        transaction().locks().keepRole(context.view.schema.catalog(), role);
+      }
+    }
     markCommented(header.oid(), header.comment() != null);
     put(
         headerKey(header.oid()),

@@ -38,8 +38,7 @@ record SequenceRecords(SqlStore store) {
           SqlState.SERIALIZATION_FAILURE,
           "sequence "
               + Names.quote(sequence.name())
-              + " was dropped or restarted concurrently; the transaction was rolled back and can be"
-              + " retried");
+              + " was dropped or restarted concurrently; roll back and retry the transaction");
     }
     return requireNonNull(state.sequence);
   }

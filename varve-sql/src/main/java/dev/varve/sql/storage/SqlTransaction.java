@@ -135,6 +135,13 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   private @Nullable List<LargeObjects.@Nullable Descriptor> descriptors;
   private List<String> exports = List.of();
   private boolean ended;
+
+  /// Rolls back to the session's last savepoint, if it has one.
+  private @Nullable Runnable toSavepoint;
+
+  /// Whether a conflict has left it at that savepoint, where it accepts only a rollback.
+  private boolean aborted;
+
   private boolean submitted;
   boolean retentionDue;
 
@@ -407,21 +414,28 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
             nesting.isActive() ? Participant.Point.NESTED_STATEMENT : Participant.Point.STATEMENT);
     int notices = interrupts.notices().count();
     AdvisoryLocks.Counts sessionLocks = locks.ofSession();
-    while (true) {
-      interrupts.check();
-      StatementContext context = new StatementContext(this, currentView().retain(), lastInsertId);
-      try {
-        T result = WorkMeter.run(context::checkCancelled, () -> body.apply(context));
-        interrupts.observe(store.unsynced.lastBulk);
-        context.finish();
-        return result;
-      } catch (RuntimeException | Error e) {
-        context.close();
-        if (!recover(e, context, start)) {
-          throw e;
+    List<Runnable> keptLocks = Lazy.list();
+    try {
+      while (true) {
+        interrupts.check();
+        StatementContext context = new StatementContext(this, currentView().retain(), lastInsertId);
+        try {
+          T result = WorkMeter.run(context::checkCancelled, () -> body.apply(context));
+          interrupts.observe(store.unsynced.lastBulk);
+          context.finish();
+          return result;
+        } catch (RuntimeException | Error e) {
+          context.close();
+          if (!recover(e, context, start)) {
+            throw e;
+          }
+          interrupts.notices().keep(notices);
+          keptLocks = Lazy.add(keptLocks, locks.restore(sessionLocks));
         }
-        interrupts.notices().keep(notices);
-        locks.restore(sessionLocks);
+      }
+    } finally {
+      for (int i = 0; i < keptLocks.size(); i++) {
+        keptLocks.get(i).run();
       }
     }
   }
@@ -435,7 +449,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
       return true;
     }
     if (code.startsWith("40") && !context.isNested()) {
-      close();
+      abort();
     } else {
       rollbackTo(start);
     }
@@ -498,8 +512,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     return hasFixedSnapshot()
         ? new SqlException(
             SqlState.SERIALIZATION_FAILURE,
-            "conflict with a concurrent transaction; this transaction was rolled back and can be"
-                + " retried")
+            "conflict with a concurrent transaction; roll back and retry the transaction")
         : new Restart();
   }
 
@@ -523,7 +536,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   /// Undoes later changes, and releases the locks taken for them.
   public void rollbackTo(Mark mark) {
-    requireOpen();
+    rejectIf(ended);
     undo(mark, true);
     deferred.suspended &= nesting.isActive();
     unlockAfter(mark.locks());
@@ -544,8 +557,33 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     participants.rollBack(mark.participants(), mark.statement(), releasesLocks);
   }
 
+  /// Sets the action that rolls back to the last savepoint, or null if there is none.
+  public void onAbort(@Nullable Runnable undo) {
+    toSavepoint = undo;
+  }
+
+  /// After a conflict or a deadlock, rolls back to the last savepoint, or else ends the
+  /// transaction.
+  public void abort() {
+    if (toSavepoint == null || ended) {
+      close();
+    } else {
+      aborted = true;
+      toSavepoint.run();
+    }
+  }
+
+  /// Accepts statements again once the session has rolled back to a savepoint.
+  public void resume() {
+    aborted = false;
+  }
+
   public void requireOpen() {
-    if (ended) {
+    rejectIf(ended || aborted);
+  }
+
+  private static void rejectIf(boolean unusable) {
+    if (unusable) {
       throw new SqlException(
           SqlState.IN_FAILED_SQL_TRANSACTION,
           "the transaction was aborted; roll it back and retry it");

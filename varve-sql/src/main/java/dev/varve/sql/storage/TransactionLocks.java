@@ -1,17 +1,21 @@
 package dev.varve.sql.storage;
 
+import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.LockWaits;
 import dev.varve.sql.txn.ModeLock;
+import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.ValueCodec;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction's table locks and advisory locks. Its row locks are in its write sets.
+/// A transaction's table, role and advisory locks. Its row locks are in its write sets.
 public final class TransactionLocks {
   /// The numbers of locks at a savepoint.
   public record Mark(int tables, int advisory) {
@@ -155,6 +159,27 @@ public final class TransactionLocks {
     }
   }
 
+  /// Takes locks of [WriteSet] on the name of a role.
+  public void lockRole(String name, int modes) {
+    SpaceState catalog = transaction.store.catalog();
+    catalog.lock(transaction.writes(catalog), ValueCodec.toBytes("r" + name), modes);
+  }
+
+  /// Keeps others from dropping or renaming a role.
+  ///
+  /// @param seen the committed catalog of the statement
+  public void keepRole(Catalog seen, String name) {
+    boolean stored = Role.stored(seen, name) != null || isStored(name);
+    lockRole(name, WriteSet.REFERENCE);
+    if (stored && !isStored(name)) {
+      throw transaction.conflict();
+    }
+  }
+
+  private boolean isStored(String role) {
+    return Role.stored(transaction.store.schema().catalog(), role) != null;
+  }
+
   AdvisoryLocks advisory() {
     if (advisory == null) {
       transaction.store.requireLeader("advisory locks");
@@ -169,10 +194,9 @@ public final class TransactionLocks {
     return all == null ? AdvisoryLocks.Counts.NONE : all.counts();
   }
 
-  void restore(AdvisoryLocks.Counts earlier) {
-    if (advisory != null) {
-      advisory().restore(earlier);
-    }
+  /// See [AdvisoryLocks#restore].
+  Runnable restore(AdvisoryLocks.Counts earlier) {
+    return advisory == null ? () -> {} : advisory().restore(earlier);
   }
 
   Mark mark() {

@@ -102,6 +102,9 @@ public final class AdvisoryLocks {
 
     boolean byTransaction;
 
+    /// The number of undone attempts that keep it until their statement ends.
+    int attempts;
+
     Held(ModeLock.Hold hold) {
       this.hold = hold;
     }
@@ -189,12 +192,12 @@ public final class AdvisoryLocks {
   }
 
   /// Undoes what a statement that runs again has done to the session locks. Those that it took stay
-  /// until the transaction ends, like its row locks. One that it released may have a new holder.
-  public void restore(Counts earlier) {
-    counts.all.forEach(
-        (request, _) -> {
-          var _ = earlier.of(request) > 0 || lock(request, true, false);
-        });
+  /// until the returned action runs, so that it gets them again. One that it released may have a
+  /// new holder.
+  public Runnable restore(Counts earlier) {
+    Map<Request, Held> kept = new HashMap<>(held);
+    kept.keySet().removeIf(request -> counts.of(request) == 0);
+    kept.values().forEach(known -> known.attempts++);
     counts = Counts.NONE;
     earlier.all.forEach(
         (request, count) -> {
@@ -202,6 +205,12 @@ public final class AdvisoryLocks {
             counts = counts.with(request, count);
           }
         });
+    return () ->
+        kept.forEach(
+            (request, known) -> {
+              known.attempts--;
+              releaseIfUnused(request, known);
+            });
   }
 
   /// Returns the locks that end with the transaction.
@@ -232,7 +241,7 @@ public final class AdvisoryLocks {
   }
 
   private void releaseIfUnused(Request request, Held known) {
-    if (counts.of(request) == 0 && !known.byTransaction) {
+    if (counts.of(request) == 0 && !known.byTransaction && known.attempts == 0) {
       held.remove(request);
       known.hold.release();
       table.release(owner, request);

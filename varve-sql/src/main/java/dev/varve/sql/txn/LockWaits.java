@@ -88,8 +88,7 @@ public final class LockWaits {
     if (reachable(holders).contains(waiter)) {
       waiter.activity().deadlocks++;
       throw new SqlException(
-          SqlState.DEADLOCK_DETECTED,
-          "deadlock detected; the transaction was rolled back and can be retried");
+          SqlState.DEADLOCK_DETECTED, "deadlock detected; roll back and retry the transaction");
     }
     waitsFor.put(waiter, holders);
   }

@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(180)
 class LockOrderTest {
@@ -95,5 +97,41 @@ class LockOrderTest {
     assertEquals("1;1", claimed.join());
     run(worker, "SELECT pg_advisory_unlock(1), pg_advisory_unlock(2)");
     assertEquals("12", run(holder, "SELECT objid FROM pg_locks WHERE locktype = 'advisory'"));
+  }
+
+  @Test
+  void a_statement_that_runs_again_keeps_no_session_lock_that_is_released_later() {
+    Session holder =
+        session(
+            "CREATE TABLE t AS SELECT generate_series(1, 3) id, 0 n",
+            "BEGIN",
+            "DELETE FROM t WHERE id = 3");
+    Session worker = session("BEGIN");
+    CompletableFuture<String> claimed =
+        blocked(worker, "UPDATE t SET n = 1 WHERE pg_try_advisory_lock(id)");
+    run(holder, "COMMIT");
+    assertEquals("", claimed.join());
+    run(worker, "SELECT pg_advisory_unlock(1)");
+    assertEquals("2", run(holder, "SELECT objid FROM pg_locks WHERE locktype = 'advisory'"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UPDATE b SET n = 1", "LOCK b"})
+  void a_savepoint_keeps_the_earlier_work_of_a_deadlock_victim(String closing) {
+    Session victim =
+        session(
+            "CREATE TABLE a AS SELECT 0 n",
+            "CREATE TABLE b AS TABLE a",
+            "BEGIN",
+            "INSERT INTO a VALUES (7)",
+            "SAVEPOINT s",
+            "UPDATE a SET n = 1");
+    Session survivor = session("BEGIN", "UPDATE b SET n = 2");
+    CompletableFuture<String> waiting = blocked(survivor, "UPDATE a SET n = n + 2 RETURNING n");
+    assertTrue(outcome(victim, closing).startsWith("!40P01"));
+    assertEquals("2", waiting.join());
+    run(victim, "ROLLBACK TO s");
+    run(victim, "COMMIT");
+    assertEquals("2;7", run(survivor, "TABLE a ORDER BY 1"));
   }
 }

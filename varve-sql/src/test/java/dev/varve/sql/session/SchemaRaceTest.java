@@ -57,6 +57,7 @@ class SchemaRaceTest {
           "SELECT tablename, policyname, roles::text, qual FROM pg_policies",
           "SELECT pubname, tablename, attnames::text, rowfilter FROM pg_publication_tables",
           "SELECT roleid::regrole::text, member::regrole::text FROM pg_auth_members",
+          "SELECT oid, lomowner::regrole::text, lomacl::text FROM pg_largeobject_metadata",
           "SELECT enumsortorder, enumlabel FROM pg_enum");
 
   private enum Overlap {
@@ -84,7 +85,15 @@ class SchemaRaceTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"partitions, 12", "tables, 12", "types, 12", "access, 12", "series, 12", "shards, 3"})
+  @CsvSource({
+    "partitions, 12",
+    "tables, 12",
+    "types, 12",
+    "access, 12",
+    "series, 12",
+    "cycles, 3",
+    "shards, 3"
+  })
   void overlapping_transactions_have_a_serial_outcome(String name, int samples) throws IOException {
 
     load(name);
@@ -116,6 +125,13 @@ class SchemaRaceTest {
             + " PARTITION p11",
         "access | ALTER TABLE t OWNER TO staff | DROP ROLE staff",
         "access | DROP ROLE staff | GRANT staff TO guests",
+        "access | DROP ROLE staff | ALTER LARGE OBJECT 7000 OWNER TO staff",
+        "access | SET ROLE staff; SELECT lo_create(7001) | ALTER ROLE staff RENAME TO crew",
+        "cycles | ALTER TABLE a INHERIT b | ALTER TABLE c INHERIT d",
+        "cycles | CREATE OR REPLACE VIEW va AS TABLE vb | CREATE OR REPLACE VIEW vc AS TABLE vd",
+        "cycles | ALTER TYPE ta ADD ATTRIBUTE x tb | ALTER TYPE tc ADD ATTRIBUTE x td",
+        "cycles | ALTER TABLE pb ATTACH PARTITION pa DEFAULT | ALTER TABLE pd ATTACH PARTITION pc"
+            + " DEFAULT",
         "access | GRANT guests TO staff | GRANT staff TO guests",
         "tables | ALTER TABLE c INHERIT p | ALTER TABLE p ADD extra int",
         "tables | ALTER TABLE c ADD FOREIGN KEY (n) REFERENCES q (n) | DROP INDEX q_n_idx"

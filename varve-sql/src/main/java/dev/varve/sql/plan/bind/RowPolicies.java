@@ -118,8 +118,8 @@ final class RowPolicies {
             SqlState.SERIALIZATION_FAILURE,
             "policy "
                 + Names.quote(policy.name())
-                + " uses an object that changed after this transaction's snapshot; the transaction"
-                + " was rolled back and can be retried");
+                + " uses an object that changed after this transaction's snapshot; roll back and"
+                + " retry the transaction");
       }
     }
   }

@@ -123,10 +123,7 @@ final class RemoteBranch {
   SqlException unavailable() {
     return new SqlException(
         SqlState.SERIALIZATION_FAILURE,
-        "shard "
-            + shard
-            + " has no leader or has changed it; this transaction was rolled back and can be"
-            + " retried");
+        "shard " + shard + " has no leader or has changed it; roll back and retry the transaction");
   }
 
   /// One message, until its final reply.

@@ -5,13 +5,19 @@ import static dev.varve.sql.catalog.Partitions.parents;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.storage.SpaceState;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.ValueCodec;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Locks the entries and names that a schema change touches, as keys of the catalog's space.
 ///
@@ -19,10 +25,12 @@ import java.util.List;
 /// transaction's changes can then be applied to any later catalog.
 @SuppressWarnings("ReferenceEquality") // An unchanged entry or definition keeps its instance.
 final class CatalogLocks {
+  private final StatementContext context;
   private final SqlTransaction transaction;
   private final Catalog seen;
 
   CatalogLocks(StatementContext context) {
+    this.context = context;
     transaction = context.transaction();
     seen = context.view().schema.catalog();
   }
@@ -42,7 +50,10 @@ final class CatalogLocks {
         after.dependencies().stream().filter(d -> !old.contains(d)).forEach(d -> shared(d.on()));
         parents(after).stream().filter(id -> !parents(before).contains(id)).forEach(this::shared);
       }
-      new RoleLocks(this, seen).cover(change, to);
+      if (before != null) {
+        sharedAbove(before, after, to);
+      }
+      new RoleLocks(context, this, seen).cover(change, to);
     }
   }
 
@@ -84,6 +95,29 @@ final class CatalogLocks {
     }
   }
 
+  /// Keeps the entries above a new link from getting others, which could close a cycle.
+  private void sharedAbove(Entry before, @Nullable Entry after, Catalog catalog) {
+    Set<Integer> visited = new HashSet<>(links(before, catalog));
+    for (Queue<Integer> above = new ArrayDeque<>(links(after, catalog)); !above.isEmpty(); ) {
+      int id = above.remove();
+      if (visited.add(id)) {
+        shared(id);
+        above.addAll(links(catalog.find(id), catalog));
+      }
+    }
+  }
+
+  /// Returns the parents of a table, or the views that a view reads.
+  private static List<Integer> links(@Nullable Entry entry, Catalog catalog) {
+    return entry == null || entry.kind() != EntryKind.VIEW
+        ? parents(entry)
+        : entry.dependencies().stream()
+            .map(each -> catalog.find(each.on()))
+            .filter(read -> read != null && read.kind() == EntryKind.VIEW)
+            .map(Entry::id)
+            .toList();
+  }
+
   private void name(Catalog.Key name) {
     lock(ValueCodec.toBytes("n" + name.namespace() + "." + name.name()), WriteSet.WRITE);
     require(latest().find(name) == seen.find(name));
@@ -97,7 +131,7 @@ final class CatalogLocks {
     return ByteBuffer.allocate(5).put((byte) 'e').putInt(id).array();
   }
 
-  void lock(byte[] key, int locks) {
+  private void lock(byte[] key, int locks) {
     SpaceState catalog = transaction.store().catalog();
     catalog.lock(transaction.writes(catalog), key, locks);
   }

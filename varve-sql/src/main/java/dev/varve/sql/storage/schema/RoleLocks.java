@@ -4,8 +4,9 @@ import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Policy;
 import dev.varve.sql.catalog.Role;
+import dev.varve.sql.storage.LargeObjectPages;
+import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.txn.WriteSet;
-import dev.varve.sql.type.ValueCodec;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
@@ -17,11 +18,13 @@ import org.jspecify.annotations.Nullable;
 /// The locks on roles. Entries refer to those by name, and not through dependencies.
 ///
 /// @param seen the committed catalog of the statement
-record RoleLocks(CatalogLocks locks, Catalog seen) {
+record RoleLocks(StatementContext context, CatalogLocks locks, Catalog seen) {
   /// Takes the locks for one change that leads to a catalog.
   void cover(Catalog.Change change, Catalog to) {
     Set<String> known = mentions(change.before());
-    mentions(change.after()).stream().filter(name -> !known.contains(name)).forEach(this::keep);
+    mentions(change.after()).stream()
+        .filter(name -> !known.contains(name))
+        .forEach(name -> context.transaction().locks().keepRole(seen, name));
     Role before = roleOf(change.before());
     Role after = roleOf(change.after());
     if (before != null && (after == null || !after.name().equals(before.name()))) {
@@ -32,16 +35,10 @@ record RoleLocks(CatalogLocks locks, Catalog seen) {
     }
   }
 
-  /// Keeps others from dropping or renaming a role.
-  private void keep(String name) {
-    boolean stored = Role.stored(seen, name) != null || Role.stored(locks.latest(), name) != null;
-    lock(name, WriteSet.REFERENCE);
-    locks.require(!stored || Role.stored(locks.latest(), name) != null);
-  }
-
-  /// Ensures that the statement knows every entry that names a role.
+  /// Ensures that the statement knows every entry and large object that names a role.
   private void remove(String name) {
     lock(name, WriteSet.REMOVE);
+    locks.require(!LargeObjectPages.hasNewMention(context, name));
     Catalog latest = locks.latest();
     locks.require(
         latest == seen
@@ -68,7 +65,7 @@ record RoleLocks(CatalogLocks locks, Catalog seen) {
   }
 
   private void lock(String name, int modes) {
-    locks.lock(ValueCodec.toBytes("r" + name), modes);
+    context.transaction().locks().lockRole(name, modes);
   }
 
   private static @Nullable Role roleOf(@Nullable Entry entry) {

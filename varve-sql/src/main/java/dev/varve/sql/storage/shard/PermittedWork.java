@@ -74,8 +74,7 @@ final class PermittedWork implements Participant {
   private static SqlException leaderLost() {
     return new SqlException(
         SqlState.SERIALIZATION_FAILURE,
-        "shard 0 has no leader or has changed it; this transaction was rolled back and can be"
-            + " retried");
+        "shard 0 has no leader or has changed it; roll back and retry the transaction");
   }
 
   private static SqlException notNow() {
