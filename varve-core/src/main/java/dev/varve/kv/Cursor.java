@@ -1,5 +1,7 @@
 package dev.varve.kv;
 
+import java.util.function.Predicate;
+
 /// Iterates over a snapshot of a keyspace, taken when the cursor is created. A new cursor is not
 /// positioned until its first seek.
 ///
@@ -41,6 +43,22 @@ public interface Cursor extends AutoCloseable {
   ///
   /// @throws java.util.NoSuchElementException if the cursor is not positioned at an entry
   boolean next();
+
+  /// Calls [#next] until a value fails a test or the range ends. Returns [#isValid].
+  ///
+  /// This is faster than a loop, because it notices a closed store or snapshot up to 256 entries
+  /// later, though always before it returns.
+  ///
+  /// @param more receives each [#borrowValue]; it may read the cursor, but must not move it
+  /// @throws java.util.NoSuchElementException if the cursor is not positioned at an entry
+  default boolean nextWhile(Predicate<ByteSlice> more) {
+    while (next()) {
+      if (!more.test(borrowValue())) {
+        return true;
+      }
+    }
+    return false;
+  }
 
   /// Moves to the previous entry. Returns [#isValid].
   ///

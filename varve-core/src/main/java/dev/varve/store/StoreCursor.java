@@ -8,11 +8,14 @@ import dev.varve.kv.StoreClosedException;
 import dev.varve.store.state.LeakDetector;
 import dev.varve.store.state.Moments;
 import java.util.NoSuchElementException;
+import java.util.function.Predicate;
 
 /// A cursor of an open store.
 ///
 /// @threads one at a time
 final class StoreCursor implements Cursor {
+  private static final int ENTRIES_PER_CHECK = 256;
+
   private final EngineView view;
   private final EngineCursor cursor;
   private final long sequence;
@@ -117,6 +120,20 @@ final class StoreCursor implements Cursor {
     requireEntry();
     valid = false;
     return stand(cursor.next());
+  }
+
+  @Override
+  public boolean nextWhile(Predicate<ByteSlice> more) {
+    requireEntry();
+    boolean goesOn = true;
+    while (goesOn) {
+      for (int i = 0; goesOn && !closed && i < ENTRIES_PER_CHECK; i++) {
+        valid = false;
+        goesOn = stand(cursor.next()) && more.test(cursor.borrowValue(value));
+      }
+      requireOpen();
+    }
+    return valid;
   }
 
   @Override

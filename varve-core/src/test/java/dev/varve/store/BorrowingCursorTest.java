@@ -19,6 +19,7 @@ import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.RangeEstimate;
 import dev.varve.kv.Store;
+import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.UsageException;
 import java.lang.management.ManagementFactory;
@@ -26,7 +27,9 @@ import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -163,5 +166,53 @@ class BorrowingCursorTest {
     assertEquals(expected, sum(data));
     assertTrue(store.stats().cache().blocks() > 10 * afterOne);
     assertEquals(expected, sum(data));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void next_while_stops_where_a_loop_would(EngineKind engine) {
+    Keyspace data = filled(engine, 1500);
+    try (Cursor cursor = data.cursor();
+        Cursor loop = data.cursor()) {
+      assertThrows(NoSuchElementException.class, () -> cursor.nextWhile(_ -> true));
+      assertTrue(cursor.seekToFirst() && loop.seekToFirst());
+      for (int steps : new int[] {1, 255, 256, 257, 1000}) {
+        int[] left = {steps};
+        boolean valid =
+            cursor.nextWhile(
+                value -> {
+                  assertTrue(loop.next());
+                  assertArrayEquals(loop.value(), value.toArray());
+                  assertArrayEquals(loop.key(), cursor.key());
+                  return --left[0] > 0;
+                });
+        assertEquals(steps < 1000, valid);
+        assertEquals(valid, cursor.isValid());
+        assertEquals(valid, left[0] == 0);
+      }
+      assertFalse(loop.next());
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void next_while_notices_what_is_closed_meanwhile(EngineKind engine) {
+    Keyspace data = filled(engine, 1500);
+    for (Consumer<Cursor> close : List.<Consumer<Cursor>>of(Cursor::close, _ -> store.close())) {
+      try (Cursor cursor = data.cursor()) {
+        int[] seen = {0};
+        assertTrue(cursor.seekToFirst());
+        assertThrows(
+            StoreClosedException.class,
+            () ->
+                cursor.nextWhile(
+                    _ -> {
+                      close.accept(cursor);
+                      seen[0]++;
+                      return true;
+                    }));
+        assertTrue(seen[0] <= 256);
+      }
+    }
   }
 }

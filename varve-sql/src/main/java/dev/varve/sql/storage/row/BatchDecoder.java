@@ -31,6 +31,11 @@ public final class BatchDecoder {
 
   private long referred;
 
+  /// The number of rows in the buffer, and the offset after the last.
+  private int gathered;
+
+  private int gatheredEnd;
+
   public BatchDecoder(Table table, int[] columns, Tuning tuning) {
     this.table = table;
     this.columns = columns;
@@ -88,28 +93,40 @@ public final class BatchDecoder {
   }
 
   private int gather(Entries rows, int max, ColumnVector[] into, int first) {
-    int size = Long.BYTES;
-    int count = 0;
     referred = 0;
-    for (; count < max && size + referred < CHUNK_BYTES && rows.next(); count++) {
-      if (wantsKey) {
-        putKey(rows.key(), into, first + count);
-      }
-      if (wantsValue) {
-        ByteSlice row = rows.value();
-        if (size + row.length() > bytes.length) {
-          bytes = Arrays.copyOf(bytes, 2 * size + row.length());
-        }
-        System.arraycopy(row.array(), row.offset(), bytes, size, row.length());
-        firsts[count] = size;
-        size += row.length();
-        ends[count] = size;
-        if (mayRefer) {
-          referred += RowCodec.fullLength(row) - row.length();
+    gathered = 0;
+    gatheredEnd = Long.BYTES;
+    if (wantsValue) {
+      rows.nextWhile(
+          row -> {
+            if (wantsKey) {
+              putKey(rows.key(), into, first + gathered);
+            }
+            append(row);
+            return gathered < max && gatheredEnd + referred < CHUNK_BYTES;
+          });
+    } else {
+      for (; gathered < max && rows.next(); gathered++) {
+        if (wantsKey) {
+          putKey(rows.key(), into, first + gathered);
         }
       }
     }
-    return count;
+    return gathered;
+  }
+
+  private void append(ByteSlice row) {
+    int start = gatheredEnd;
+    gatheredEnd += row.length();
+    if (gatheredEnd > bytes.length) {
+      bytes = Arrays.copyOf(bytes, start + gatheredEnd);
+    }
+    firsts[gathered] = start;
+    ends[gathered++] = gatheredEnd;
+    System.arraycopy(row.array(), row.offset(), bytes, start, row.length());
+    if (mayRefer) {
+      referred += RowCodec.fullLength(row) - row.length();
+    }
   }
 
   private void putKey(byte[] key, ColumnVector[] into, int row) {
@@ -136,6 +153,7 @@ public final class BatchDecoder {
         skipField(count);
       }
       decoder.decode(bytes, starts, ends, count, into[i], first);
+      slot++;
     }
   }
 

@@ -28,8 +28,8 @@ final class ColumnDecoder {
     this.column = column;
   }
 
-  /// Decodes the fields at `starts` into the rows from `first` on. A row that ends before its field
-  /// is older than the column.
+  /// Decodes the fields at `starts` into the rows from `first` on, and moves `starts` past them. A
+  /// row that ends before its field is older than the column.
   void decode(byte[] bytes, int[] starts, int[] ends, int count, ColumnVector into, int first) {
     rowsSeen += count;
     if (into.layout == SqlType.Layout.LONG) {
@@ -46,8 +46,10 @@ final class ColumnDecoder {
     for (int i = 0; i < count; i++) {
       int at = starts[i];
       if (at < ends[i] && bytes[at] != 0) {
+        starts[i] = at + bytes[at];
         into.longs[first + i] = RowCodec.bits(bytes, at + 1, bytes[at] - 1);
       } else {
+        starts[i] = at + 1;
         absent(at < ends[i], into, first + i);
       }
     }
@@ -58,8 +60,10 @@ final class ColumnDecoder {
     for (int i = 0; i < count; i++) {
       int at = starts[i];
       if (at < ends[i] && bytes[at] != 0) {
+        starts[i] = at + 1 + Long.BYTES;
         into.doubles[first + i] = Double.longBitsToDouble(RowCodec.bits(bytes, at + 1, Long.BYTES));
       } else {
+        starts[i] = at + 1;
         absent(at < ends[i], into, first + i);
       }
     }
@@ -77,10 +81,13 @@ final class ColumnDecoder {
     for (int i = 0; i < count; i++) {
       int at = starts[i];
       if (at >= ends[i] || bytes[at] == 0) {
+        starts[i] = at + 1;
         absent(at < ends[i], into, first + i);
       } else if (cached && (bytes[at] & 0xff) <= SHORT_TEXT + 1) {
+        starts[i] = at + bytes[at];
         into.objects[first + i] = shortText(bytes, at, bytes[at]);
       } else {
+        starts[i] = RowCodec.skip(bytes, at);
         into.objects[first + i] = RowCodec.field(column.type(), bytes, at);
       }
     }

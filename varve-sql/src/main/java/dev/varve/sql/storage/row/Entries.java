@@ -4,6 +4,7 @@ import dev.varve.kv.ByteSlice;
 import dev.varve.kv.Cursor;
 import dev.varve.sql.type.ColumnVector;
 import java.util.Iterator;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,13 @@ public interface Entries extends AutoCloseable {
   /// Returns the key, which is valid until the next move.
   default ByteSlice borrowKey() {
     return new ByteSlice().wrap(key());
+  }
+
+  /// Moves on until a value fails a test, or to the end.
+  default void nextWhile(Predicate<ByteSlice> more) {
+    for (boolean goesOn = true; goesOn; ) {
+      goesOn = next() && more.test(value());
+    }
   }
 
   /// Reads the cursor's columns without the stored row. Returns false if this source cannot.
@@ -56,6 +64,15 @@ public interface Entries extends AutoCloseable {
         valid = reverse ? cursor.seekToLast() : cursor.seekToFirst();
       }
       return valid;
+    }
+
+    @Override
+    public void nextWhile(Predicate<ByteSlice> more) {
+      if (reverse) {
+        Entries.super.nextWhile(more);
+      } else if (next() && more.test(value())) {
+        valid = cursor.nextWhile(more);
+      }
     }
 
     @Override
