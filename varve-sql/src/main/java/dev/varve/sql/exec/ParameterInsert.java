@@ -3,12 +3,18 @@ package dev.varve.sql.exec;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.UserTypes;
+import dev.varve.sql.exec.eval.Environment;
+import dev.varve.sql.exec.eval.Evaluator;
+import dev.varve.sql.exec.operator.OperatorBuilder;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.storage.write.VectorInsert;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
@@ -21,7 +27,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An insert whose values are parameters and constants, so that it needs no evaluators.
+/// An insert of one row whose values depend on its parameters alone.
 final class ParameterInsert implements Prepared.RowInserter {
   /// Rows whose converted values are larger than this together are inserted one by one.
   private static final long VECTOR_BYTES_MAX = 1 << 20;
@@ -33,14 +39,27 @@ final class ParameterInsert implements Prepared.RowInserter {
   /// The constant or default of each column.
   private final @Nullable Object[] template;
 
-  /// The parameter of each column, or -1.
+  /// The position of each column in the result of [#operands], or -1.
   private final int[] sources;
+
+  private final Environment environment = new Environment();
+
+  /// Empty if all values are parameters or constants.
+  private final Evaluator[] evaluators;
 
   private @Nullable VectorInsert target;
   private ColumnVector[] vectors = {};
 
   private ParameterInsert(
-      StatementContext context, Command.Insert insert, @Nullable Object[] template, int[] sources) {
+      StatementContext context,
+      Command.Insert insert,
+      @Nullable Object[] template,
+      int[] sources,
+      List<Scalar> computed) {
+    evaluators =
+        computed.isEmpty()
+            ? new Evaluator[0]
+            : new OperatorBuilder(environment, null).constants(computed);
     this.context = context;
     this.insert = insert;
     this.template = template;
@@ -56,7 +75,9 @@ final class ParameterInsert implements Prepared.RowInserter {
         && rows.rows().size() == 1
         && rows.columns().equals(insert.values())
         && command.nested().isEmpty()
-        && command.afterChange().isEmpty())) {
+        && command.afterChange().isEmpty()
+        && rows.rows().getFirst().stream().allMatch(ParameterInsert::isSelfContained)
+        && context.tuning().allows(Shortcut.SHARED_STATEMENT))) {
       return null;
     }
     @Nullable Object[] template = new Object[insert.target().table().columns().size()];
@@ -64,25 +85,63 @@ final class ParameterInsert implements Prepared.RowInserter {
     Arrays.fill(template, TableWriter.DEFAULT);
     Arrays.fill(sources, -1);
     List<Scalar> values = rows.rows().getFirst();
+    boolean plain =
+        values.stream()
+            .allMatch(
+                value -> value instanceof Scalar.Parameter || value instanceof Scalar.Constant);
     for (int i = 0; i < values.size(); i++) {
       int column = insert.ordinals().get(i);
       switch (values.get(i)) {
-        case Scalar.Parameter parameter -> sources[column] = parameter.index();
+        case Scalar.Parameter parameter when plain -> sources[column] = parameter.index();
         case Scalar.Constant constant -> template[column] = constant.value();
-        default -> {
-          return null;
-        }
+        default -> sources[column] = i;
       }
     }
-    ParameterInsert inserter = new ParameterInsert(context, insert, template, sources);
+    ParameterInsert inserter =
+        new ParameterInsert(context, insert, template, sources, plain ? List.of() : values);
     return inserter.writer.insertsIndependently() ? inserter : null;
+  }
+
+  /// A user's function may read the table even if it is declared immutable, and so may a domain's
+  /// check.
+  private static boolean isSelfContained(Scalar value) {
+    return !Scalars.any(
+        value,
+        part ->
+            switch (part) {
+              case Scalar.Parameter _, Scalar.Constant _ -> false;
+              case Scalar.Call call ->
+                  !call.function().deterministic()
+                      || call.function().routine() != 0
+                      || hasUserType(part);
+              case Scalar.Apply _ -> hasUserType(part);
+              default -> true;
+            });
+  }
+
+  private static boolean hasUserType(Scalar value) {
+    return UserTypes.anyPart(value.type(), part -> UserTypes.id(part) != 0);
+  }
+
+  /// Returns the parameters, or the values that are computed from them.
+  private @Nullable Object[] operands(@Nullable Object[] parameters) {
+    if (evaluators.length == 0) {
+      return parameters;
+    }
+    environment.start(context, context.pieces().forPlan(parameters));
+    try {
+      return Evaluator.values(evaluators);
+    } finally {
+      environment.finish();
+    }
   }
 
   @Override
   public void insert(@Nullable Object[] parameters) {
+    @Nullable Object[] operands = operands(parameters);
     @Nullable Object[] row = new Object[template.length];
     for (int i = 0; i < row.length; i++) {
-      row[i] = sources[i] < 0 ? template[i] : parameters[sources[i]];
+      row[i] = sources[i] < 0 ? template[i] : operands[sources[i]];
     }
     writer.insert(row);
   }
@@ -117,6 +176,13 @@ final class ParameterInsert implements Prepared.RowInserter {
     Object[][] all = rows.toArray(new Object[0][]);
     long bytes = 0;
     try {
+      for (int row = 0;
+          evaluators.length > 0 && row < all.length && bytes <= VECTOR_BYTES_MAX;
+          row++) {
+        all[row] = operands(all[row]);
+        bytes += Values.sizeOfAll(all[row]);
+      }
+      bytes = bytes <= VECTOR_BYTES_MAX ? 0 : bytes;
       for (int i = 0; i < vectors.length && bytes <= VECTOR_BYTES_MAX; i++) {
         bytes += fill(vectors[i], insert.ordinals().get(i), all);
       }

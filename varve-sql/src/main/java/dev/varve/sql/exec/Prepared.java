@@ -525,8 +525,8 @@ public final class Prepared {
     return reusable;
   }
 
-  /// Locks the table and returns an inserter, if this inserts one row of parameters and constants,
-  /// and several runs in one statement have the effect of a statement for each. Otherwise null.
+  /// Locks the table and returns an inserter, if this inserts one row made from its parameters, and
+  /// several runs in one statement have the effect of a statement for each. Otherwise null.
   public @Nullable RowInserter inserter(StatementContext context) {
     return explain == null ? ParameterInsert.of(command, context) : null;
   }

@@ -114,7 +114,7 @@ enum Configuration {
   Set<Shortcut> disabled() {
     return switch (this) {
       case NO_INDEX_SCANS -> EnumSet.of(Shortcut.INDEX_SCAN);
-      // The last six need shards, a template and a spill, so their own tests turn them off.
+      // The others need shards, a batch, a template or a spill, so their own tests turn them off.
       case NO_SHORTCUTS ->
           EnumSet.complementOf(
               EnumSet.of(
@@ -123,6 +123,7 @@ enum Configuration {
                   Shortcut.PENDING_BATCHES,
                   Shortcut.SHARED_PERMITS,
                   Shortcut.TAKEN_SEGMENTS,
+                  Shortcut.SHARED_STATEMENT,
                   Shortcut.BORROWED_TABLES,
                   Shortcut.MERGED_STREAKS));
       default -> Set.of();
