@@ -43,7 +43,7 @@ final class TableLocking {
     try {
       statement.tables().forEach(this::lock);
     } catch (SqlException e) {
-      if (e.state().code().startsWith("40")) {
+      if (e.state().code().startsWith("40") && !transaction.nesting().isActive()) {
         transaction.abort();
       } else {
         transaction.rollbackTo(start);

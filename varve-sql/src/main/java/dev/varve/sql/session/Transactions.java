@@ -285,6 +285,9 @@ final class Transactions {
 
   private @Nullable SqlTransaction detach() {
     SqlTransaction ending = open;
+    if (ending != null) {
+      ending.onAbort(null);
+    }
     open = null;
     implicit = false;
     interrupts.activity().inTransaction(null);

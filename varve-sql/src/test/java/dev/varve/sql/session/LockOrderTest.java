@@ -134,4 +134,25 @@ class LockOrderTest {
     run(victim, "COMMIT");
     assertEquals("2;7", run(survivor, "TABLE a ORDER BY 1"));
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UPDATE b SET n = 1", "LOCK b"})
+  void a_routine_can_catch_a_deadlock(String closing) {
+    Session victim =
+        session(
+            "CREATE TABLE a AS SELECT 0 n",
+            "CREATE TABLE b AS TABLE a",
+            "BEGIN",
+            "SAVEPOINT s",
+            "UPDATE a SET n = 1");
+    CompletableFuture<String> waiting =
+        blocked(session("BEGIN", "UPDATE b SET n = 2"), "UPDATE a SET n = n + 2 RETURNING n");
+    run(
+        victim,
+        "DO 'BEGIN "
+            + closing
+            + "; EXCEPTION WHEN deadlock_detected THEN UPDATE a SET n = n + 4; END'");
+    run(victim, "COMMIT");
+    assertEquals("7", waiting.join());
+  }
 }
