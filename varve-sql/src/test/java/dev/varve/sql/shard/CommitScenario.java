@@ -50,6 +50,7 @@ final class CommitScenario {
   private final double dawdling;
   private final double deputies;
   private final double moves;
+  private final double rowLocks;
   private Duration timeout;
   private boolean healed;
 
@@ -62,6 +63,7 @@ final class CommitScenario {
     timeout = simulation.millis(30, 2000);
     deputies = simulation.pick(List.of(0.0, 0.3, 1.0));
     moves = simulation.pick(List.of(0.0, 0.0, 0.2, 1.0));
+    rowLocks = simulation.pick(List.of(0.0, 0.0, 0.5, 1.0));
   }
 
   static int shardOf(int key, Map<Integer, Integer> places) {
@@ -131,6 +133,11 @@ final class CommitScenario {
     if (!healed && simulation.chance(dawdling)) {
       node.sleep(simulation.millis(0.5, 150));
     }
+  }
+
+  /// Chooses whether a writer locks the rows that it reads, instead of validating them.
+  boolean locksRows() {
+    return simulation.chance(rowLocks);
   }
 
   void mayStrike() {

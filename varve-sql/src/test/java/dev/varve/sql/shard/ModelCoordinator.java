@@ -176,7 +176,7 @@ final class ModelCoordinator extends ModelLeader {
     final Map<Integer, Integer> places = Map.copyOf(state.places);
     final Map<Integer, Integer> moved = new TreeMap<>();
 
-    /// The shard of each key that was read or written, and of each that was written.
+    /// The shard of each key that was read or written, and of each that was written or locked.
     final List<Integer> visited = new ArrayList<>();
 
     final List<Integer> written = new ArrayList<>();
@@ -250,10 +250,13 @@ final class ModelCoordinator extends ModelLeader {
 
     void perform(List<Integer> keys, int writes) {
       record.writes.addAll(keys.subList(0, writes));
-      keys.forEach(key -> record.reads.put(key, read(key)));
+      boolean locks = writes > 0 && writes < keys.size() && cluster.locksRows();
+      keys.forEach(
+          key ->
+              record.reads.put(key, locks && !record.writes.contains(key) ? lock(key) : read(key)));
       if (writes > 0) {
         snapshot.close();
-        commit(keys.size() > writes);
+        commit(keys.size() > writes && !locks);
         return;
       }
       if (cluster.simulation.chance(0.3)) {
@@ -267,6 +270,23 @@ final class ModelCoordinator extends ModelLeader {
       if (snapshot.racesDecision() || parts.containsKey(record.id)) {
         confirm();
       }
+    }
+
+    /// A shard with only such locks stores an empty intent.
+    private List<Integer> lock(int key) {
+      cluster.dawdle(node);
+      int target = CommitScenario.shardOf(key, places);
+      lockSlot(key);
+      visited.add(target);
+      written.add(target);
+      if (target == 0) {
+        return readLocked(record.id, view, key);
+      }
+      require(sequencer.covers(snapshot.number(), target));
+      return ask(
+          target,
+          (remote, agenda) ->
+              remote.readLocked(record.id, remote.viewAt(agenda.tick(snapshot.number())), key));
     }
 
     private List<Integer> read(int key) {
@@ -295,7 +315,9 @@ final class ModelCoordinator extends ModelLeader {
       boolean spans = involved.cardinality() > 1 || parts.containsKey(record.id);
       CommitRound round =
           new CommitRound(dataShards(written), changesHere, validatesReads && spans, keyed);
-      if (validatesReads && snapshot.racesDecision() && !changesHere && !round.hasTwoPhases()) {
+      boolean unconfirmed =
+          !here().shared.isEmpty() || (validatesReads && snapshot.racesDecision());
+      if (unconfirmed && !changesHere && !round.hasTwoPhases()) {
         confirm();
       }
       try (ShardOrder.Turn turn = turns.request(round.turn(), involved)) {

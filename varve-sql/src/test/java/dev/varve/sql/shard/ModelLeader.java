@@ -8,7 +8,9 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -34,6 +36,10 @@ abstract class ModelLeader {
   static final class Part {
     final Map<Integer, List<Integer>> reads = new TreeMap<>();
     final Map<Integer, List<Integer>> writes = new TreeMap<>();
+
+    /// The keys that it has locked `FOR SHARE`.
+    final Set<Integer> shared = new TreeSet<>();
+
     boolean committing;
 
     /// A move's row locks do not keep others from inserting, so the model gives it none.
@@ -155,15 +161,29 @@ abstract class ModelLeader {
     Part part = parts.computeIfAbsent(transaction, _ -> new Part());
     require(!part.committing);
     if (writes) {
-      require(
-          parts.values().stream()
-              .noneMatch(other -> !other.moves && other.writes.containsKey(key)));
-      require(isLatest(key, value));
+      requireUnwritten(key, value);
+      require(parts.values().stream().noneMatch(other -> other.shared.contains(key)));
       part.writes.put(key, Stream.concat(value.stream(), Stream.of(transaction)).toList());
     } else {
       part.reads.put(key, value);
     }
     return value;
+  }
+
+  /// Reads a key and keeps others from writing it, so that the commit need not validate it.
+  final List<Integer> readLocked(int transaction, Map<Integer, List<Integer>> view, int key) {
+    List<Integer> value = view.getOrDefault(key, List.of());
+    Part part = parts.computeIfAbsent(transaction, _ -> new Part());
+    require(!part.committing);
+    requireUnwritten(key, value);
+    part.shared.add(key);
+    return value;
+  }
+
+  private void requireUnwritten(int key, List<Integer> seen) {
+    require(
+        parts.values().stream().noneMatch(other -> !other.moves && other.writes.containsKey(key)));
+    require(isLatest(key, seen));
   }
 
   /// Stores what a move leaves of a key on this shard.

@@ -258,7 +258,7 @@ final class ModelShard extends ModelLeader
   /// Runs the last step of a part, which must have all of its keys.
   void finish(int transaction, long keys, Consumer<Part> step) {
     Part part = parts.getOrDefault(transaction, new Part());
-    require(part.reads.size() + part.writes.size() == keys);
+    require(part.reads.size() + part.shared.size() + part.writes.size() == keys);
     part.committing = true;
     try {
       step.accept(part);
