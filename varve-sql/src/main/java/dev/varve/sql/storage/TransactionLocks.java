@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.LockWaits;
@@ -173,6 +174,13 @@ public final class TransactionLocks {
     lockRole(name, WriteSet.REFERENCE);
     if (stored && !isStored(name)) {
       throw transaction.conflict();
+    }
+    if (!stored && transaction.store.storage.role() != ShardRole.DATA_SHARD) {
+      // The session may have lost its role since the check that precedes a statement.
+      Identity identity = transaction.interrupts.identity(transaction.store);
+      if (identity.isLoggedIn() && name.equals(identity.user())) {
+        identity.verify();
+      }
     }
   }
 

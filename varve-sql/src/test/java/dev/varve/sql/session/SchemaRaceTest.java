@@ -125,6 +125,8 @@ class SchemaRaceTest {
             + " PARTITION p11",
         "access | ALTER TABLE t OWNER TO staff | DROP ROLE staff",
         "access | DROP ROLE staff | GRANT staff TO guests",
+        "access | DROP ROLE staff | SET ROLE staff; CREATE TABLE mine (n int)",
+        "access | DROP ROLE staff | SET ROLE staff; SELECT lo_create(7001)",
         "access | DROP ROLE staff | ALTER LARGE OBJECT 7000 OWNER TO staff",
         "access | SET ROLE staff; SELECT lo_create(7001) | ALTER ROLE staff RENAME TO crew",
         "cycles | ALTER TABLE a INHERIT b | ALTER TABLE c INHERIT d",
