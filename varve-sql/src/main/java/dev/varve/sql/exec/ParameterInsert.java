@@ -128,7 +128,7 @@ final class ParameterInsert implements Prepared.RowInserter {
     if (evaluators.length == 0) {
       return parameters;
     }
-    environment.start(context, context.pieces().forPlan(parameters));
+    environment.start(context, parameters);
     try {
       return Evaluator.values(evaluators);
     } finally {
@@ -176,13 +176,9 @@ final class ParameterInsert implements Prepared.RowInserter {
     Object[][] all = rows.toArray(new Object[0][]);
     long bytes = 0;
     try {
-      for (int row = 0;
-          evaluators.length > 0 && row < all.length && bytes <= VECTOR_BYTES_MAX;
-          row++) {
-        all[row] = operands(all[row]);
-        bytes += Values.sizeOfAll(all[row]);
+      if (evaluators.length > 0 && !compute(all)) {
+        return false;
       }
-      bytes = bytes <= VECTOR_BYTES_MAX ? 0 : bytes;
       for (int i = 0; i < vectors.length && bytes <= VECTOR_BYTES_MAX; i++) {
         bytes += fill(vectors[i], insert.ordinals().get(i), all);
       }
@@ -191,6 +187,16 @@ final class ParameterInsert implements Prepared.RowInserter {
     }
     return bytes <= VECTOR_BYTES_MAX
         && requireNonNull(target).insert(vectors, all.length, following);
+  }
+
+  /// Replaces each row of parameters with its values, or returns false if those are too large.
+  private boolean compute(@Nullable Object[][] rows) {
+    long bytes = 0;
+    for (int row = 0; row < rows.length && bytes <= VECTOR_BYTES_MAX; row++) {
+      rows[row] = operands(rows[row]);
+      bytes += Values.sizeOfAll(rows[row]);
+    }
+    return bytes <= VECTOR_BYTES_MAX;
   }
 
   /// Returns the size of the values, and stops early if that is too large.

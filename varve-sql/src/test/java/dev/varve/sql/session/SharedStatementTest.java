@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A batch of inserts with expressions must do the same with and without a shared statement.
-class BatchExpressionsTest {
+class SharedStatementTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = ';',
