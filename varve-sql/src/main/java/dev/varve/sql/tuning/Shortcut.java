@@ -33,6 +33,9 @@ public enum Shortcut {
   /// A lower and an upper bound on a column are tested in one pass.
   PAIRED_BOUNDS,
 
+  /// A comparison first counts its matches, if nearly none or all of the last batch has passed.
+  UNIFORM_BATCHES,
+
   /// A full join becomes a left join if a condition rejects the nulls of one side.
   NARROWED_JOINS,
   /// A common function or cast runs as a loop over unboxed values.

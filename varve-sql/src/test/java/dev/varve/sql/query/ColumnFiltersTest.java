@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Compares ranges and `DISTINCT` on a column table with results that are computed here.
 final class ColumnFiltersTest {
@@ -61,6 +63,26 @@ final class ColumnFiltersTest {
       String failing = "SELECT count(CASE WHEN i > $1 AND i < 1 / $2 THEN 1 END) FROM t";
       assertEquals("0", db.text(failing, 9999L, 0L));
       assertThrows(SqlException.class, () -> db.text(failing, 4000L, 0L));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void rare_values_and_nulls_are_found_among_uniform_batches(boolean counts) {
+    Tuning chosen = counts ? tuning : new Tuning(Map.of(), Set.of(Shortcut.UNIFORM_BATCHES));
+    try (TestDatabase db = TestDatabase.tuned(chosen)) {
+      db.run(
+          """
+          CREATE TABLE t (i int, v int) WITH (engine = columnar);
+          INSERT INTO t SELECT i, CASE WHEN i IN (3072, 6143) THEN 2 WHEN i <> 8000 THEN i % 2 * 4 END
+            FROM generate_series(0, 9999) i
+          """);
+      Map.of("v = 2", 2, "v <> 2", 9997, "v = 1", 0, "v <> 1", 9999, "v BETWEEN 1 AND 3", 2)
+          .forEach(
+              (test, rows) ->
+                  assertEquals(
+                      "" + rows, db.text("SELECT count(DISTINCT i) FROM t WHERE " + test), test));
+      assertTrue(chosen.marks.wasHit(Shortcut.UNIFORM_BATCHES));
     }
   }
 

@@ -13,7 +13,7 @@ final class Comparison extends Condition {
   private final Evaluator left;
   private final Evaluator right;
   private final Op op;
-  private final Selections selections = new Selections();
+  private final Selections selections = new Selections(this::tuning);
 
   Comparison(Op op, Evaluator a, Evaluator b) {
 

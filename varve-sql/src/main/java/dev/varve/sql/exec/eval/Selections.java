@@ -6,6 +6,8 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.sql.exec.batch.RowOrder;
 import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.plan.Op;
+import dev.varve.sql.tuning.Shortcut;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Decimals;
@@ -17,6 +19,7 @@ import dev.varve.sql.type.Values;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Arrays;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Loops that select rows by comparison. Each takes the first `count` of the ascending `rows`,
@@ -25,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An instance serves one column, and remembers the forms of its last constant.
 public final class Selections {
+  private final Supplier<Tuning> tuning;
   private @Nullable Object constant;
   private @Nullable SqlType constantType;
   private @Nullable Long unboxed;
@@ -35,6 +39,14 @@ public final class Selections {
   private byte @Nullable [] utf8;
 
   private byte[] marks = {};
+
+  /// Whether nearly none or all of the rows of the last whole batch have passed.
+  private boolean uniform;
+
+  /// Creates the loops of one column.
+  public Selections(Supplier<Tuning> tuning) {
+    this.tuning = tuning;
+  }
 
   /// Selects the rows for which `value op constant` is true.
   public int compare(
@@ -175,9 +187,28 @@ public final class Selections {
       }
       return found;
     }
+    if (uniform && tuning.get().allows(Shortcut.UNIFORM_BATCHES)) {
+      int outside = countOutside(values, low, span, count);
+      found = inside == 1 ? count - outside : outside;
+      if (found == 0 || found == count) {
+        System.arraycopy(rows, 0, selected, 0, found);
+        return found;
+      }
+    }
     marks = RowMarks.fit(marks, count);
     mark(values, low, span, inside, count, marks);
-    return RowMarks.list(marks, count, selected);
+    found = RowMarks.list(marks, count, selected);
+    uniform = found <= 1 || found == count;
+    return found;
+  }
+
+  /// This costs about a third as much as marking and listing the rows.
+  private static int countOutside(long[] values, long low, long span, int count) {
+    long outside = 0;
+    for (int row = 0; row < count; row++) {
+      outside += outside(values[row] - low, span);
+    }
+    return (int) outside;
   }
 
   /// Unlike a selection, this loop is compiled to vector instructions.

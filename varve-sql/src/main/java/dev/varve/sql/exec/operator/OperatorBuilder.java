@@ -492,7 +492,8 @@ public final class OperatorBuilder {
 
   /// @param top whether only the expected number of rows is read
   private Operator sorted(Operator input, RowOrder order, boolean top) {
-    TopCandidates candidates = top ? new TopCandidates(input, order.first()) : null;
+    TopCandidates candidates =
+        top ? new TopCandidates(environment.tuning, input, order.first()) : null;
     Operator rows =
         candidates == null ? input : checked(new ParallelRows(environment, checked(candidates)));
     return new Pipes.Sort(workspace, rows, order, candidates);

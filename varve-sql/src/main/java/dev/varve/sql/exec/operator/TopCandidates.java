@@ -5,6 +5,7 @@ import dev.varve.sql.exec.batch.RowOrder;
 import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.exec.eval.Selections;
 import dev.varve.sql.plan.Op;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
@@ -24,7 +25,8 @@ final class TopCandidates extends Operator.Pipe {
 
   private final RowOrder.Key key;
   private final AtomicReference<@Nullable Object> shared;
-  private final Selections selections = new Selections();
+  private final Tuning tuning;
+  private final Selections selections;
   private final boolean[] others;
   private final Batch out;
   private int limit;
@@ -37,13 +39,15 @@ final class TopCandidates extends Operator.Pipe {
   private boolean inputDefers;
   private int[] selected = {};
 
-  TopCandidates(Operator input, RowOrder.Key key) {
-    this(input, key, new AtomicReference<>());
+  TopCandidates(Tuning tuning, Operator input, RowOrder.Key key) {
+    this(tuning, input, key, new AtomicReference<>());
   }
 
   private TopCandidates(
-      Operator input, RowOrder.Key key, AtomicReference<@Nullable Object> shared) {
+      Tuning tuning, Operator input, RowOrder.Key key, AtomicReference<@Nullable Object> shared) {
     super(input, input.types);
+    this.tuning = tuning;
+    selections = new Selections(() -> tuning);
     this.key = key;
     this.shared = shared;
     out = new Batch(types);
@@ -81,7 +85,7 @@ final class TopCandidates extends Operator.Pipe {
         : Division.above(
             input.divide(),
             (_, rows) -> {
-              TopCandidates copy = new TopCandidates(rows, key, shared);
+              TopCandidates copy = new TopCandidates(tuning, rows, key, shared);
               copy.limit = limit;
               return copy;
             });
