@@ -51,6 +51,7 @@ final class CommitScenario {
   private final double deputies;
   private final double moves;
   private final double rowLocks;
+  private final double tableLocks;
   private Duration timeout;
   private boolean healed;
 
@@ -64,6 +65,7 @@ final class CommitScenario {
     deputies = simulation.pick(List.of(0.0, 0.3, 1.0));
     moves = simulation.pick(List.of(0.0, 0.0, 0.2, 1.0));
     rowLocks = simulation.pick(List.of(0.0, 0.0, 0.5, 1.0));
+    tableLocks = simulation.pick(List.of(0.0, 0.0, 0.0, 0.3));
   }
 
   static int shardOf(int key, Map<Integer, Integer> places) {
@@ -163,7 +165,11 @@ final class CommitScenario {
       if (leaders.get(new Seat(node, 0)) instanceof ModelCoordinator leader && leader.open) {
         node.spawn(
             () -> {
-              var _ = !leader.ended && leader.transact(chosen, writes);
+              if (simulation.chance(tableLocks)) {
+                leader.transactAlone(chosen, writes);
+              } else {
+                var _ = !leader.ended && leader.transact(chosen, writes);
+              }
             });
         if (simulation.chance(moves)) {
           node.spawn(

@@ -49,6 +49,7 @@ class CommitSimulationTest {
     "a validation ignores earlier permits, ApplyOrder, enter, permits, 1",
     "a deputy reads before a decided commit, ApplyOrder, captureForDeputies, isAfter, 1",
     "a deputy writes in a moving slot, Barrier, excludes, get, 0",
+    "a deputy writes in a locked table, Barrier, excludes, conflictsWith, 0",
     "recovery keeps the horizon, Agenda, horizonAfter, hasCommitted, 0",
     "recovery aborts an undecided intent, Agenda, resolves, hasDropped, 1"
   })

@@ -2,6 +2,7 @@ package dev.varve.sql.shard;
 
 import dev.varve.simulation.Node;
 import dev.varve.sql.shard.History.Outcome;
+import dev.varve.sql.txn.LockMode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -15,6 +16,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /// Drives a real [Sequencer], [ShardOrder] and [CommitRound], as `BranchCommit` does.
@@ -25,7 +27,9 @@ final class ModelCoordinator extends ModelLeader {
   }
 
   /// Stands for a [Permit].
-  record Issued(Agenda agenda, Map<Integer, Integer> places, Barrier barrier) {}
+  record Issued(Agenda agenda, Map<Integer, Integer> places, List<Barrier> barriers) {}
+
+  private static final Barrier TABLE = Barrier.of(1, LockMode.EXCLUSIVE);
 
   private final Sequencer sequencer;
   private final ShardOrder turns = new ShardOrder();
@@ -36,7 +40,11 @@ final class ModelCoordinator extends ModelLeader {
   /// The shards that have had a permit.
   private final BitSet holders = new BitSet();
 
+  private final List<Barrier> barriers = new ArrayList<>();
   private BitSet moving = new BitSet();
+
+  /// Whether a transaction holds or awaits the lock on the table of all keys.
+  private boolean tableLocked;
 
   ModelCoordinator(CommitScenario cluster, Node node, State state) {
     super(cluster, node, 0, state);
@@ -82,7 +90,7 @@ final class ModelCoordinator extends ModelLeader {
       node.await(turn.granted);
       races = sequencer.observe(state.decisions::containsKey);
       holders.set(target);
-      issued = new Issued(agenda(target), Map.copyOf(state.places), Barrier.of(moving));
+      issued = new Issued(agenda(target), Map.copyOf(state.places), List.copyOf(barriers));
     }
     if (races) {
       confirm();
@@ -97,23 +105,56 @@ final class ModelCoordinator extends ModelLeader {
       return;
     }
     moving = BitSet.valueOf(new long[] {1L << key});
+    barriers.add(Barrier.of(moving));
     var _ =
         attempt(() -> exclude(key, from))
             && transact(cluster.history.begin(), run -> run.move(key, from, to));
+    barriers.remove(Barrier.of(moving));
     moving = new BitSet();
   }
 
   private void exclude(int key, int from) {
-    Barrier barrier = Barrier.of(moving);
     if (holders.get(from)) {
-      ask(
-          from,
-          (remote, agenda) -> {
-            remote.awaitClaims(barrier, agenda.at());
-            return true;
-          });
+      awaitClaims(Barrier.of(moving), from);
     }
-    while (slotLocks.values().stream().anyMatch(keys -> keys.contains(key))) {
+    awaitWriters(keys -> keys.contains(key));
+  }
+
+  /// Like [#transact], with `LOCK TABLE` in place of a validation, unless another one has the lock.
+  void transactAlone(List<Integer> keys, int writes) {
+    if (ended || barriers.contains(TABLE)) {
+      return;
+    }
+    barriers.add(TABLE);
+    var _ =
+        attempt(this::lockTable)
+            && transact(
+                cluster.history.begin(),
+                run -> {
+                  run.holdsTable = true;
+                  run.perform(keys, writes);
+                });
+    tableLocked = false;
+    barriers.remove(TABLE);
+  }
+
+  private void lockTable() {
+    ((BitSet) holders.clone()).stream().forEach(target -> awaitClaims(TABLE, target));
+    tableLocked = true;
+    awaitWriters(_ -> true);
+  }
+
+  private void awaitClaims(Barrier barrier, int target) {
+    ask(
+        target,
+        (remote, agenda) -> {
+          remote.awaitClaims(barrier, agenda.at());
+          return true;
+        });
+  }
+
+  private void awaitWriters(Predicate<Set<Integer>> conflicts) {
+    while (slotLocks.values().stream().anyMatch(conflicts)) {
       require(!ended);
       node.sleep(Duration.ofMillis(20));
     }
@@ -182,6 +223,7 @@ final class ModelCoordinator extends ModelLeader {
     final List<Integer> written = new ArrayList<>();
     Outcome onFailure = Outcome.ABORTED;
     boolean hasOnePhase;
+    boolean holdsTable;
 
     Run(History.Transaction record) {
       this.record = record;
@@ -242,6 +284,7 @@ final class ModelCoordinator extends ModelLeader {
 
     /// Keeps a key where the snapshot has it.
     private void lockSlot(int key) {
+      require(!tableLocked || holdsTable || slotLocks.containsKey(record.id));
       if (slotLocks.computeIfAbsent(record.id, _ -> new TreeSet<>()).add(key)) {
         require(!moving.get(key));
         require(CommitScenario.shardOf(key, places) == CommitScenario.shardOf(key, state.places));
@@ -256,7 +299,7 @@ final class ModelCoordinator extends ModelLeader {
               record.reads.put(key, locks && !record.writes.contains(key) ? lock(key) : read(key)));
       if (writes > 0) {
         snapshot.close();
-        commit(keys.size() > writes && !locks);
+        commit(keys.size() > writes && !locks && !holdsTable);
         return;
       }
       if (cluster.simulation.chance(0.3)) {
@@ -267,7 +310,7 @@ final class ModelCoordinator extends ModelLeader {
                 cluster.simulation.check(
                     first.equals(read(key)), () -> "snapshot changed: " + record));
       }
-      if (snapshot.racesDecision() || parts.containsKey(record.id)) {
+      if (snapshot.racesDecision() || visited.contains(0)) {
         confirm();
       }
     }
@@ -293,13 +336,18 @@ final class ModelCoordinator extends ModelLeader {
       cluster.dawdle(node);
       int target = CommitScenario.shardOf(key, places);
       boolean writes = record.writes.contains(key);
+      if (holdsTable && !writes && target != 0) {
+        return readAll(target).getOrDefault(key, List.of());
+      }
       visited.add(target);
       if (writes) {
         lockSlot(key);
         written.add(target);
       }
       if (target == 0) {
-        return access(record.id, view, key, writes);
+        return holdsTable && !writes
+            ? view.getOrDefault(key, List.of())
+            : access(record.id, view, key, writes);
       }
       require(sequencer.covers(snapshot.number(), target));
       return ask(
@@ -309,14 +357,15 @@ final class ModelCoordinator extends ModelLeader {
 
     /// A transaction that has locked all of its keys is serializable without validation.
     private void commit(boolean validatesReads) {
-      record.reads.keySet().forEach(this::lockSlot);
-      BitSet involved = dataShards(visited);
+      if (validatesReads) {
+        record.reads.keySet().forEach(this::lockSlot);
+      }
+      BitSet involved = dataShards(validatesReads ? visited : written);
       boolean changesHere = !here().writes.isEmpty() || !moved.isEmpty();
       boolean spans = involved.cardinality() > 1 || parts.containsKey(record.id);
       CommitRound round =
           new CommitRound(dataShards(written), changesHere, validatesReads && spans, keyed);
-      boolean unconfirmed =
-          !here().shared.isEmpty() || (validatesReads && snapshot.racesDecision());
+      boolean unconfirmed = visited.contains(0) || (validatesReads && snapshot.racesDecision());
       if (unconfirmed && !changesHere && !round.hasTwoPhases()) {
         confirm();
       }

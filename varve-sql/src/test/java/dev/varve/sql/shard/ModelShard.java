@@ -131,7 +131,7 @@ final class ModelShard extends ModelLeader
     return view;
   }
 
-  /// Waits for the deputies that write in the slots of a barrier, as `Claims` does.
+  /// Waits for the deputies whose claims conflict with a barrier, as `Claims` does.
   void awaitClaims(Barrier barrier, Tick raised) {
     var _ = order.revoke(raised);
     while (claims.values().stream().anyMatch(claim -> barrier.excludes(claim))) {
@@ -170,7 +170,7 @@ final class ModelShard extends ModelLeader
       boolean committed =
           attempt(
               () -> {
-                Tick permit = permit(keys);
+                Tick permit = permit(keys, writes);
                 Map<Integer, List<Integer>> view = node.await(order.capture());
                 release(view);
                 require(order.permits(permit));
@@ -216,7 +216,7 @@ final class ModelShard extends ModelLeader
     return claims.remove(transaction) != null && permit.generation() == generation;
   }
 
-  private Tick permit(List<Integer> keys) {
+  private Tick permit(List<Integer> keys, boolean writes) {
     ModelCoordinator.Issued permit =
         node.await(
             cluster.<ModelCoordinator.Issued>call(
@@ -227,7 +227,8 @@ final class ModelShard extends ModelLeader
     follow(agenda);
     for (int key : keys) {
       require(CommitScenario.shardOf(key, permit.places()) == shard);
-      require(!permit.barrier().excludes(claimOf(key)));
+      Claim claim = writes ? claimOf(key) : new Claim(key, Map.of(1, LockMode.ACCESS_SHARE));
+      require(permit.barriers().stream().noneMatch(barrier -> barrier.excludes(claim)));
     }
     cluster.dawdle(node);
     return agenda.at();
@@ -239,7 +240,7 @@ final class ModelShard extends ModelLeader
       cluster.dawdle(node);
       commitAlone(part, permit, order::admitEntered);
     } else {
-      Tick next = permit(List.of());
+      Tick next = permit(List.of(), true);
       require(next.generation() == permit.generation());
       commitPermitted(part, next, finished);
     }
