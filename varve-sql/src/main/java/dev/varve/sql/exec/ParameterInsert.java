@@ -42,7 +42,7 @@ final class ParameterInsert implements Prepared.RowInserter {
   /// The position of each column in the result of [#operands], or -1.
   private final int[] sources;
 
-  private final Environment environment = new Environment();
+  private final Environment environment;
 
   /// Empty if all values are parameters or constants.
   private final Evaluator[] evaluators;
@@ -56,6 +56,7 @@ final class ParameterInsert implements Prepared.RowInserter {
       @Nullable Object[] template,
       int[] sources,
       List<Scalar> computed) {
+    environment = new Environment(context.tuning(), false);
     evaluators =
         computed.isEmpty()
             ? new Evaluator[0]
@@ -76,8 +77,7 @@ final class ParameterInsert implements Prepared.RowInserter {
         && rows.columns().equals(insert.values())
         && command.nested().isEmpty()
         && command.afterChange().isEmpty()
-        && rows.rows().getFirst().stream().allMatch(ParameterInsert::isSelfContained)
-        && context.tuning().allows(Shortcut.SHARED_STATEMENT))) {
+        && rows.rows().getFirst().stream().allMatch(ParameterInsert::isSelfContained))) {
       return null;
     }
     @Nullable Object[] template = new Object[insert.target().table().columns().size()];
@@ -99,7 +99,10 @@ final class ParameterInsert implements Prepared.RowInserter {
     }
     ParameterInsert inserter =
         new ParameterInsert(context, insert, template, sources, plain ? List.of() : values);
-    return inserter.writer.insertsIndependently() ? inserter : null;
+    return inserter.writer.insertsIndependently()
+            && context.tuning().allows(Shortcut.SHARED_STATEMENT)
+        ? inserter
+        : null;
   }
 
   /// A user's function may read the table even if it is declared immutable, and so may a domain's

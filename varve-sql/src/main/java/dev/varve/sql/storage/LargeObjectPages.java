@@ -190,12 +190,17 @@ public record LargeObjectPages(StatementContext context, int database) implement
 
   @Override
   public void put(Header header) {
+    Header old = find(header.oid());
     for (String role : header.grants().roles()) {
-      if (!mentions(find(header.oid()), role)) {
+      if (!mentions(old, role)) {
         transaction().locks().keepRole(context.view.schema.catalog(), role);
       }
     }
     markCommented(header.oid(), header.comment() != null);
+    store(header);
+  }
+
+  private void store(Header header) {
     put(
         headerKey(header.oid()),
         TaggedRecord.encode(
@@ -238,7 +243,7 @@ public record LargeObjectPages(StatementContext context, int database) implement
       done += count;
     }
     if (data.length > 0) {
-      put(header.withSize(Math.max(header.size(), offset + data.length)));
+      store(header.withSize(Math.max(header.size(), offset + data.length)));
     }
   }
 
@@ -250,7 +255,7 @@ public record LargeObjectPages(StatementContext context, int database) implement
     if (page != null && page.length > size % PAGE_BYTES) {
       put(key, Arrays.copyOf(page, (int) (size % PAGE_BYTES)));
     }
-    put(header.withSize(size));
+    store(header.withSize(size));
   }
 
   @Override

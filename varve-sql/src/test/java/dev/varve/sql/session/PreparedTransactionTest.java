@@ -167,6 +167,24 @@ class PreparedTransactionTest {
   }
 
   @Test
+  void serializable_reads_conflict_with_a_prepared_child() {
+    play(
+        """
+        CREATE TABLE family (n int)
+        CREATE TABLE log (n int)
+        BEGIN ISOLATION LEVEL SERIALIZABLE
+        CREATE TABLE child () INHERITS (family)
+        INSERT INTO child VALUES (1)
+        """,
+        """
+        BEGIN ISOLATION LEVEL SERIALIZABLE
+        INSERT INTO log SELECT count(*) FROM family
+        PREPARE TRANSACTION 'y' => !40001
+        COMMIT PREPARED 'x'
+        """);
+  }
+
+  @Test
   void serializable_reads_cover_later_partitions() {
     play(
         """
