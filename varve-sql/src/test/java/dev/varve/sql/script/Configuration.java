@@ -25,6 +25,7 @@ import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -63,8 +64,20 @@ enum Configuration {
   NO_SHORTCUTS(Map.of()),
   /// The database is closed and opened before each statement, unless a session would lose state.
   REOPEN(Map.of()),
+  /// Changes commit in two phases; see [PreparingInterpreter].
+  PREPARED(Map.of()),
+  /// Statements share a transaction, and are first undone; see [SavepointInterpreter].
+  SAVEPOINTS(Map.of()),
+  /// The database is often replaced with its copy; see [CopyingInterpreter].
+  COPIES(Map.of()),
   /// Tables are spread over shards; see [DistributedInterpreter].
-  DISTRIBUTED(Map.of(SENT_LIST_ROWS, 3, DIVIDED_MEMORY_ROWS, 2, BULK_WRITES, 4, RUN_BYTES, 1));
+  DISTRIBUTED(Map.of(SENT_LIST_ROWS, 3, DIVIDED_MEMORY_ROWS, 2, BULK_WRITES, 4, RUN_BYTES, 1)),
+  /// All slots are on one shard, and move to the next after each change.
+  MOVES(Map.of()),
+  /// Likewise with reference tables where possible, and a shard that leaves and joins again.
+  REFERENCES(Map.of()),
+  /// All slots are on a data shard, and a follower coordinates the statements that it can.
+  DEPUTY(Map.of());
 
   /// A definition up to its last parenthesis, or up to the `AS` of its query.
   private static final Pattern TABLE =
@@ -114,7 +127,7 @@ enum Configuration {
   Set<Shortcut> disabled() {
     return switch (this) {
       case NO_INDEX_SCANS -> EnumSet.of(Shortcut.INDEX_SCAN);
-      // The others need shards, a batch, a template or a spill, so their own tests turn them off.
+      // The others need shards, batches, a template or a spill, so their own tests turn them off.
       case NO_SHORTCUTS ->
           EnumSet.complementOf(
               EnumSet.of(
@@ -124,6 +137,7 @@ enum Configuration {
                   Shortcut.SHARED_PERMITS,
                   Shortcut.TAKEN_SEGMENTS,
                   Shortcut.SHARED_STATEMENT,
+                  Shortcut.UNIFORM_BATCHES,
                   Shortcut.BORROWED_TABLES,
                   Shortcut.MERGED_STREAKS));
       default -> Set.of();
@@ -137,7 +151,27 @@ enum Configuration {
 
   /// Returns whether the output of `EXPLAIN` cannot be compared.
   boolean changesPlans() {
-    return this == DISTRIBUTED || !disabled().isEmpty();
+    return hasShards() || !disabled().isEmpty();
+  }
+
+  private boolean hasShards() {
+    return this == DISTRIBUTED || this == MOVES || this == REFERENCES || this == DEPUTY;
+  }
+
+  /// Returns whether a script's exclusion of a configuration applies to this one.
+  boolean isCoveredBy(Configuration excluded) {
+    return this == excluded || (excluded == DISTRIBUTED && hasShards());
+  }
+
+  /// Returns the interpreter of a section.
+  VarveInterpreter interpreter(Tuning tuning, List<Script.Step> section) {
+    return switch (this) {
+      case DISTRIBUTED, MOVES, REFERENCES, DEPUTY -> new DistributedInterpreter(this, tuning);
+      case PREPARED -> new PreparingInterpreter(this, tuning, section);
+      case SAVEPOINTS -> new SavepointInterpreter(this, tuning, section);
+      case COPIES -> new CopyingInterpreter(this, tuning, section);
+      default -> new ReplayInterpreter(this, tuning, section);
+    };
   }
 
   boolean usesThreads() {

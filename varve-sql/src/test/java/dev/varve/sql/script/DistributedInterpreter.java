@@ -8,6 +8,7 @@ import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.storage.shard.TestShards;
 import dev.varve.sql.tuning.Tuning;
+import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.SqlException;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -25,21 +26,27 @@ import org.jspecify.annotations.Nullable;
 /// therefore gets the same definitions, and skips the statements that the shards reject.
 @NullMarked
 final class DistributedInterpreter extends VarveInterpreter {
-  private static final Pattern CREATE = Pattern.compile("(?i)(?:.: )?CREATE TABLE ([\\w.]+) .*");
+  private static final Pattern CREATE = Pattern.compile("(?i)(?:.: )?CREATE TABLE ([\\w.]+)[ (].*");
 
+  private final Configuration configuration;
   private final TestShards shards;
   private final VarveInterpreter twin = new VarveInterpreter();
   private Set<Thread> waitingBefore = Set.of();
   private @Nullable String twinResult;
   private int tables;
+  private boolean hasSessionState;
 
-  DistributedInterpreter(Tuning tuning) {
-    this(new TestShards(3, Varve::inMemory, tuning));
+  DistributedInterpreter(Configuration configuration, Tuning tuning) {
+    this(configuration, new TestShards(3, Varve::inMemory, tuning));
   }
 
-  private DistributedInterpreter(TestShards shards) {
+  private DistributedInterpreter(Configuration configuration, TestShards shards) {
     super(shards.coordinator());
+    this.configuration = configuration;
     this.shards = shards;
+    if (configuration == Configuration.DEPUTY) {
+      shards.move(0, HashSlots.COUNT - 1, 1);
+    }
   }
 
   /// Returns the twin's result of the last step, or null if the shards rejected that step as
@@ -63,7 +70,8 @@ final class DistributedInterpreter extends VarveInterpreter {
     if (step.marker().equals("@blocks")) {
       waitingBefore = waiting();
     }
-    String result = super.run(step);
+    hasSessionState |= ReplayInterpreter.SESSION_STATE.matcher(step.call()).find();
+    String result = suitsDeputy(step) ? runOnDeputy(step) : super.run(step);
     if (result.startsWith("error 0A000")
         && super.explanation().matches("(?s).*(distributed|shard).*")) {
       twinResult = null;
@@ -76,7 +84,45 @@ final class DistributedInterpreter extends VarveInterpreter {
     if (create.matches() && result.startsWith("ok") && !step.call().contains("DISTRIBUTE")) {
       distribute(create.group(1));
     }
+    if (tables > 0 && ReplayInterpreter.isChange(step) && !result.startsWith("error") && isIdle()) {
+      move();
+    }
     return result;
+  }
+
+  private void move() {
+    if (configuration == Configuration.MOVES || configuration == Configuration.REFERENCES) {
+      shards.move(0, HashSlots.COUNT - 1, ++detours % 3);
+    }
+    if (configuration == Configuration.REFERENCES && detours % 3 == 0) {
+      shards.dismiss(1);
+    }
+  }
+
+  private boolean suitsDeputy(Script.Step step) {
+    return configuration == Configuration.DEPUTY
+        && tables > 0
+        && !hasSessionState
+        && isIdle()
+        && !step.marker().equals("@blocks")
+        && step.call().matches("(?is)(SELECT|INSERT|UPDATE|DELETE|MERGE|WITH) .*");
+  }
+
+  private String runOnDeputy(Script.Step step) throws SQLException {
+    Session own = sessions.getFirst();
+    try (Session deputy = shards.deputySession()) {
+      deputy.settings().rollbackTo(own.settings().mark());
+      deputy.settings().commit();
+      sessions.set(0, deputy);
+      String result = super.run(step);
+      if (!result.startsWith("error 25006")) {
+        detours++;
+        return result;
+      }
+    } finally {
+      sessions.set(0, own);
+    }
+    return super.run(step);
   }
 
   private void distribute(String table) {
@@ -89,7 +135,7 @@ final class DistributedInterpreter extends VarveInterpreter {
         clauses.add("(" + row[0] + ")");
       }
     }
-    clauses.add("REPLICATION");
+    clauses.add(configuration == Configuration.REFERENCES ? 0 : clauses.size(), "REPLICATION");
     for (String clause : clauses) {
       String sql = "ALTER TABLE " + table + " DISTRIBUTE BY " + clause;
       boolean done = succeeds(lastSession(), sql);
@@ -120,9 +166,17 @@ final class DistributedInterpreter extends VarveInterpreter {
     return Thread.getAllStackTraces().keySet().stream().filter(super::isBlocked).collect(toSet());
   }
 
+  /// First compares the indexes of each shard with its rows.
   @Override
   public void close() {
-    twin.close();
-    shards.close();
+    try (twin;
+        shards) {
+      sessions.forEach(Session::close);
+      verify(database);
+      for (int shard = 1; shard < 3; shard++) {
+        shards.awaitIntents(shard);
+        verify(shards.database(shard));
+      }
+    }
   }
 }

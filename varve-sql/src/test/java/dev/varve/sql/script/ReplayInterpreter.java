@@ -1,7 +1,5 @@
 package dev.varve.sql.script;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import dev.varve.Varve;
 import dev.varve.kv.Store;
 import dev.varve.sql.session.Database;
@@ -16,13 +14,17 @@ import org.jspecify.annotations.NullMarked;
 
 /// Runs a section of a SQL script under a configuration.
 @NullMarked
-final class ReplayInterpreter extends VarveInterpreter {
+class ReplayInterpreter extends VarveInterpreter {
   /// Statements that leave state in the session, other than a transaction or a built-in setting.
-  private static final Pattern SESSION_STATE =
+  static final Pattern SESSION_STATE =
       Pattern.compile(
           "(?i)\\b(TEMP|TEMPORARY|pg_temp|PREPARE|HOLD|LISTEN|setseed)\\b|advisory_lock|(SET|set_config).{1,8}\\w\\.");
 
   private static final Pattern LAST_VALUE = Pattern.compile("currval|lastval|last_insert_id");
+
+  private static final Pattern CHANGE =
+      Pattern.compile(
+          "(?i)(INSERT|UPDATE|DELETE|MERGE|COPY|WITH|DO|CALL|CREATE|ALTER|DROP|TRUNCATE|GRANT|REVOKE|COMMENT|REFRESH)\\b");
 
   private record Tuned(Store store, Tuning tuning) implements Storage {}
 
@@ -33,7 +35,6 @@ final class ReplayInterpreter extends VarveInterpreter {
   private final int readsLastValue;
 
   private boolean hasSessionState;
-  private int reopenings;
 
   ReplayInterpreter(Configuration configuration, Tuning tuning, List<Script.Step> section) {
     this(configuration, new Tuned(Varve.inMemory(), tuning), section);
@@ -51,8 +52,25 @@ final class ReplayInterpreter extends VarveInterpreter {
             .orElse(-1);
   }
 
-  int reopenings() {
-    return reopenings;
+  static boolean isChange(Script.Step step) {
+    return CHANGE.matcher(step.call()).lookingAt() && !step.marker().equals("@blocks");
+  }
+
+  /// Returns whether a statement has failed only because it ran in a transaction block.
+  static boolean needsAutoCommit(String result) {
+    return result.matches("error (25001|2D000|55P04).*");
+  }
+
+  final boolean mayReplaceSessions(Script.Step step) {
+    return !hasSessionState && step.line() > readsLastValue && isIdle();
+  }
+
+  /// Runs a statement that is not in the script, and that must succeed.
+  final void insert(Script.Step before, String sql) throws SQLException {
+    String result = super.run(new Script.Step(before.line(), sql, "", "", null));
+    if (result.startsWith("error")) {
+      throw new IllegalStateException(sql + ": " + result + explanation());
+    }
   }
 
   @Override
@@ -66,14 +84,10 @@ final class ReplayInterpreter extends VarveInterpreter {
 
   @Override
   public String run(Script.Step step) throws SQLException {
-    if (configuration == Configuration.REOPEN
-        && !hasSessionState
-        && step.line() > readsLastValue
-        && !hasBlockedStatement()
-        && sessions.stream().noneMatch(Session::inTransaction)) {
-      reopen(storage);
+    if (configuration == Configuration.REOPEN && mayReplaceSessions(step)) {
+      reopen();
     }
-    if (step.call().equals("CREATE EXTENSION postgis")) {
+    if (step.call().equals("CREATE EXTENSION postgis") && !configuration.forced.isEmpty()) {
       // Its thousands of coordinate systems would each become a run or a segment.
       reopen(new Tuned(storage.store, Tuning.STANDARD));
       String result = super.run(step);
@@ -84,29 +98,41 @@ final class ReplayInterpreter extends VarveInterpreter {
     return super.run(step.with(configuration.rewrite(step.call())));
   }
 
+  final String runAsGiven(Script.Step step) throws SQLException {
+    return super.run(step);
+  }
+
+  final void reopen() {
+    reopen(storage);
+  }
+
   private void reopen(Tuned next) {
+    replaceSessions(
+        () -> {
+          database.close();
+          database = Database.through(next);
+        });
+  }
+
+  /// Gives each client a new session with its settings, after a change of what [#open] opens.
+  final void replaceSessions(Runnable change) {
     List<Settings.Mark> settings = sessions.stream().map(each -> each.settings().mark()).toList();
-    database.close();
-    database = Database.through(next);
+    change.run();
     for (int i = 0; i < sessions.size(); i++) {
-      sessions.set(i, database.session());
+      sessions.set(i, open()).close();
       sessions.get(i).settings().rollbackTo(settings.get(i));
       sessions.get(i).settings().commit();
     }
-    reopenings++;
+    detours++;
   }
 
-  /// First compares the indexes with their rows. A script may suspend foreign keys.
+  /// First compares the indexes with their rows.
   @Override
   public void close() {
     try (Store _ = storage.store;
         Database last = database) {
       sessions.forEach(Session::close);
-      assertEquals(
-          List.of(),
-          last.verify().problems().stream()
-              .filter(each -> !each.contains("without a parent"))
-              .toList());
+      verify(last);
     }
   }
 }

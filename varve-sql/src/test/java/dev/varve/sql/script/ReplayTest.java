@@ -65,11 +65,10 @@ class ReplayTest {
     missed.addAll(configuration.disabled());
     missed.removeIf(tuning.marks::wasHit);
     assertEquals(List.of(), missed);
-    switch (first) {
-      case DistributedInterpreter shards -> assertEquals(1, shards.tables());
-      case ReplayInterpreter one ->
-          assertEquals(configuration == Configuration.REOPEN, one.reopenings() > 0);
-      default -> throw new AssertionError(first);
+    assertEquals(
+        configuration.forced.isEmpty() && configuration.disabled().isEmpty(), first.detours > 0);
+    if (first instanceof DistributedInterpreter shards) {
+      assertEquals(1, shards.tables());
     }
   }
 
@@ -106,11 +105,7 @@ class ReplayTest {
     List<VarveInterpreter> played = new ArrayList<>();
     script.check(
         () -> {
-          played.add(
-              configuration == Configuration.DISTRIBUTED
-                  ? new DistributedInterpreter(tuning)
-                  : new ReplayInterpreter(
-                      configuration, tuning, script.sections().get(played.size())));
+          played.add(configuration.interpreter(tuning, script.sections().get(played.size())));
           return played.getLast();
         },
         (step, actual) ->
@@ -135,8 +130,7 @@ class ReplayTest {
         && comment.group(1).equals(scope)
         && Stream.of(comment.group(2).split(", "))
             .map(Configuration::valueOf)
-            .toList()
-            .contains(configuration);
+            .anyMatch(configuration::isCoveredBy);
   }
 
   private static boolean isPlan(Script.Step step, String actual) {

@@ -1,5 +1,7 @@
 package dev.varve.sql.script;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Database;
@@ -20,6 +22,9 @@ class VarveInterpreter extends SqlInterpreter {
   /// The session of each client, which a subclass may replace between statements.
   final List<Session> sessions = new CopyOnWriteArrayList<>();
 
+  /// The number of times that it took another way than the script says.
+  int detours;
+
   private volatile int last;
 
   VarveInterpreter() {
@@ -30,8 +35,12 @@ class VarveInterpreter extends SqlInterpreter {
     this.database = database;
   }
 
+  Session open() {
+    return database.session();
+  }
+
   Session newSession() {
-    Session session = database.session();
+    Session session = open();
     session.execute("SET TIME ZONE 'UTC'").close();
     return session;
   }
@@ -73,6 +82,19 @@ class VarveInterpreter extends SqlInterpreter {
     return thread.getState() != Thread.State.RUNNABLE
         && Stream.of(thread.getStackTrace())
             .anyMatch(frame -> frame.getClassName().matches("dev\\.varve\\.sql\\..*Lock.*"));
+  }
+
+  final boolean isIdle() {
+    return !hasBlockedStatement() && sessions.stream().noneMatch(Session::inTransaction);
+  }
+
+  /// Accepts rows without a parent, because a script may suspend foreign keys.
+  static void verify(Database checked) {
+    assertEquals(
+        List.of(),
+        checked.verify().problems().stream()
+            .filter(each -> !each.contains("without a parent"))
+            .toList());
   }
 
   final Session lastSession() {

@@ -30,6 +30,7 @@ REINDEX (VERBOSE) DATABASE varve => ok
 REINDEX SYSTEM => ok
 REINDEX SCHEMA absent => error 3F000
 CREATE SCHEMA other => ok
+# From here not under MOVES, REFERENCES: a move evaluates the expressions of indexes
 CREATE OR REPLACE FUNCTION f(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN $1 / 0; END' => ok
 REINDEX SCHEMA other => ok
 REINDEX SCHEMA public => error 22012

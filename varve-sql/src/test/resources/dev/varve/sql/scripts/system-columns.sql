@@ -16,6 +16,7 @@ SELECT ctid FROM (SELECT * FROM heap) heap => error 42703
 CREATE VIEW seen AS SELECT * FROM heap => ok
 SELECT ctid FROM seen => error 42703
 CREATE VIEW addressed AS SELECT ctid AS place, a FROM heap => ok
+# Not under COPIES: a copy may number its rows anew
 SELECT * FROM addressed WHERE a = 3 => (0,6)|3
 SELECT '(1,65536)'::tid => error 22P02
 SELECT '(7,2)'::tid::text, '(7,2)'::tid < '(10,1)' => (7,2)|t

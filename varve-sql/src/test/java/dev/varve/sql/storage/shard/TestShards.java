@@ -13,6 +13,7 @@ import dev.varve.kv.SortedRun;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.session.Database;
+import dev.varve.sql.session.DeputySession;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.ShardRecovery;
 import dev.varve.sql.shard.ShardLink;
@@ -147,6 +148,14 @@ public final class TestShards implements AutoCloseable {
     return follower;
   }
 
+  /// Opens a session that the follower coordinates.
+  public Session deputySession() {
+    follower().catchUp();
+    Session session = follower.database.session();
+    new DeputySession(session).enable(true);
+    return session;
+  }
+
   CompletableFuture<byte[]> deliver(int to, byte[] request) {
     Leader other = leaders.get(to);
     if (other == null || other.ended || losesRoute.test(to)) {
@@ -240,7 +249,8 @@ public final class TestShards implements AutoCloseable {
     return copyAll();
   }
 
-  private void awaitIntents(int shard) {
+  /// Waits until a data shard has applied its decided commits.
+  public void awaitIntents(int shard) {
     Leader leader = leaders.get(shard);
     while (intents(shard) > 0 && !leader.ended && !leaders.get(0).ended) {
       leader.flush();
