@@ -233,6 +233,11 @@ public record Table(
     return all;
   }
 
+  /// Returns the positions of all columns but the virtual ones.
+  public int[] storedColumns() {
+    return Arrays.stream(allColumns()).filter(i -> !columns.get(i).isVirtual()).toArray();
+  }
+
   /// Returns the names of the columns at these positions.
   public List<String> columnNames(List<Integer> positions) {
     return positions.stream().map(i -> columns.get(i).name()).toList();

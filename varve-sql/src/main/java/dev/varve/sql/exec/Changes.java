@@ -57,11 +57,11 @@ final class Changes {
 
   /// Completes the change of a row whose stored values are in the target's columns.
   private boolean complete(boolean changed) {
-    if (changed) {
-      checks.require(Command.Stage.STORED);
-    }
     if (keyReturned != null) {
       keyOf(keyReturned).value = writer(keyReturned).lastKey();
+    }
+    if (changed) {
+      checks.require(Command.Stage.STORED);
     }
     after.take(true);
     return changed;

@@ -22,6 +22,7 @@ import dev.varve.sql.plan.bind.RoutineFunctions;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.Routines;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.remote.ShardSession;
 import dev.varve.sql.syntax.RoutineCommand;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.Names;
@@ -89,8 +90,7 @@ public final class RoutineRunner implements Routines {
   private int newPlans;
   private long cursors;
 
-  /// Creates a runner. Without a host it fires no triggers, and routines run as their owners and
-  /// cannot write.
+  /// Creates a runner. Without a host it fires no triggers, and routines cannot write.
   public RoutineRunner(FunctionRegistry functions, @Nullable Host host) {
     this.functions = functions;
     this.host = host;
@@ -220,11 +220,13 @@ public final class RoutineRunner implements Routines {
       StatementContext caller, Entry entry, Function<Activation, @Nullable Object> body) {
     // Work that belongs to no session, such as indexing, must not lend its privileges. Nor may the
     // owners of the functions that the first one calls.
+    boolean definer = ((Routine) entry.definition()).options().securityDefiner();
     if (depth == 0 && !caller.identity().isLoggedIn()) {
+      boolean asOwner = definer || !ShardSession.servesClient(caller.transaction());
       return caller.<@Nullable Object>runIn(
-          caller.schema().namespace(entry), () -> run(caller, entry, true, body));
+          caller.schema().namespace(entry), () -> run(caller, entry, asOwner, body));
     }
-    return run(caller, entry, ((Routine) entry.definition()).options().securityDefiner(), body);
+    return run(caller, entry, definer, body);
   }
 
   private @Nullable Object run(

@@ -169,15 +169,22 @@ public final class MessageReader {
           }
           case MessageWriter.ARRAY -> type().array();
           case MessageWriter.OTHER ->
-              decoding(
-                  () ->
-                      TaggedRecord.decode(
-                          bytes(),
-                          oid -> catalog == null ? null : UserTypes.find(oid, catalog::find),
-                          in -> in.type(1)));
+              decoding(() -> TaggedRecord.decode(bytes(), this::userType, in -> in.type(1)));
           default -> throw malformed();
         };
     types.add(type);
+    return type;
+  }
+
+  private @Nullable SqlType userType(long oid) {
+    SqlType type = catalog == null ? null : UserTypes.find(oid, catalog::find);
+    if (type == null && catalog != null) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "a shard lacks the type "
+              + oid
+              + "; a statement on a distributed table cannot use a temporary type");
+    }
     return type;
   }
 

@@ -20,6 +20,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.StreamedBytes;
 import dev.varve.sql.type.Values;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -166,7 +167,7 @@ public final class RowRules {
   public void computeVirtual(StatementContext context, @Nullable Object[] row) {
     for (int i : generated) {
       if (columns[i].isVirtual()) {
-        row[i] = convert(context, defaults[i].evaluate(context, row), columns[i]);
+        generate(context, row, i);
       }
     }
   }
@@ -190,7 +191,7 @@ public final class RowRules {
     }
     boolean hasNull = supply(context, rows, row, purpose);
     for (int i : generated) {
-      row[i] = convert(context, defaults[i].evaluate(context, row), columns[i]);
+      generate(context, row, i);
     }
     if (guard != null) {
       guard.accept(row);
@@ -201,8 +202,7 @@ public final class RowRules {
     }
     for (int i = 0; i < checks.length; i++) {
       if ((purpose != Purpose.REWRITE || checks[i].validity() == Validity.VALID)
-          && conditions[i].evaluate(context, row) instanceof Boolean holds
-          && !holds) {
+          && violates(context, i, row)) {
         Violations violations = new Violations(context, table);
         throw purpose == Purpose.REWRITE
             ? violations.existingRow(checks[i])
@@ -212,6 +212,48 @@ public final class RowRules {
     if (partitionKeys != null && purpose != Purpose.REWRITE) {
       partitionKeys.require(context, row);
     }
+  }
+
+  /// Like [#complete] for a rewrite, without the checks that the row has passed before. They may
+  /// depend on the time or the session.
+  ///
+  /// @param kept the columns whose values have passed the checks of their domains
+  public void refit(
+      StatementContext context,
+      WriteSet rows,
+      @Nullable Object[] row,
+      BitSet kept,
+      List<Check> passed) {
+    for (int i = 0; i < columns.length; i++) {
+      row[i] =
+          kept.get(i)
+              ? Casts.assign(row[i], columns[i].type())
+              : supplied(context, rows, i, row[i], Purpose.REWRITE);
+    }
+    int[] due =
+        IntStream.range(0, checks.length)
+            .filter(i -> checks[i].validity() == Validity.VALID && !passed.contains(checks[i]))
+            .toArray();
+    for (int i : generated) {
+      // A virtual column may fail for a row that is older than it.
+      if (!columns[i].isVirtual() || columns[i].notNull() || due.length > 0) {
+        generate(context, row, i);
+      }
+    }
+    checkNulls(context, row, Purpose.REWRITE);
+    for (int i : due) {
+      if (violates(context, i, row)) {
+        throw new Violations(context, table).existingRow(checks[i]);
+      }
+    }
+  }
+
+  private void generate(StatementContext context, @Nullable Object[] row, int column) {
+    row[column] = convert(context, defaults[column].evaluate(context, row), columns[column]);
+  }
+
+  private boolean violates(StatementContext context, int check, @Nullable Object[] row) {
+    return conditions[check].evaluate(context, row) instanceof Boolean holds && !holds;
   }
 
   /// Fills in defaults and converts the values, and returns whether a null may be rejected.

@@ -47,7 +47,7 @@ record DirectChanges(Distributor planner, StatementContext context) {
     Command.Upsert upsert = insert.upsert();
     Rel.Scan target = insert.target();
     if (upsert == null
-        || usesSequence(target, upsert.row())
+        || needsCoordinator(target, upsert.row())
         || !(command.outputs().isEmpty()
             || (source.plan() instanceof Rel.Rows rows && rows.rows().size() == 1))) {
       return null;
@@ -77,7 +77,8 @@ record DirectChanges(Distributor planner, StatementContext context) {
     Expressions expressions = new Expressions(planner, rows.route());
     Command.Change change = new Command.Delete(target);
     if (command.change() instanceof Command.Update update) {
-      List<Scalar> row = usesSequence(target, update.row()) ? null : expressions.ship(update.row());
+      List<Scalar> row =
+          needsCoordinator(target, update.row()) ? null : expressions.ship(update.row());
       if (row == null) {
         return null;
       }
@@ -92,13 +93,14 @@ record DirectChanges(Distributor planner, StatementContext context) {
             new Rel.RemoteChange(change, outputs));
   }
 
-  /// A default may call a sequence, and a new value in a serial column raises one.
-  private static boolean usesSequence(Rel.Scan target, List<Scalar> row) {
+  /// A default may call a sequence, and a new value in a serial column raises one. A name that is
+  /// assigned to a `regclass` may be one that the shards lack.
+  private static boolean needsCoordinator(Rel.Scan target, List<Scalar> row) {
     for (int i = 0; i < row.size(); i++) {
       Column column = target.table().columns().get(i);
       Scalar value = row.get(i);
       if (column.generatedSql() == null
-          && (column.autoIncrement()
+          && ((column.autoIncrement() || Shipping.hasNames(target.columns().get(i)))
               ? !value.equals(target.columns().get(i))
               : value instanceof Scalar.Constant constant
                   && constant.value() == TableWriter.DEFAULT)) {

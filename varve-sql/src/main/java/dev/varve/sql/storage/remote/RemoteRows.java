@@ -251,6 +251,13 @@ public final class RemoteRows {
     return ask(shardOf(key)).flag();
   }
 
+  /// Like [#lock], for each copy of a reference table's row. If one is skipped, the earlier ones
+  /// stay locked.
+  public boolean lockCopies(
+      Table table, byte[] key, Locking.Strength strength, Locking.Policy policy) {
+    return others().stream().allMatch(shard -> lock(table, key(shard, key), strength, policy));
+  }
+
   /// Estimates the bytes that other shards have in a space of a distributed table.
   long bytes(Table table, Space space) {
     long bytes = 0;

@@ -46,6 +46,12 @@ public final class ShardSession {
     return queried::hasRead;
   }
 
+  /// Returns whether a transaction is a branch whose caller is a client's user.
+  public static boolean servesClient(SqlTransaction transaction) {
+    return transaction.session().kept(Copy.class) != null
+        && transaction.purpose() != SqlTransaction.Purpose.MOVE;
+  }
+
   /// Returns the session's user, database and changed settings.
   byte[] encode(Interrupts session, SqlStore store) {
     Settings settings = session.settings();
@@ -78,7 +84,7 @@ public final class ShardSession {
     }
 
     public void applyTo(Interrupts session) {
-      session.caller(this);
+      session.caller(session.keep(this));
       session.enterDatabase(database);
       session.settings().rollbackTo(settings);
     }

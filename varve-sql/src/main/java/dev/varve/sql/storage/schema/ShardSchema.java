@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 public final class ShardSchema {
   private ShardSchema() {}
 
-  /// Gives a shard that has no rows yet the catalog and the rows of the reference tables.
+  /// Gives a shard that has no rows yet the catalog and the rows of the reference tables. They are
+  /// not checked again, because a check may depend on the time or the session.
   public static void install(StatementContext context, int shard) {
     Catalog catalog = context.schema().catalog();
     new CatalogLocks(context).mirror(true);
@@ -45,9 +46,11 @@ public final class ShardSchema {
     for (Table table : catalog.distributed()) {
       if (Distribution.isReference(table)) {
         new SchemaEditor(context).lock(table);
-        try (RowCursor rows = context.scan(table, table.allColumns())) {
+        try (RowCursor rows = context.scan(table, table.storedColumns())) {
           while (rows.next()) {
-            remote.add(shard, RowOperation.COPY, table.id()).flag(false).values(rows.row());
+            remote
+                .add(shard, RowOperation.PUT, table.id())
+                .bytes(new MessageWriter().bytes(rows.stored()).toBytes());
           }
         }
       }

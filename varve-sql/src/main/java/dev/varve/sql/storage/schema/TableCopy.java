@@ -10,7 +10,6 @@ import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableRows;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.SeriesKey;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// Fills a table's [copy][Renumbering] with its rows as they are stored. No default, check or
@@ -28,9 +27,8 @@ public record TableCopy(StatementContext context, SchemaEditor editor, Renumberi
     if (borrows) {
       return;
     }
-    int[] stored =
-        Arrays.stream(from.allColumns()).filter(i -> !from.columns().get(i).isVirtual()).toArray();
-    try (RowCursor cursor = snapshot.scan(from, stored)) {
+
+    try (RowCursor cursor = snapshot.scan(from, from.storedColumns())) {
       if (cursor.next()) {
         editor.runAs(
             editor.schema().entry(to.id()).grants().owner(),

@@ -19,6 +19,7 @@ import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.HashSlots;
 import java.util.BitSet;
+import java.util.List;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -83,15 +84,15 @@ final class RowTransfer {
     TableRows rows = rows(table);
     for (MessageReader in = new MessageReader(page); in.hasMore(); ) {
       context.checkCancelled();
-      Object[] row = decode(rows, in.bytes());
+      Object[] row = RowCodec.decode(table, in.bytes());
       rows.add(context, rows.key(row, null), row, true);
     }
   }
 
-  private Object[] decode(TableRows rows, byte[] stored) {
-    Object[] row = RowCodec.decode(rows.table, stored);
-    rows.rules.computeVirtual(context, row);
-    return row;
+  /// Adds rows that another copy of the table has returned.
+  void put(Table table, List<@Nullable Object[]> copied) {
+    TableRows rows = rows(table);
+    copied.forEach(row -> rows.add(context, rows.key(row, null), row, true));
   }
 
   private Page takePage(Table table, TableRows rows, BitSet slots) {
@@ -113,7 +114,7 @@ final class RowTransfer {
         // Retention may have deleted the row since the snapshot.
         byte[] stored = rows.writes.latest(node);
         if (stored != null) {
-          rows.remove(context, node, decode(rows, stored), false);
+          rows.remove(context, node, RowCodec.decode(table, stored), false);
           page.bytes(stored);
           count++;
         }

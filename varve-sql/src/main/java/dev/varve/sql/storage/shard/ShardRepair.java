@@ -6,11 +6,15 @@ import dev.varve.kv.Isolation;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Distribution;
+import dev.varve.sql.catalog.Domain;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryCodec;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.UserTypes;
+import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.shard.StoredRuns;
 import dev.varve.sql.shard.Tick;
 import dev.varve.sql.storage.Interrupts;
@@ -18,17 +22,18 @@ import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.TableRows;
 import dev.varve.sql.storage.remote.Decisions;
 import dev.varve.sql.storage.remote.ShardCoordinator;
 import dev.varve.sql.storage.remote.SlotMap;
 import dev.varve.sql.storage.row.RowCodec;
-import dev.varve.sql.storage.schema.SchemaEditor;
 import dev.varve.sql.storage.schema.ShardSchema;
 import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -108,13 +113,13 @@ public final class ShardRepair {
   private void forEachBatch(Table table, Consumer<List<@Nullable Object[]>> action) {
     run(
         context -> {
-          RowCodec codec = new RowCodec();
-          try (RowCursor cursor = context.scan(table, table.allColumns())) {
+          try (RowCursor cursor = context.scan(table, table.storedColumns())) {
             for (boolean more = cursor.next(); more; ) {
               List<@Nullable Object[]> rows = new ArrayList<>();
               for (int bytes = 0; more && bytes < BATCH_BYTES && rows.size() < BATCH_ROWS; ) {
-                rows.add(cursor.row());
-                bytes += codec.encode(table, rows.getLast()).length;
+                byte[] stored = cursor.stored();
+                rows.add(RowCodec.decode(table, stored));
+                bytes += stored.length;
                 more = cursor.next();
               }
               action.accept(rows);
@@ -126,13 +131,35 @@ public final class ShardRepair {
   /// Returns whether every distributed table that both databases know has one definition, so that
   /// [#follow] can keep its rows and indexes.
   public boolean fits(ShardRepair first) {
-    return first.catalog().distributed().stream()
-        .map(table -> requireNonNull(first.catalog().find(table.id())))
-        .allMatch(
-            entry -> {
-              Entry own = catalog().find(entry.id());
-              return own == null || Arrays.equals(EntryCodec.encode(own), EntryCodec.encode(entry));
-            });
+    return first.catalog().distributed().stream().allMatch(table -> fits(table, first.catalog()));
+  }
+
+  private boolean fits(Table table, Catalog later) {
+    Entry own = catalog().find(table.id());
+    return own == null
+        || (Arrays.equals(
+                EntryCodec.encode(own), EntryCodec.encode(requireNonNull(later.find(table.id()))))
+            && table.columns().stream()
+                .noneMatch(each -> isStricter(each.type(), catalog(), later)));
+  }
+
+  /// Returns whether a domain within a type has gained a valid constraint.
+  private static boolean isStricter(SqlType type, Catalog earlier, Catalog later) {
+    return UserTypes.anyPart(type, part -> !rules(earlier, part).containsAll(rules(later, part)));
+  }
+
+  private static List<String> rules(Catalog catalog, SqlType type) {
+    List<String> rules = new ArrayList<>();
+    Entry entry = catalog.find(UserTypes.id(type));
+    if (entry != null && entry.definition() instanceof Domain domain) {
+      domain.checks().stream()
+          .filter(check -> check.validity() == Validity.VALID)
+          .forEach(check -> rules.add(check.sql()));
+      if (domain.notNull() != null) {
+        rules.add("NOT NULL");
+      }
+    }
+    return rules;
   }
 
   /// Takes over the catalog and the reference tables of shard 0, and deletes the rows of all slots
@@ -151,10 +178,7 @@ public final class ShardRepair {
       if (Distribution.isReference(table)) {
         first.forEachBatch(
             first.store.schema().table(table.id()),
-            rows ->
-                run(
-                    context ->
-                        rows.forEach(row -> new SchemaEditor(context).store(table, null, row))));
+            rows -> run(context -> new RowTransfer(context).put(table, rows)));
       } else if (!others.isEmpty()) {
         run(context -> remove(new RowTransfer(context), table, others));
       }
@@ -196,7 +220,7 @@ public final class ShardRepair {
       if (old != null
           && Distribution.of(table) != null
           && (whole || Distribution.of(old) != null)) {
-        source.forEachBatch(old, new Conversion(old, table, slots)::add);
+        source.forEachBatch(old, new Conversion(source.catalog(), old, table, slots)::add);
       }
     }
   }
@@ -222,13 +246,31 @@ public final class ShardRepair {
     /// For each column, its position in the old rows, or -1.
     private final int[] origins;
 
-    Conversion(Table old, Table table, BitSet slots) {
+    /// The columns with the same type and no new constraint of a domain.
+    private final BitSet kept = new BitSet();
+
+    /// The checks that the rows have passed, unless a column has changed.
+    private List<Check> passed;
+
+    Conversion(Catalog earlier, Table old, Table table, BitSet slots) {
       this.old = old;
       this.table = table;
       this.slots = slots;
       name = Names.quote(table.name());
       List<Integer> fields = old.columns().stream().map(Column::slot).toList();
       origins = table.columns().stream().mapToInt(each -> fields.indexOf(each.slot())).toArray();
+      passed = old.checks();
+      for (int i = 0; i < origins.length; i++) {
+        if (origins[i] < 0) {
+          continue;
+        }
+        SqlType type = table.columns().get(i).type();
+        if (!type.equals(old.columns().get(origins[i]).type())) {
+          passed = List.of();
+        } else if (!isStricter(type, earlier, catalog())) {
+          kept.set(i);
+        }
+      }
     }
 
     /// A failed batch is halved until only the rows that cause the failure are left.
@@ -261,7 +303,9 @@ public final class ShardRepair {
       @Nullable Object[] row = new Object[origins.length];
       // A default that differs for each row cannot tell whether the row was on this shard.
       Arrays.setAll(row, i -> i == by ? key : value(context, stored, i));
-      new SchemaEditor(context).store(table, null, row);
+      TableRows target = context.transaction().rows(table, context.schema());
+      target.rules.refit(context, target.writes, row, kept, passed);
+      target.add(context, target.key(row, null), row, true);
     }
 
     private @Nullable Object constant(int position) {

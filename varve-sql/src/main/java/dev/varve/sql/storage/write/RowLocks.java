@@ -1,7 +1,9 @@
 package dev.varve.sql.storage.write;
 
+import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableRows;
@@ -29,6 +31,9 @@ public final class RowLocks {
   private final Policy policy;
   private final boolean spansTables;
 
+  /// Whether children lock the copies that other shards have of the rows.
+  private boolean hasRemoteChildren;
+
   /// The secondary keys to which foreign keys refer. A child locks those and not the row.
   private final List<Index> referenced = new ArrayList<>(0);
 
@@ -45,6 +50,10 @@ public final class RowLocks {
     rows = transaction.rows(table.alone(), context.schema(), LockMode.ROW_SHARE);
     if (strength == Strength.UPDATE) {
       for (var reference : context.schema().referencesToRows(rows.table)) {
+        hasRemoteChildren |=
+            Distribution.isReference(table)
+                && context.role() == ShardRole.COORDINATOR
+                && Distribution.of(reference.child()) != null;
         Index index = rows.table.index(reference.key().parentIndexId());
         if (!index.primary() && !referenced.contains(index)) {
           referenced.add(index);
@@ -77,12 +86,20 @@ public final class RowLocks {
       throw transaction.conflict();
     }
     // A row that has changed was locked during this statement, so it can be skipped as well.
-    if (node == null || (changed && policy == Policy.SKIP_LOCKED) || !lockReferencedKeys(node)) {
+    if (node == null
+        || (changed && policy == Policy.SKIP_LOCKED)
+        || !lockReferencedKeys(node)
+        || !lockCopies(key)) {
       transaction.unlockAfter(before);
       return false;
     }
     context.noteStale(changed);
     return true;
+  }
+
+  private boolean lockCopies(byte[] key) {
+    return !hasRemoteChildren
+        || RemoteRows.of(context).lockCopies(rows.table, key, strength, policy);
   }
 
   private int flags() {

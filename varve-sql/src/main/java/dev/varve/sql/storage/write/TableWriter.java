@@ -434,8 +434,12 @@ public final class TableWriter implements StatementWriter {
     return true;
   }
 
-  /// Returns the key of the row that was inserted or updated last.
+  /// Returns the key of the row that was inserted or updated last. Other shards do not report
+  /// theirs, so it is empty for a distributed table, which has no `ctid`.
   public byte @Nullable [] lastKey() {
+    if (remote != null && !Distribution.isReference(table)) {
+      return new byte[0];
+    }
     return partitions != null ? partitions.lastKey() : lastWriter().rows.lastKey();
   }
 

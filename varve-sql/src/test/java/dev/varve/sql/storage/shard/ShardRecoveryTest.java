@@ -93,6 +93,42 @@ class ShardRecoveryTest {
     assertEquals(60, number(session, "SELECT count(*) FROM pairs JOIN keys USING (b)"));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"REPLICATION", "(id)"})
+  void rows_stay_although_their_check_no_longer_holds(String distribution) {
+    sql(
+        "CREATE DOMAIN amount AS int",
+        "CREATE TABLE offers (id int PRIMARY KEY, due timestamptz CHECK (due >= now()), price"
+            + " amount) DISTRIBUTE BY "
+            + distribution,
+        "INSERT INTO offers SELECT generate_series(1, 30), now(), 0",
+        "ALTER DOMAIN amount ADD CHECK (VALUE > 0) NOT VALID",
+        "ALTER TABLE offers ADD share int GENERATED ALWAYS AS (1 / (id - id)) VIRTUAL");
+    backup = shards.backUp();
+    sql("ALTER TABLE offers ADD COLUMN note text");
+    assertEquals(List.of(), shards.restore(1, backup));
+    assertEquals(30, number(session, "SELECT count(*) FROM offers JOIN accounts USING (id)"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "DOMAIN amount ADD CHECK (coalesce(VALUE, 0) > 0)",
+        "DOMAIN amount SET NOT NULL",
+        "TABLE offers VALIDATE CONSTRAINT priced"
+      })
+  void a_check_that_the_backup_lacks_applies(String change) {
+    sql(
+        "CREATE DOMAIN amount AS int",
+        "CREATE TABLE offers (id int, price amount) DISTRIBUTE BY (id)",
+        "INSERT INTO offers VALUES (%s, 1), (%<s, NULL)".formatted(idOn(shards, 1)),
+        "ALTER TABLE offers ADD CONSTRAINT priced CHECK (price IS NOT NULL) NOT VALID");
+    backup = shards.backUp();
+    sql("DELETE FROM offers WHERE price IS NULL", "ALTER " + change);
+    assertEquals(1, shards.restore(1, backup).size());
+    assertEquals(1, number(session, "SELECT count(*) FROM offers"));
+  }
+
   @Test
   void a_rewritten_table_keeps_its_rows() {
     backup = shards.backUp();
