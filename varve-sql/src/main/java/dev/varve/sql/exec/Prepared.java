@@ -25,6 +25,7 @@ import dev.varve.sql.plan.Write;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.plan.distribute.DeputyPlans;
 import dev.varve.sql.plan.distribute.Distributor;
+import dev.varve.sql.plan.distribute.ShardLocks;
 import dev.varve.sql.plan.optimize.Folding;
 import dev.varve.sql.plan.optimize.Optimizer;
 import dev.varve.sql.shard.ShardRole;
@@ -115,7 +116,7 @@ public final class Prepared {
   private final List<SqlType> parameterTypes;
   private final List<Table> tables;
 
-  /// The tables that the statement claims. Empty unless a deputy has planned it.
+  /// The tables that a deputy claims, or that the coordinator locks for the work of data shards.
   private final Map<Integer, LockMode> claimed;
 
   private final List<Rel.Scan> keyed;
@@ -193,7 +194,11 @@ public final class Prepared {
               each -> StatementTriggers.mayFire(each.change(), schema.catalog()));
     }
     claimed =
-        context.transaction().isOnDeputy() ? DeputyPlans.tables(bound, binder, schema) : Map.of();
+        context.transaction().isOnDeputy()
+            ? DeputyPlans.tables(bound, binder, schema)
+            : context.role() == ShardRole.COORDINATOR
+                ? ShardLocks.of(bound, binder.writes(), schema)
+                : Map.of();
     command = optimizer.optimize(bound);
     currentRow = binder.currentRow();
     bytes = BASE_BYTES + binder.bytes();
@@ -481,6 +486,8 @@ public final class Prepared {
   public Result execute(StatementContext context, @Nullable Object[] parameters) {
     if (context.transaction().isOnDeputy()) {
       Deputy.admit(context, claimed);
+    } else if (!claimed.isEmpty() && writes()) {
+      claimed.forEach((id, mode) -> context.transaction().rows(schema.table(id), schema, mode));
     }
     awaitTables(context);
     if (unpopulated != null && (explain == null || explain.analyze())) {

@@ -35,15 +35,8 @@ public final class DeputyPlans {
     Map<Integer, LockMode> modes = new TreeMap<>();
     LockMode reading = binder.hasLockingClause() ? LockMode.ROW_SHARE : LockMode.ACCESS_SHARE;
     binder.uses().forEach(use -> modes.put(use.relation(), reading));
-    binder
-        .writes()
-        .forEach(
-            write ->
-                modes.put(
-                    write.relation(),
-                    command.change() instanceof Command.Lock && command.nested().isEmpty()
-                        ? reading
-                        : LockMode.ROW_EXCLUSIVE));
+    binder.writes().forEach(write -> modes.put(write.relation(), reading));
+    modes.putAll(ShardLocks.of(command, binder.writes(), schema));
     modes.keySet().removeIf(id -> schema.findTable(id) == null);
     boolean suits = !binder.callsRoutines() && new DeputyPlans(binder.functions()).suits(command);
     for (Map.Entry<Integer, LockMode> each : modes.entrySet()) {

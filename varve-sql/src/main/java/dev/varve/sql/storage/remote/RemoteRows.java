@@ -143,8 +143,17 @@ public final class RemoteRows {
     }
     if (out.filling == null) {
       out.filling = request(context, true);
+      if (context.hasSeveralChanges() && hasVersion3()) {
+        out.filling.number(RowOperation.EXPECT_PARENTS.code).number(0);
+      }
     }
     return out.filling.number(operation.code).number(table);
+  }
+
+  /// Returns whether all nodes know the operations of cluster version 3.
+  public boolean hasVersion3() {
+    return context.transaction().isOnDeputy()
+        || context.transaction().store().feature(ShardCoordinator.class).link.numbersCommits();
   }
 
   /// Starts an operation on a row of another shard.

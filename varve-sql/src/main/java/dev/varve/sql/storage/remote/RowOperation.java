@@ -30,8 +30,12 @@ public enum RowOperation {
   /// The steps of a `RowTransfer`.
   TAKE(22),
   PUT(23),
-  /// Needs cluster version 3.
-  COUNT(24);
+  /// This and the later ones need cluster version 3.
+  COUNT(24),
+  /// Stores the updated rows of a reference table whose keys were taken.
+  PLACE_DISPLACED(25),
+  /// Announces that a later change of the statement may supply a missing parent.
+  EXPECT_PARENTS(26);
 
   private static final List<RowOperation> ALL = List.of(values());
 

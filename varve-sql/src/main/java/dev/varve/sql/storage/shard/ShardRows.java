@@ -56,6 +56,7 @@ public final class ShardRows {
       int table = in.integer();
       switch (operation) {
         case SETTLE -> context.advance();
+        case EXPECT_PARENTS -> context.expectSeveralChanges();
         case SET_ENTRIES ->
             ShardSchema.apply(context, in, old -> replaced.put(old.space().id(), old));
         default -> run(operation, context.schema().table(table), in, out);
@@ -94,6 +95,7 @@ public final class ShardRows {
               TableWriter.of(context, table),
               in.bytes(),
               operation == RowOperation.UPDATE ? in.values() : null);
+      case PLACE_DISPLACED -> TableWriter.of(context, table).placeDisplaced();
       case LOCK -> {
         byte[] key = in.bytes();
         out.flag(

@@ -3,12 +3,14 @@ package dev.varve.sql.storage.write;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.KeyRange;
+import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Partitions;
 import dev.varve.sql.catalog.Schema.Reference;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.ParentKeys;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.SpaceState;
@@ -97,6 +99,12 @@ final class ForeignKeys {
     references = context.schema().referencesToRows(rows.table);
   }
 
+  /// The coordinator enforces the keys of a reference table, and sends the shards its actions.
+  private boolean enforces(Table child, ForeignKey key) {
+    return key.validity().enforced()
+        && !(Distribution.isReference(child) && context.role() == ShardRole.DATA_SHARD);
+  }
+
   boolean hasWork() {
     return !removed.isEmpty() || !missing.isEmpty() || !unchecked.isEmpty();
   }
@@ -106,7 +114,7 @@ final class ForeignKeys {
   void requireParents(Object @Nullable [] old, @Nullable Object[] row, boolean moved) {
     for (ForeignKey key : rows.table.foreignKeys()) {
       boolean same = old != null && !TableRows.differ(old, row, key.columns());
-      if (!key.validity().enforced() || (same && !moved)) {
+      if (!enforces(rows.table, key) || (same && !moved)) {
         continue;
       }
       if (Keys.hasNull(row, key.columns())) {
@@ -202,7 +210,7 @@ final class ForeignKeys {
       List<Reference> affected, Object[] old, @Nullable Object @Nullable [] row) {
     for (Reference reference : affected) {
       Index index = rows.table.index(reference.key().parentIndexId());
-      if (!reference.key().validity().enforced()
+      if (!enforces(reference.child(), reference.key())
           || Keys.hasNull(old, index.columns())
           || (row != null && !TableRows.differ(old, row, index.columns()))) {
         continue;

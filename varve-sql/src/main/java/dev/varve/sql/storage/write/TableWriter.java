@@ -635,8 +635,12 @@ public final class TableWriter implements StatementWriter {
     }
   }
 
-  void placeDisplaced() {
+  /// Stores the updated rows whose keys were taken, so that referential actions find them.
+  public void placeDisplaced() {
     if (displaced != null) {
+      if (remote != null && remote.hasVersion3()) {
+        replicate(RowOperation.PLACE_DISPLACED, null, null);
+      }
       try (Backlog<Displaced> waiting = displaced) {
         displaced = null;
         waiting.forEach(
