@@ -107,6 +107,17 @@ final class Distributing {
     if (Objects.equals(before, draft.distribution)) {
       return false;
     }
+    for (Schema.Reference reference : schema.referencesTo(draft.original)) {
+      if (draft.distribution == null
+          && reference.child().distribution() != null
+          && reference.child().id() != draft.original.id()) {
+        throw unsupported(
+                draft.name,
+                "must stay on the shards of %s, which refers to it"
+                    .formatted(Names.quote(reference.child().name())))
+            .withHint("Drop the foreign key " + Names.quote(reference.key().name()) + " first.");
+      }
+    }
     draft.indexes.removeIf(
         index ->
             index.columns().size() == 1

@@ -14,6 +14,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class DistributedInterpreter extends VarveInterpreter {
   private static final Pattern CREATE = Pattern.compile("(?i)(?:.: )?CREATE TABLE ([\\w.]+)[ (].*");
+
+  private static final Pattern COLUMN = Pattern.compile("[(,]\\s*(\\w+)\\s");
 
   private final Configuration configuration;
   private final TestShards shards;
@@ -67,6 +70,24 @@ final class DistributedInterpreter extends VarveInterpreter {
 
   @Override
   public String run(Script.Step step) throws SQLException {
+    String result = runOnBoth(step);
+    if (result.equals("error 0A000")
+        && CREATE.matcher(step.call()).matches()
+        && step.call().endsWith(")")
+        && isIdle()) {
+      // The child of a distributed table must be distributed from the start.
+      for (MatchResult column : COLUMN.matcher(step.call()).results().toList()) {
+        if (runOnBoth(step.with(step.call() + " DISTRIBUTE BY (" + column.group(1) + ")"))
+            .equals("ok")) {
+          return "ok";
+        }
+      }
+      return runOnBoth(step);
+    }
+    return result;
+  }
+
+  private String runOnBoth(Script.Step step) throws SQLException {
     if (step.marker().equals("@blocks")) {
       waitingBefore = waiting();
     }

@@ -37,3 +37,9 @@ ALTER TABLE d ALTER id TYPE text => @varve error 0A000
 ALTER TABLE plain DISTRIBUTE BY (id) => @varve ok
 ALTER TABLE plain SET (replicated = false) => @varve error 0A000
 CREATE MATERIALIZED VIEW m DISTRIBUTE BY (id) AS SELECT id FROM d => @varve error 0A000
+CREATE TABLE tree (id int PRIMARY KEY, up int REFERENCES tree) DISTRIBUTE BY REPLICATION => @varve ok
+CREATE TABLE child (a int REFERENCES d, b int REFERENCES tree) DISTRIBUTE BY (a) => @varve ok
+ALTER TABLE d DISTRIBUTE BY NONE => @varve error 0A000
+ALTER TABLE tree DISTRIBUTE BY NONE => @varve error 0A000
+DROP TABLE child => @varve ok
+ALTER TABLE tree DISTRIBUTE BY NONE => @varve ok

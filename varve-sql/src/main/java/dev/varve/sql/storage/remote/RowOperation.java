@@ -35,7 +35,9 @@ public enum RowOperation {
   /// Stores the updated rows of a reference table whose keys were taken.
   PLACE_DISPLACED(25),
   /// Announces that a later change of the statement may supply a missing parent.
-  EXPECT_PARENTS(26);
+  EXPECT_PARENTS(26),
+  /// Runs one level of the actions that refer to a reference table.
+  RUN_ACTIONS(27);
 
   private static final List<RowOperation> ALL = List.of(values());
 

@@ -96,6 +96,7 @@ public final class ShardRows {
               in.bytes(),
               operation == RowOperation.UPDATE ? in.values() : null);
       case PLACE_DISPLACED -> TableWriter.of(context, table).placeDisplaced();
+      case RUN_ACTIONS -> TableWriter.of(context, table).runDeferred();
       case LOCK -> {
         byte[] key = in.bytes();
         out.flag(

@@ -245,8 +245,12 @@ final class ForeignKeys {
     return new Backlog<>(context.transaction(), Removal::of);
   }
 
-  /// Runs one level of referential actions; returns whether there was any removed key.
-  boolean runActions() {
+  boolean hasActions() {
+    return !removed.isEmpty();
+  }
+
+  /// Runs one level of referential actions.
+  void runActions() {
     List<Required> level = List.copyOf(removed.values());
     removed.clear();
     for (Required required : level) {
@@ -273,7 +277,6 @@ final class ForeignKeys {
       required.keys().close();
       unchecked.add(new Required(required.reference(), required.parents(), recheck, true));
     }
-    return !level.isEmpty();
   }
 
   /// Updates columns of a child, or deletes it. Its triggers and functions run as its table's

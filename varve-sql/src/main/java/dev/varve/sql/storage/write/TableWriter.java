@@ -251,6 +251,13 @@ public final class TableWriter implements StatementWriter {
     return remote == null ? ShardAccess.LOCAL : remote.place(table, row);
   }
 
+  /// Keeps the copies of a reference table in step, since later actions may change a key again.
+  private void replicateStep(RowOperation step) {
+    if (remote != null && remote.hasVersion3()) {
+      replicate(step, null, null);
+    }
+  }
+
   /// Repeats a change of a reference table on the other shards.
   private void replicate(
       RowOperation operation, byte @Nullable [] key, @Nullable Object @Nullable [] row) {
@@ -638,9 +645,7 @@ public final class TableWriter implements StatementWriter {
   /// Stores the updated rows whose keys were taken, so that referential actions find them.
   public void placeDisplaced() {
     if (displaced != null) {
-      if (remote != null && remote.hasVersion3()) {
-        replicate(RowOperation.PLACE_DISPLACED, null, null);
-      }
+      replicateStep(RowOperation.PLACE_DISPLACED);
       try (Backlog<Displaced> waiting = displaced) {
         displaced = null;
         waiting.forEach(
@@ -662,7 +667,12 @@ public final class TableWriter implements StatementWriter {
   @Override
   public boolean runDeferred() {
     placeDisplaced();
-    return foreignKeys != null && foreignKeys.runActions();
+    if (foreignKeys == null || !foreignKeys.hasActions()) {
+      return false;
+    }
+    replicateStep(RowOperation.RUN_ACTIONS);
+    foreignKeys.runActions();
+    return true;
   }
 
   @Override
