@@ -77,7 +77,9 @@ enum Configuration {
   /// Likewise with reference tables where possible, and a shard that leaves and joins again.
   REFERENCES(Map.of()),
   /// All slots are on a data shard, and a follower coordinates the statements that it can.
-  DEPUTY(Map.of());
+  DEPUTY(Map.of()),
+  /// All slots are on a data shard, which is restored from before each change of a definition.
+  RECOVERY(Map.of());
 
   /// A definition up to its last parenthesis, or up to the `AS` of its query.
   private static final Pattern TABLE =
@@ -155,7 +157,7 @@ enum Configuration {
   }
 
   private boolean hasShards() {
-    return this == DISTRIBUTED || this == MOVES || this == REFERENCES || this == DEPUTY;
+    return EnumSet.range(DISTRIBUTED, RECOVERY).contains(this);
   }
 
   /// Returns whether a script's exclusion of a configuration applies to this one.
@@ -166,7 +168,8 @@ enum Configuration {
   /// Returns the interpreter of a section.
   VarveInterpreter interpreter(Tuning tuning, List<Script.Step> section) {
     return switch (this) {
-      case DISTRIBUTED, MOVES, REFERENCES, DEPUTY -> new DistributedInterpreter(this, tuning);
+      case DISTRIBUTED, MOVES, REFERENCES, DEPUTY, RECOVERY ->
+          new DistributedInterpreter(this, tuning);
       case PREPARED -> new PreparingInterpreter(this, tuning, section);
       case SAVEPOINTS -> new SavepointInterpreter(this, tuning, section);
       case COPIES -> new CopyingInterpreter(this, tuning, section);

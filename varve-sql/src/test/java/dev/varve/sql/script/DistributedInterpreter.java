@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.varve.Varve;
+import dev.varve.kv.Store;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.storage.shard.TestShards;
@@ -47,7 +48,7 @@ final class DistributedInterpreter extends VarveInterpreter {
     super(shards.coordinator());
     this.configuration = configuration;
     this.shards = shards;
-    if (configuration == Configuration.DEPUTY) {
+    if (configuration == Configuration.DEPUTY || configuration == Configuration.RECOVERY) {
       shards.move(0, HashSlots.COUNT - 1, 1);
     }
   }
@@ -92,7 +93,10 @@ final class DistributedInterpreter extends VarveInterpreter {
       waitingBefore = waiting();
     }
     hasSessionState |= ReplayInterpreter.SESSION_STATE.matcher(step.call()).find();
-    String result = suitsDeputy(step) ? runOnDeputy(step) : super.run(step);
+    String result =
+        suitsDeputy(step)
+            ? runOnDeputy(step)
+            : suitsRecovery(step) ? runAndRestore(step) : super.run(step);
     if (result.startsWith("error 0A000")
         && super.explanation().matches("(?s).*(distributed|shard).*")) {
       twinResult = null;
@@ -117,6 +121,33 @@ final class DistributedInterpreter extends VarveInterpreter {
     }
     if (configuration == Configuration.REFERENCES && detours % 3 == 0) {
       shards.dismiss(1);
+    }
+  }
+
+  /// A backup lacks the values that a statement computes.
+  private boolean suitsRecovery(Script.Step step) {
+    return configuration == Configuration.RECOVERY
+        && tables > 0
+        && isIdle()
+        && step.call().matches("(?is)(ALTER|DROP|CREATE (UNIQUE )?INDEX) .*")
+        && !step.call().matches("(?is).*(TYPE .*USING|serial|IDENTITY|nextval).*");
+  }
+
+  private String runAndRestore(Script.Step step) throws SQLException {
+    List<Store> backup = shards.backUp();
+    try {
+      String result = super.run(step);
+      if (result.equals("ok")) {
+        detours++;
+        for (String loss : shards.restore(1, backup)) {
+          if (!loss.contains("were cast")) {
+            throw new IllegalStateException(loss);
+          }
+        }
+      }
+      return result;
+    } finally {
+      backup.forEach(Store::close);
     }
   }
 

@@ -10,6 +10,7 @@ DROP TABLE IF EXISTS absent => ok
 DROP INDEX "Site".by_b => ok
 ALTER TABLE "Site".t DROP a CASCADE => ok
 DROP SCHEMA "Site" CASCADE => ok
+# Not under RECOVERY: the backup lacks the rows that a trigger has added
 SELECT * FROM gone ORDER BY 1 => sql_drop ALTER TABLE pg_class 0 f t view Site v "Site".v; sql_drop ALTER TABLE pg_class 2 t f table column Site "Site".t.a; sql_drop DROP INDEX pg_class 0 t f index Site by_b "Site".by_b; sql_drop DROP SCHEMA pg_class 0 f t sequence Site t_id_seq "Site".t_id_seq; sql_drop DROP SCHEMA pg_class 0 f t table Site t "Site".t; sql_drop DROP SCHEMA pg_namespace 0 t f schema Site "Site"; sql_drop DROP SCHEMA pg_proc 0 f t function Site "Site".f(integer)
 DROP FUNCTION note => error 2BP01
 DROP FUNCTION note CASCADE => ok

@@ -17,9 +17,9 @@ b: ROLLBACK => ok
 BEGIN => ok
 DELETE FROM t => ok 1
 b: DELETE FROM t => @blocks
-# Not under DEPUTY: a shard reports a wait after a delay
+# Not under DEPUTY, RECOVERY: a shard reports a wait after a delay
 SELECT state, wait_event_type, wait_event, pg_blocking_pids(pid) = ARRAY[pg_backend_pid()] FROM other => active|Lock|transactionid|t
-# Not under DEPUTY: a shard reports a wait after a delay
+# Not under DEPUTY, RECOVERY: a shard reports a wait after a delay
 SELECT locktype, mode FROM pg_locks WHERE NOT granted => transactionid|ShareLock
 SELECT pg_cancel_backend(pid) FROM other => t
 b: ... => error 57014

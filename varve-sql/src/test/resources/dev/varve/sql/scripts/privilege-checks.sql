@@ -60,7 +60,7 @@ SELECT id FROM t FOR UPDATE => 1
 SELECT n FROM t FOR UPDATE => error 42501
 UPDATE t SET tags[1] = 5 => ok 1
 UPDATE t SET n = n => error 42501
-# Not under MOVES, DEPUTY: a shard shows only the columns that the user may read
+# Not under MOVES, DEPUTY, RECOVERY: a shard shows only the columns that the user may read
 UPDATE t SET n = 9 => @detail error 23514 t||t_n_check|Failing row contains (id, n) = (1, 9).
 INSERT INTO t (id) VALUES (1) => @detail error 23505 t||t_pkey|Key (id)=(1) already exists.
 INSERT INTO t (id) VALUES (1) ON CONFLICT (id) DO UPDATE SET n = 2 => ok 1

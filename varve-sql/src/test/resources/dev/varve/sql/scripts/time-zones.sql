@@ -59,6 +59,7 @@ SELECT a.n, b.n FROM log a JOIN log b ON a.local = b.instant ORDER BY 1 => 1|1; 
 ALTER TABLE log ADD COLUMN since timestamptz DEFAULT '2024-01-01' => ok
 ALTER TABLE log ALTER COLUMN local TYPE timestamptz => ok
 SET timezone = 'UTC' => ok
+# Not under RECOVERY: a recovery casts in UTC
 SELECT local, since FROM log WHERE n = 1 => 2024-07-01 02:30:00+00|2024-01-01 05:00:00+00
 
 ## One statement in two zones

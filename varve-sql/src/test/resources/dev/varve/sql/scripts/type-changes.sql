@@ -45,6 +45,7 @@ SET TIME ZONE 'America/New_York' => ok
 ALTER TABLE t ALTER at TYPE timestamptz => @varve ok
 SET TIME ZONE 'Asia/Tokyo' => ok
 INSERT INTO t VALUES (1, '2024-01-01 09:30+00') => @varve ok 1
+# From here not under RECOVERY: a recovery casts in UTC
 INSERT INTO t VALUES (1, '2024-01-01 10:30+00') => @varve error 23505
 SELECT count(*) FROM t WHERE id = 1 AND at > '2024-01-01 05:00' => @varve 3
 

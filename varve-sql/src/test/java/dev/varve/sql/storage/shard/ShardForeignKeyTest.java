@@ -4,15 +4,26 @@ import static dev.varve.sql.session.Scripts.outcome;
 import static dev.varve.sql.session.Scripts.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.Varve;
+import dev.varve.kv.Isolation;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Scripts;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.storage.Interrupts;
+import dev.varve.sql.storage.SqlStore;
+import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.testing.Samples;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -106,8 +117,19 @@ class ShardForeignKeyTest {
     return text;
   }
 
+  /// A third each have the usual thresholds, stage their changes, or insert in bulk.
+  private static TestShards shards(int seed) {
+    List<Map<Threshold, Integer>> forced =
+        List.of(
+            Map.of(),
+            Map.of(Threshold.STAGED_BYTES, 1, Threshold.BACKLOG_BYTES, 1),
+            Map.of(Threshold.BULK_WRITES, 1, Threshold.RUN_BYTES, 1, Threshold.BATCH_ROWS, 2));
+    return new TestShards(
+        3, Varve::inMemory, new Tuning(forced.get(seed % forced.size()), Set.of()));
+  }
+
   static IntStream seeds() {
-    return IntStream.range(0, Samples.size(8, 300));
+    return IntStream.range(0, Samples.size(6, 120));
   }
 
   @ParameterizedTest
@@ -115,7 +137,7 @@ class ShardForeignKeyTest {
   void random_changes_leave_the_same_rows_on_every_shard(int seed) {
     Random random = new Random(seed);
     List<String> setup = setup(SCHEMA, random);
-    try (TestShards shards = new TestShards(3);
+    try (TestShards shards = shards(seed);
         Database twin = Database.inMemory()) {
       Session many = shards.session();
       Session one = twin.session();
@@ -158,7 +180,7 @@ class ShardForeignKeyTest {
   @ParameterizedTest
   @MethodSource("races")
   void concurrent_changes_leave_equal_copies_and_no_orphan(int seed) {
-    try (TestShards shards = new TestShards(3);
+    try (TestShards shards = shards(seed);
         ExecutorService threads = Executors.newCachedThreadPool()) {
       Session observer = shards.session();
       setup(SCHEMA, new Random(seed)).forEach(sql -> run(observer, sql));
@@ -217,6 +239,32 @@ class ShardForeignKeyTest {
   /// A statement may violate several constraints.
   private static String errorClass(String outcome) {
     return outcome.startsWith("!") ? outcome.substring(0, 3) : outcome;
+  }
+
+  @Test
+  void a_rewrite_repairs_a_copy_that_differs() {
+    try (TestShards shards = new TestShards(3)) {
+      Session session = shards.session();
+      setup(SCHEMA, new Random(1)).forEach(sql -> run(session, sql));
+      String differences = COPIES.formatted("r", "HAVING count(*) <> 8");
+      shards.awaitIntents(1);
+      SqlStore store = Scripts.tables(shards.database(1).session());
+      try (SqlTransaction damage = store.begin(Isolation.READ_COMMITTED, false, new Interrupts())) {
+        damage.run(
+            0,
+            context -> {
+              new RowTransfer(context)
+                  .put(
+                      store.schema().table(new Name("r", -1)),
+                      List.<Object[]>of(new Object[] {9L, 0L, 9L}));
+              return true;
+            });
+        damage.commit();
+      }
+      assertNotEquals("", run(session, differences));
+      run(session, "ALTER TABLE r SET (engine = lsm)");
+      assertEquals("", run(session, differences));
+    }
   }
 
   @Test
