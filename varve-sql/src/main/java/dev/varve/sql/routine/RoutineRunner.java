@@ -218,9 +218,9 @@ public final class RoutineRunner implements Routines {
   /// Runs a routine's body in an activation of its own, with its settings and its user.
   private @Nullable Object run(
       StatementContext caller, Entry entry, Function<Activation, @Nullable Object> body) {
+    boolean definer = ((Routine) entry.definition()).options().securityDefiner();
     // Work that belongs to no session, such as indexing, must not lend its privileges. Nor may the
     // owners of the functions that the first one calls.
-    boolean definer = ((Routine) entry.definition()).options().securityDefiner();
     if (depth == 0 && !caller.identity().isLoggedIn()) {
       boolean asOwner = definer || !ShardSession.servesClient(caller.transaction());
       return caller.<@Nullable Object>runIn(

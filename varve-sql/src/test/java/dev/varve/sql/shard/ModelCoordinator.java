@@ -40,6 +40,9 @@ final class ModelCoordinator extends ModelLeader {
   /// The shards that have had a permit.
   private final BitSet holders = new BitSet();
 
+  /// The keys that have moved in this term, in order.
+  private final List<Integer> moves = new ArrayList<>();
+
   private final List<Barrier> barriers = new ArrayList<>();
   private BitSet moving = new BitSet();
 
@@ -126,16 +129,33 @@ final class ModelCoordinator extends ModelLeader {
       return;
     }
     barriers.add(TABLE);
-    var _ =
-        attempt(this::lockTable)
+    attempt(
+        () -> {
+          lockTable();
+          Map<Integer, List<Integer>> first = transactLocked(keys, 0);
+          node.sleep(cluster.simulation.millis(1, 200));
+          Map<Integer, List<Integer>> second = transactLocked(keys, writes);
+          // The lock ends with the term.
+          confirm();
+          cluster.simulation.check(
+              first.equals(second), () -> "changed under a lock: " + first + " to " + second);
+        });
+    tableLocked = false;
+    barriers.remove(TABLE);
+  }
+
+  /// Returns what it has read.
+  private Map<Integer, List<Integer>> transactLocked(List<Integer> keys, int writes) {
+    History.Transaction record = cluster.history.begin();
+    require(
+        !ended
             && transact(
-                cluster.history.begin(),
+                record,
                 run -> {
                   run.holdsTable = true;
                   run.perform(keys, writes);
-                });
-    tableLocked = false;
-    barriers.remove(TABLE);
+                }));
+    return record.reads;
   }
 
   private void lockTable() {
@@ -215,6 +235,7 @@ final class ModelCoordinator extends ModelLeader {
     final Sequencer.Snapshot snapshot = sequencer.open(state.decisions::containsKey);
     final boolean keyed = cluster.simulation.chance(0.85);
     final Map<Integer, Integer> places = Map.copyOf(state.places);
+    final int earlierMoves = moves.size();
     final Map<Integer, Integer> moved = new TreeMap<>();
 
     /// The shard of each key that was read or written, and of each that was written or locked.
@@ -264,6 +285,7 @@ final class ModelCoordinator extends ModelLeader {
       moved.put(key, to);
       snapshot.close();
       commit(false);
+      moves.add(key);
     }
 
     private void place(int target, int key, List<Integer> value) {
@@ -287,6 +309,7 @@ final class ModelCoordinator extends ModelLeader {
       require(!tableLocked || holdsTable || slotLocks.containsKey(record.id));
       if (slotLocks.computeIfAbsent(record.id, _ -> new TreeSet<>()).add(key)) {
         require(!moving.get(key));
+        require(moves.lastIndexOf(key) < earlierMoves);
         require(CommitScenario.shardOf(key, places) == CommitScenario.shardOf(key, state.places));
       }
     }

@@ -5,6 +5,8 @@
 CREATE TABLE v (id integer PRIMARY KEY, g integer, s smallint, b bigint, r real, f float8, n numeric, p numeric(8, 2), t text, c char(3), d date, ts timestamp, o boolean, i interval) => ok
 INSERT INTO v VALUES (1, 1, 32767, 9223372036854775807, 1.5, 0, 1.10, 1.25, 'a', 'a', '2024-02-29', '2024-02-29 23:59:59.5', true, '1 day'), (2, 1, -32768, -9223372036854775808, '-0', '-0', 1.1, -999999.99, 'a', 'a ', '2024-02-29', '1999-12-31 23:00', false, '24 hours'), (3, 1, 0, 0, 'NaN', 'NaN', 'NaN', 0, '', '', 'infinity', 'infinity', NULL, '1 month'), (4, 2, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL), (5, 2, 7, 7, 'Infinity', '-Infinity', 123456789012345678901234567890, 999999.99, '€', 'b', '-infinity', '-infinity', true, '-1 day'), (6, NULL, -7, -1, 2.5, 1e308, -0.005, 0.05, 'abcdefghijklmnopq', 'abc', '1969-12-31', '1969-12-31 23:59:59', false, '30 days'), (7, 3, 1, 1, -2.5, 2.5, 0.5, -2.50, 'abcdefghijklmnopp', 'ab', '2024-03-01', '2024-03-01', true, '0'), (8, 3, 2, 4294967296, 0.1, -3.5, 100, 2.50, 'a', 'a', '0001-01-01 BC', '2024-03-01 00:00:01', true, '1 second') => ok 8
 SELECT id, s + 1, s / 2, s % -1, b / 3, b % 5, -g FROM v ORDER BY id => 1|32768|16383|0|3074457345618258602|2|-1; 2|-32767|-16384|0|-3074457345618258602|-3|-1; 3|1|0|0|0|0|-1; 4|NULL|NULL|NULL|NULL|NULL|-2; 5|8|3|0|2|2|-2; 6|-6|-3|0|0|-1|NULL; 7|2|0|0|0|1|-3; 8|3|1|0|1431655765|1|-3
+ALTER TABLE v ALTER g SET DEFAULT 0 => ok
+SELECT s FROM v WHERE id = 1 => 32767
 SELECT s + s FROM v => error 22003
 SELECT b + 1 FROM v => error 22003
 SELECT b - 1 FROM v => error 22003

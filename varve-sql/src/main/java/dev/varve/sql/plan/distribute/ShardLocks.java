@@ -51,8 +51,8 @@ public final class ShardLocks {
     for (Schema.Reference reference : schema.referencesTo(parent)) {
       ForeignKey key = reference.key();
       ForeignKey.Action action = deletes ? key.onDelete() : key.onUpdate();
-      // A distribution value never changes, and the coordinator sees each change of a reference
-      // table.
+      // A key of one column is a distribution value, which never changes, or that of a reference
+      // table, whose writer locks the children itself.
       if (action != ForeignKey.Action.NO_ACTION
           && action != ForeignKey.Action.RESTRICT
           && (deletes || key.columns().size() > 1)) {

@@ -41,10 +41,10 @@ public final class LeaderBranches extends Branches {
   /// Whether a commit of cluster version 2 is between its first intent and its decision.
   volatile boolean deciding;
 
-  /// The slots that a serializable transaction has read, and the map of its snapshot.
+  /// The slots that a serializable transaction has read, and its snapshot's map and commit.
   private final BitSet readSlots = new BitSet(0);
 
-  private SlotMap readMap = SlotMap.INITIAL;
+  private SlotMap readMap = SlotMap.INITIAL; private long readCommit;
 
   private boolean locksSlots;
 
@@ -84,9 +84,9 @@ public final class LeaderBranches extends Branches {
     }
   }
 
-  void noteRead(SlotMap map, BitSet slots) {
+  void noteRead(SlotMap map, long commit, BitSet slots) {
     if (transaction.validatesReads()) {
-      readMap = map;
+      readMap = map; readCommit = commit;
       readSlots.or(slots);
     }
   }
@@ -139,7 +139,7 @@ public final class LeaderBranches extends Branches {
     if (!readSlots.isEmpty()) {
       // A shard cannot validate the reads of a slot that has left it.
       lockSlots(readSlots, false);
-      if (!readMap.agrees(leader.slots, readSlots)) {
+      if (!readMap.agrees(leader.slots, readSlots) || leader.moves.anyAfter(readCommit, readSlots)) {
         throw transaction.conflict();
       }
     }

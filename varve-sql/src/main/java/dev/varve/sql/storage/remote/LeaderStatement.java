@@ -96,7 +96,7 @@ final class LeaderStatement extends StatementShards {
     if (needsCut()) {
       cutTransaction(wanted);
     }
-    owner.noteRead(slots(), wanted);
+    owner.noteRead(slots(), context.view().commit, wanted);
     BitSet shards = slots().shardsOf(wanted);
     boolean first = !hasRead && opened.isEmpty() && local == null;
     // Nothing can repeat a function that is called while a result is being read.
@@ -157,7 +157,7 @@ final class LeaderStatement extends StatementShards {
     }
     owner.lockSlots(wanted, false);
     writes = true;
-    if (!slots().agrees(coordinator.slots, wanted)) {
+    if (!slots().agrees(coordinator.slots, wanted) || coordinator.moves.anyAfter(context.view().commit, wanted)) {
       throw transaction.conflict();
     }
   }

@@ -27,6 +27,7 @@ import dev.varve.sql.storage.remote.Decisions;
 import dev.varve.sql.storage.remote.ShardCoordinator;
 import dev.varve.sql.storage.remote.SlotMap;
 import dev.varve.sql.storage.row.RowCodec;
+import dev.varve.sql.storage.schema.SchemaEditor;
 import dev.varve.sql.storage.schema.ShardSchema;
 import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.type.Casts;
@@ -113,19 +114,30 @@ public final class ShardRepair {
   private void forEachBatch(Table table, Consumer<List<@Nullable Object[]>> action) {
     run(
         context -> {
-          try (RowCursor cursor = context.scan(table, table.storedColumns())) {
+          RowCodec codec = new RowCodec();
+          int[] stored = table.storedColumns();
+          try (RowCursor cursor = context.scan(table, stored)) {
             for (boolean more = cursor.next(); more; ) {
               List<@Nullable Object[]> rows = new ArrayList<>();
               for (int bytes = 0; more && bytes < BATCH_BYTES && rows.size() < BATCH_ROWS; ) {
-                byte[] stored = cursor.stored();
-                rows.add(RowCodec.decode(table, stored));
-                bytes += stored.length;
+                rows.add(spread(table, stored, cursor.row()));
+                bytes += codec.encode(table, rows.getLast()).length;
                 more = cursor.next();
               }
               action.accept(rows);
             }
           }
         });
+  }
+
+  /// Returns a row with values at some positions, and nulls elsewhere.
+  private static @Nullable Object[] spread(
+      Table table, int[] positions, @Nullable Object[] values) {
+    @Nullable Object[] row = new Object[table.columns().size()];
+    for (int i = 0; i < positions.length; i++) {
+      row[positions[i]] = values[i];
+    }
+    return row;
   }
 
   /// Returns whether every distributed table that both databases know has one definition, so that
@@ -304,8 +316,13 @@ public final class ShardRepair {
       // A default that differs for each row cannot tell whether the row was on this shard.
       Arrays.setAll(row, i -> i == by ? key : value(context, stored, i));
       TableRows target = context.transaction().rows(table, context.schema());
-      target.rules.refit(context, target.writes, row, kept, passed);
-      target.add(context, target.key(row, null), row, true);
+      new SchemaEditor(context)
+          .runAs(
+              context.schema().entry(table.id()).grants().owner(),
+              () -> {
+                target.rules.refit(context, target.writes, row, kept, passed);
+                target.add(context, target.key(row, null), row, true);
+              });
     }
 
     private @Nullable Object constant(int position) {

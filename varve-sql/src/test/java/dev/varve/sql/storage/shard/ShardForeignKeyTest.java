@@ -267,6 +267,38 @@ class ShardForeignKeyTest {
     }
   }
 
+  /// The shard has not yet applied the move that brings the child back.
+  @Test
+  void an_old_snapshot_cannot_write_in_a_slot_that_has_left_and_returned() {
+    try (TestShards shards = new TestShards(3)) {
+      int slot = HashSlots.of(1L);
+      shards.move(slot, slot, 1);
+      Session old = shards.session();
+      run(old, "CREATE TABLE r (id int PRIMARY KEY) DISTRIBUTE BY REPLICATION");
+      run(old, "CREATE TABLE d (k int REFERENCES r) DISTRIBUTE BY (k)");
+      run(old, "INSERT INTO r VALUES (1)");
+      run(old, "BEGIN ISOLATION LEVEL REPEATABLE READ");
+      run(old, "TABLE d");
+      shards.move(slot, slot, 2);
+      run(shards.session(), "INSERT INTO d VALUES (1)");
+      shards.awaitIntents(1);
+      CompletableFuture<Boolean> deleted = new CompletableFuture<>();
+      shards.onStep =
+          (shard, step) -> {
+            if (shard == 1 && step.equals("sql-resolving")) {
+              deleted.join();
+            }
+          };
+      try {
+        shards.move(slot, slot, 1);
+        shards.awaitIntents(2);
+        assertEquals("!40", errorClass(outcome(old, "DELETE FROM r")));
+      } finally {
+        deleted.complete(true);
+      }
+    }
+  }
+
   @Test
   void locks_cover_the_work_of_data_shards() {
     try (TestShards shards = new TestShards(2)) {
