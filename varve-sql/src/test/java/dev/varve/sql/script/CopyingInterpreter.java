@@ -12,9 +12,10 @@ import java.util.regex.Pattern;
 /// After each change, makes the database the template of a new one, moves the sessions there, and
 /// drops it.
 final class CopyingInterpreter extends ReplayInterpreter {
-  /// What a copy lacks or rejects: the template's name, grants, slots and distributed tables.
+  /// What a copy lacks or rejects: the template's name, grants, replication and distributed tables.
   private static final Pattern NOT_COPIED =
-      Pattern.compile("(?i)\\b(DATABASE|varve|DISTRIBUTE)\\b|current_database|replication_slot");
+      Pattern.compile(
+          "(?i)\\b(DATABASE|varve|DISTRIBUTE|SUBSCRIPTION)\\b|current_database|replication_slot");
 
   private final boolean copies;
   private String name = "varve";

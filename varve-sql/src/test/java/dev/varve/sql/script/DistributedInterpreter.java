@@ -7,6 +7,7 @@ import dev.varve.Varve;
 import dev.varve.kv.Store;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.storage.remote.SlotMap;
 import dev.varve.sql.storage.shard.TestShards;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.HashSlots;
@@ -224,9 +225,11 @@ final class DistributedInterpreter extends VarveInterpreter {
     try (twin;
         shards) {
       sessions.forEach(Session::close);
-      verify(database);
-      for (int shard = 1; shard < 3; shard++) {
-        shards.awaitIntents(shard);
+      // A shard that has left keeps an outdated catalog.
+      for (int shard : SlotMap.read(database.store()).shards()) {
+        if (shard != 0) {
+          shards.awaitIntents(shard);
+        }
         verify(shards.database(shard));
       }
     }

@@ -104,7 +104,9 @@ final class BranchCommit implements CommitRound.Effects {
     if (changesHere || decision != null) {
       durable = local.get();
       if (branches.changedSlots != null) {
-        coordinator.moves.note(coordinator.slots, branches.changedSlots, transaction.store().commits()); coordinator.slots = branches.changedSlots;
+        coordinator.moves.note(
+            coordinator.slots, branches.changedSlots, transaction.store().commits());
+        coordinator.slots = branches.changedSlots;
       }
     }
   }

@@ -44,7 +44,8 @@ public final class LeaderBranches extends Branches {
   /// The slots that a serializable transaction has read, and its snapshot's map and commit.
   private final BitSet readSlots = new BitSet(0);
 
-  private SlotMap readMap = SlotMap.INITIAL; private long readCommit;
+  private SlotMap readMap = SlotMap.INITIAL;
+  private long readCommit;
 
   private boolean locksSlots;
 
@@ -86,7 +87,8 @@ public final class LeaderBranches extends Branches {
 
   void noteRead(SlotMap map, long commit, BitSet slots) {
     if (transaction.validatesReads()) {
-      readMap = map; readCommit = commit;
+      readMap = map;
+      readCommit = commit;
       readSlots.or(slots);
     }
   }
@@ -139,7 +141,8 @@ public final class LeaderBranches extends Branches {
     if (!readSlots.isEmpty()) {
       // A shard cannot validate the reads of a slot that has left it.
       lockSlots(readSlots, false);
-      if (!readMap.agrees(leader.slots, readSlots) || leader.moves.anyAfter(readCommit, readSlots)) {
+      if (!readMap.agrees(leader.slots, readSlots)
+          || leader.moves.anyAfter(readCommit, readSlots)) {
         throw transaction.conflict();
       }
     }

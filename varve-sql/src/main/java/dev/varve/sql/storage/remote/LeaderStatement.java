@@ -157,7 +157,8 @@ final class LeaderStatement extends StatementShards {
     }
     owner.lockSlots(wanted, false);
     writes = true;
-    if (!slots().agrees(coordinator.slots, wanted) || coordinator.moves.anyAfter(context.view().commit, wanted)) {
+    if (!slots().agrees(coordinator.slots, wanted)
+        || coordinator.moves.anyAfter(context.view().commit, wanted)) {
       throw transaction.conflict();
     }
   }

@@ -49,7 +49,8 @@ public final class ShardCoordinator extends Coordinator {
   public final ShardLink link;
   final ShardOrder order = new ShardOrder();
   final Sequencer sequencer = new Sequencer(SNAPSHOTS_MAX);
-  final SlotLocks slotLocks; final SlotMoves moves = new SlotMoves();
+  final SlotLocks slotLocks;
+  final SlotMoves moves = new SlotMoves();
   final Permits permits = new Permits(this);
 
   /// For each data shard, a local commit number that covers its last joint commit with the catalog,
