@@ -21,6 +21,7 @@ import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableRows;
 import dev.varve.sql.storage.remote.RemoteRows;
 import dev.varve.sql.storage.remote.RowOperation;
+import dev.varve.sql.storage.row.RowCodec;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -189,9 +190,13 @@ public final class ShardSchema {
     Table table = context.schema().findTable(old.id());
     if (table != null && Distribution.isReference(table) && table.space().equals(old.space())) {
       TableRows rows = context.transaction().rows(table, context.schema());
-      try (RowCursor cursor = context.scan(table, table.allColumns())) {
+      try (RowCursor cursor = context.scan(table, table.storedColumns())) {
         while (cursor.next()) {
-          rows.remove(context, rows.lock(context, rows.writes, cursor.key()), cursor.row(), false);
+          rows.remove(
+              context,
+              rows.lock(context, rows.writes, cursor.key()),
+              RowCodec.decode(table, cursor.stored()),
+              false);
         }
       }
     }
