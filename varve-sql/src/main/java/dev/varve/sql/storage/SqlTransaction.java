@@ -414,57 +414,34 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
             nesting.isActive() ? Participant.Point.NESTED_STATEMENT : Participant.Point.STATEMENT);
     int notices = interrupts.notices().count();
     AdvisoryLocks.Counts sessionLocks = locks.ofSession();
-    StatementContext context = newAttempt(lastInsertId);
-    try {
-      return attempt(context, body);
-    } catch (RuntimeException | Error e) {
-      if (!recover(e, context, start)) {
-        throw e;
-      }
-    }
-    return runAgain(lastInsertId, body, start, notices, sessionLocks);
-  }
-
-  private <T> T runAgain(
-      long lastInsertId,
-      Function<StatementContext, T> body,
-      Mark start,
-      int notices,
-      AdvisoryLocks.Counts sessionLocks) {
-    List<Runnable> keptLocks = new ArrayList<>();
+    List<Runnable> keptLocks = Lazy.list();
     try {
       while (true) {
-        interrupts.notices().keep(notices);
-        keptLocks.add(locks.restore(sessionLocks));
-        StatementContext context = newAttempt(lastInsertId);
+        interrupts.check();
+        StatementContext context = new StatementContext(this, currentView().retain(), lastInsertId);
         try {
-          return attempt(context, body);
+          T result = WorkMeter.run(context::checkCancelled, () -> body.apply(context));
+          interrupts.observe(store.unsynced.lastBulk);
+          context.finish();
+          return result;
         } catch (RuntimeException | Error e) {
+          context.close();
           if (!recover(e, context, start)) {
             throw e;
           }
+          interrupts.notices().keep(notices);
+          keptLocks = Lazy.add(keptLocks, locks.restore(sessionLocks));
         }
       }
     } finally {
-      keptLocks.forEach(Runnable::run);
+      for (int i = 0; i < keptLocks.size(); i++) {
+        keptLocks.get(i).run();
+      }
     }
-  }
-
-  private StatementContext newAttempt(long lastInsertId) {
-    interrupts.check();
-    return new StatementContext(this, currentView().retain(), lastInsertId);
-  }
-
-  private <T> T attempt(StatementContext context, Function<StatementContext, T> body) {
-    T result = WorkMeter.run(context::checkCancelled, () -> body.apply(context));
-    interrupts.observe(store.unsynced.lastBulk);
-    context.finish();
-    return result;
   }
 
   /// Undoes a failed attempt, and returns whether to try again.
   private boolean recover(Throwable failure, StatementContext context, Mark start) {
-    context.close();
     String code = failure instanceof SqlException e ? e.state().code() : "";
     if (failure instanceof Restart || (context.stale && code.startsWith("2"))) {
       // The locks are kept, so the same rows cannot cause another restart.
