@@ -55,6 +55,11 @@ public record ForeignKey(
     SET_NULL,
     SET_DEFAULT;
 
+    /// Returns whether the children are updated or deleted.
+    public boolean changesRows() {
+      return this != NO_ACTION && this != RESTRICT;
+    }
+
     /// Returns the spelling in SQL.
     public String sql() {
       return name().replace('_', ' ');

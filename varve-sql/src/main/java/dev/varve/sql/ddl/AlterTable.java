@@ -391,8 +391,9 @@ final class AlterTable {
     } else {
       new ColumnDefinitions(draft).setExpression(name, column.generation(), set.expression());
       draft.requireExecute(column.isVirtual() ? null : draft.column(name).generatedSql());
+      Set<Integer> changed = Set.of(draft.position(name));
       ColumnTypes.recheckForeignKeys(
-          ddl, draft.rewrite(draft.space.engine()), Set.of(draft.position(name)));
+          ddl, draft.rewrite(draft.space.engine(), changed, Map.of()), changed);
     }
   }
 }

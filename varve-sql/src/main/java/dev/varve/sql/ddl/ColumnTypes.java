@@ -71,7 +71,7 @@ final class ColumnTypes {
       draft.save();
       return;
     }
-    recheckForeignKeys(ddl, draft.rewrite(draft.space.engine(), conversions), changed);
+    recheckForeignKeys(ddl, draft.rewrite(draft.space.engine(), changed, conversions), changed);
   }
 
   /// Checks the foreign keys from and to columns whose values were replaced.

@@ -295,13 +295,9 @@ final class Distributing {
   /// Referential actions run on the shards, and triggers on the coordinator.
   private static boolean fires(ForeignKey key, Trigger trigger) {
     boolean deletes = key.onDelete() == ForeignKey.Action.CASCADE;
-    boolean updates = changesRows(key.onUpdate()) || (changesRows(key.onDelete()) && !deletes);
+    boolean updates = key.onUpdate().changesRows() || (key.onDelete().changesRows() && !deletes);
     return (deletes && trigger.events().contains(Event.DELETE))
         || (updates && trigger.events().contains(Event.UPDATE));
-  }
-
-  private static boolean changesRows(ForeignKey.Action action) {
-    return action != ForeignKey.Action.NO_ACTION && action != ForeignKey.Action.RESTRICT;
   }
 
   private static SqlException unsupported(String table, String problem) {

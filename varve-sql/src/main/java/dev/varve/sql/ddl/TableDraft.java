@@ -31,6 +31,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -193,16 +194,22 @@ final class TableDraft {
 
   /// Saves the table and copies its rows into the new layout. Added columns get their defaults.
   Table rewrite(EngineKind engine) {
-    return rewrite(engine, Map.of());
+    return rewrite(engine, Set.of(), Map.of());
   }
 
   /// Like [#rewrite(EngineKind)], and computes the columns at some positions from the old row.
-  Table rewrite(EngineKind engine, Map<Integer, RowExpression> conversions) {
+  ///
+  /// @param changed the positions of the old columns that get new values
+  Table rewrite(EngineKind engine, Set<Integer> changed, Map<Integer, RowExpression> conversions) {
+    BitSet fresh = new BitSet();
+    fresh.set(original.columns().size(), columns.size());
+    changed.forEach(fresh::set);
     Table table = saveEmpty(engine);
     ddl.editor()
         .copy(
             original,
             table,
+            fresh,
             old -> {
               @Nullable Object[] row = Arrays.copyOf(old, columns.size());
               Arrays.fill(row, old.length, row.length, TableWriter.DEFAULT);

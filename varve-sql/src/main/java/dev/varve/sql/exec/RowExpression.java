@@ -17,6 +17,7 @@ import dev.varve.sql.plan.Streaming;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.plan.bind.SessionLiterals;
+import dev.varve.sql.storage.RowRules;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.StreamedBytes;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// A `DEFAULT` or `CHECK` expression over one row.
 ///
 /// @threads safe
-public final class RowExpression {
+public final class RowExpression implements RowRules.Expression {
   private record Instance(Environment environment, Correlation row, Evaluator evaluator) {}
 
   private final List<Var> layout;
@@ -90,6 +91,7 @@ public final class RowExpression {
   }
 
   /// Returns whether the value depends on the row alone, in every session and at any time.
+  @Override
   public boolean isImmutable() {
     return Immutability.holds(value);
   }
@@ -128,7 +130,12 @@ public final class RowExpression {
     return types;
   }
 
-  /// Evaluates the expression.
+  @Override
+  public boolean reads(int position) {
+    return read.contains(layout.get(position));
+  }
+
+  @Override
   public @Nullable Object evaluate(FunctionContext context, @Nullable Object[] row) {
     if (value instanceof Scalar.Constant constant) {
       return constant.value();

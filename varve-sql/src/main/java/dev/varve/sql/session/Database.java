@@ -64,9 +64,7 @@ public final class Database implements AutoCloseable {
       tables =
           new SqlStore(
               storage,
-              schema ->
-                  (sql, columns) ->
-                      RowExpression.compile(schema, sql, columns, functions)::evaluate);
+              schema -> (sql, columns) -> RowExpression.compile(schema, sql, columns, functions));
       Features.install(tables, storage);
       tables.systemSources(() -> SystemSources.create(functions));
       ServiceLoader.load(Extension.class, Extension.class.getClassLoader())

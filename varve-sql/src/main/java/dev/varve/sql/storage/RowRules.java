@@ -23,6 +23,7 @@ import dev.varve.sql.type.Values;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,16 @@ public final class RowRules {
   public interface Expression {
     /// Evaluates the expression on a row.
     @Nullable Object evaluate(FunctionContext context, @Nullable Object[] row);
+
+    /// Returns whether the value may depend on a column.
+    default boolean reads(int position) {
+      return true;
+    }
+
+    /// Returns whether the value is known to depend on the row alone.
+    default boolean isImmutable() {
+      return false;
+    }
   }
 
   /// Compiles the expressions that the catalog stores as text.
@@ -186,9 +197,8 @@ public final class RowRules {
       @Nullable Object[] row,
       Purpose purpose,
       @Nullable Consumer<@Nullable Object[]> guard) {
-    if (ZoneLags.apply(table)) {
-      context.transaction.interrupts.zoneLags.note(table, context.zone());
-    }
+    assert purpose != Purpose.REWRITE;
+    noteZone(context);
     boolean hasNull = supply(context, rows, row, purpose);
     for (int i : generated) {
       generate(context, row, i);
@@ -201,49 +211,85 @@ public final class RowRules {
       checkNulls(context, row, purpose);
     }
     for (int i = 0; i < checks.length; i++) {
-      if ((purpose != Purpose.REWRITE || checks[i].validity() == Validity.VALID)
-          && violates(context, i, row)) {
-        Violations violations = new Violations(context, table);
-        throw purpose == Purpose.REWRITE
-            ? violations.existingRow(checks[i])
-            : violations.check(checks[i], row);
+      if (violates(context, i, row)) {
+        throw new Violations(context, table).check(checks[i], row);
       }
     }
-    if (partitionKeys != null && purpose != Purpose.REWRITE) {
+    if (partitionKeys != null) {
       partitionKeys.require(context, row);
     }
   }
 
-  /// Like [#complete] for a rewrite, without the checks that the row has passed before. They may
-  /// depend on the time or the session.
-  ///
-  /// @param kept the columns whose values have passed the checks of their domains
-  public void refit(
-      StatementContext context,
-      WriteSet rows,
-      @Nullable Object[] row,
-      BitSet kept,
-      List<Check> passed) {
-    for (int i = 0; i < columns.length; i++) {
-      row[i] =
-          kept.get(i)
-              ? Casts.assign(row[i], columns[i].type())
-              : supplied(context, rows, i, row[i], Purpose.REWRITE);
+  private void noteZone(StatementContext context) {
+    if (ZoneLags.apply(table)) {
+      context.transaction.interrupts.zoneLags.note(table, context.zone());
     }
-    int[] due =
-        IntStream.range(0, checks.length)
-            .filter(i -> checks[i].validity() == Validity.VALID && !passed.contains(checks[i]))
-            .toArray();
-    for (int i : generated) {
-      // A virtual column may fail for a row that is older than it.
-      if (!columns[i].isVirtual() || columns[i].notNull() || due.length > 0) {
-        generate(context, row, i);
+  }
+
+  /// Returns the rules for stored rows that get new values in some columns. Only the checks of
+  /// those columns run, since the others may depend on the time or the session.
+  public Rewrite rewrite(BitSet changed) {
+    return new Rewrite(changed, i -> readsAny(i, changed));
+  }
+
+  /// Like [#rewrite], for rows of a backup, which have passed only some of the checks. A check that
+  /// is not immutable is skipped: it cannot tell whether a row was valid when it was due.
+  public Rewrite restore(BitSet changed, List<Check> passed) {
+    return new Rewrite(
+        changed,
+        i -> conditions[i].isImmutable() && (readsAny(i, changed) || !passed.contains(checks[i])));
+  }
+
+  private boolean readsAny(int check, BitSet positions) {
+    return positions.stream().anyMatch(conditions[check]::reads);
+  }
+
+  /// Completes the rows that a schema change copies.
+  public final class Rewrite {
+    private final BitSet changed;
+    private final int[] due;
+    private final int[] computed;
+
+    private Rewrite(BitSet changed, IntPredicate isDue) {
+      this.changed = changed;
+      due =
+          IntStream.range(0, checks.length)
+              .filter(i -> checks[i].validity() == Validity.VALID && isDue.test(i))
+              .toArray();
+      computed =
+          IntStream.of(generated)
+              .filter(i -> columns[i].isVirtual() ? isChecked(i) : changed.get(i))
+              .toArray();
+    }
+
+    private boolean isChecked(int position) {
+      return columns[position].notNull()
+          || IntStream.of(due).anyMatch(check -> conditions[check].reads(position));
+    }
+
+    /// Fills in defaults and converts the values. Only changed ones pass their domains' checks.
+    public void supply(StatementContext context, WriteSet rows, @Nullable Object[] row) {
+      for (int i = 0; i < columns.length; i++) {
+        row[i] =
+            changed.get(i)
+                ? supplied(context, rows, i, row[i], Purpose.REWRITE)
+                : Casts.assign(loaded(context, i, row[i]), columns[i].type());
       }
     }
-    checkNulls(context, row, Purpose.REWRITE);
-    for (int i : due) {
-      if (violates(context, i, row)) {
-        throw new Violations(context, table).existingRow(checks[i]);
+
+    /// Like [#supply], and then computes the generated columns and checks the row.
+    public void complete(StatementContext context, WriteSet rows, @Nullable Object[] row) {
+      noteZone(context);
+      supply(context, rows, row);
+      for (int i : computed) {
+        generate(context, row, i);
+      }
+      context.transaction.store.gate.checkRow(row);
+      checkNulls(context, row, Purpose.REWRITE);
+      for (int i : due) {
+        if (violates(context, i, row)) {
+          throw new Violations(context, table).existingRow(checks[i]);
+        }
       }
     }
   }
@@ -287,14 +333,21 @@ public final class RowRules {
     if (column.generatedSql() != null) {
       return null;
     }
-    if (given instanceof StreamedBytes value
-        && (column.type().kind() != SqlType.Kind.BYTES || PieceReader.isKey(table, ordinal))) {
-      return convert(context, context.pieces().load(value), column);
-    }
     return convert(
         context,
-        given == Column.DEFAULT ? defaults[ordinal].evaluate(context, NO_COLUMNS) : given,
+        given == Column.DEFAULT
+            ? defaults[ordinal].evaluate(context, NO_COLUMNS)
+            : loaded(context, ordinal, given),
         column);
+  }
+
+  /// Loads a streamed value that its column cannot store in pieces.
+  private @Nullable Object loaded(StatementContext context, int ordinal, @Nullable Object given) {
+    return given instanceof StreamedBytes value
+            && (columns[ordinal].type().kind() != SqlType.Kind.BYTES
+                || PieceReader.isKey(table, ordinal))
+        ? context.pieces().load(value)
+        : given;
   }
 
   /// Returns whether a column's sequence takes the place of a null, and continues after a greater

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -28,6 +29,9 @@ class ReplayTest {
   /// The script that reaches every path that a configuration forces.
   private static final String FAST_PATHS = "fast-paths.sql";
 
+  /// The script about what a data shard must know of a session and its catalog.
+  private static final String ROW_CONTEXT = "row-context.sql";
+
   private static final Pattern EXCLUSION =
       Pattern.compile("# (Not|From here not) under ([A-Z_, ]+): \\S.*");
   private static final Pattern NESTED = Pattern.compile("'[^']*'|\\([^()']*\\)");
@@ -41,7 +45,11 @@ class ReplayTest {
   static List<Arguments> cases() throws IOException {
     List<Arguments> cases = new ArrayList<>();
     for (Configuration configuration : configurations()) {
-      for (String name : SqlScriptsTest.share(configuration.name())) {
+      Set<String> names = new LinkedHashSet<>(SqlScriptsTest.share(configuration.name()));
+      if (configuration.isCoveredBy(Configuration.DISTRIBUTED)) {
+        SqlScriptsTest.names().stream().filter(ROW_CONTEXT::equals).forEach(names::add);
+      }
+      for (String name : names) {
         cases.add(Arguments.of(configuration, name));
       }
     }

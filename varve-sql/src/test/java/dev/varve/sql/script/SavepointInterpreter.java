@@ -11,7 +11,7 @@ final class SavepointInterpreter extends ReplayInterpreter {
   private static final Pattern NEEDS_COMMITS =
       Pattern.compile("(?i)\\b(DEFERRED|ON COMMIT|LOCAL|set_config)\\b|xact|replication_slot");
 
-  /// A rollback does not give back the numbers of sequences or rows.
+  /// A rollback does not release the numbers of sequences or rows.
   private static final Pattern SHOWS_NUMBERS =
       Pattern.compile("(?i)serial\\d?\\b|AS IDENTITY|SEQUENCE|AUTO_?INCREMENT|ctid");
 

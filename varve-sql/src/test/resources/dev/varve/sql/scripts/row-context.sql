@@ -118,3 +118,41 @@ DELETE FROM t WHERE id = 7 => ok 1
 SELECT share FROM t WHERE id = 1 => error 22012
 SELECT sum(n) FROM t => 15
 ALTER TABLE t DROP share => ok
+
+## A rewrite checks only what it changes
+CREATE DOMAIN amount AS int => ok
+CREATE FUNCTION rate() RETURNS int LANGUAGE plpgsql IMMUTABLE AS 'BEGIN RETURN 2; END' => ok
+CREATE TABLE offers (id int NOT NULL, day int CHECK (day >= current_setting('app.today')::int), n int CHECK (n > 0), price amount, history amount[], cost int GENERATED ALWAYS AS (id * rate()) STORED CHECK (cost < 30), half int GENERATED ALWAYS AS (id / 2) VIRTUAL, CHECK (n > half)) => ok
+SET app.today = 1 => ok
+INSERT INTO offers SELECT g, g, g, -g, ARRAY[-g] FROM generate_series(1, 8) g => ok 8
+SET app.today = 5 => ok
+ALTER DOMAIN amount ADD CHECK (VALUE > 0) NOT VALID => ok
+CREATE OR REPLACE FUNCTION rate() RETURNS int LANGUAGE plpgsql IMMUTABLE AS 'BEGIN RETURN 3; END' => ok
+ALTER TABLE offers ALTER n TYPE numeric => ok
+ALTER TABLE offers ADD token uuid DEFAULT gen_random_uuid() => ok
+ALTER TABLE offers ADD twice int GENERATED ALWAYS AS (2 * id) STORED => ok
+ALTER TABLE offers ADD PRIMARY KEY (id) => ok
+ALTER TABLE offers DROP CONSTRAINT offers_pkey => ok
+SELECT sum(day), sum(n), sum(price), sum(cost), sum(twice), count(DISTINCT token) FROM offers => 36|36|-36|72|72|8
+ALTER TABLE offers ALTER day TYPE numeric => error 23514
+ALTER TABLE offers ALTER n TYPE numeric USING n - 1 => error 23514
+ALTER TABLE offers ALTER n TYPE numeric USING 4 => error 23514
+ALTER TABLE offers ALTER price TYPE amount USING price - 1 => error 23514
+ALTER TABLE offers ADD fee amount DEFAULT 0 => error 23514
+ALTER TABLE offers ALTER cost SET EXPRESSION AS (id * 4) => error 23514
+ALTER TABLE offers ALTER cost SET EXPRESSION AS (id * rate()) => ok
+ALTER TABLE offers ALTER twice TYPE text => ok
+# Not under RECOVERY: the catalog does not show that an expression was set to itself
+SELECT sum(cost), max(twice) FROM offers => 108|8
+
+## An update checks the columns that it leaves alone
+CREATE DOMAIN amount AS int => ok
+CREATE TABLE t (id int PRIMARY KEY, price amount, n int) => ok
+INSERT INTO t VALUES (1, -1, 1), (2, 1, 0) => ok 2
+ALTER DOMAIN amount ADD CHECK (VALUE > 0) NOT VALID => ok
+UPDATE t SET n = 2 WHERE id = 1 => ok 1
+  differs (checks the domains of all columns) => error 23514
+ALTER TABLE t ADD share int GENERATED ALWAYS AS (100 / n) VIRTUAL => ok
+UPDATE t SET n = 1 WHERE id = 2 => ok 1
+  differs (computes all VIRTUAL columns) => error 22012
+ALTER TABLE t DROP share => ok

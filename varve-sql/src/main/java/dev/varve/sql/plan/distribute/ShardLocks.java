@@ -53,9 +53,7 @@ public final class ShardLocks {
       ForeignKey.Action action = deletes ? key.onDelete() : key.onUpdate();
       // A key of one column is a distribution value, which never changes, or that of a reference
       // table, whose writer locks the children itself.
-      if (action != ForeignKey.Action.NO_ACTION
-          && action != ForeignKey.Action.RESTRICT
-          && (deletes || key.columns().size() > 1)) {
+      if (action.changesRows() && (deletes || key.columns().size() > 1)) {
         if (Distribution.of(reference.child()) != null) {
           modes.put(reference.child().id(), LockMode.ROW_EXCLUSIVE);
         }

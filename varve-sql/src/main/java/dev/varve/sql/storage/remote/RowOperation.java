@@ -37,7 +37,9 @@ public enum RowOperation {
   /// Announces that a later change of the statement may supply a missing parent.
   EXPECT_PARENTS(26),
   /// Runs one level of the actions that refer to a reference table.
-  RUN_ACTIONS(27);
+  RUN_ACTIONS(27),
+  /// Names the columns that have new values in the following copies. The default is all.
+  REWRITE(28);
 
   private static final List<RowOperation> ALL = List.of(values());
 

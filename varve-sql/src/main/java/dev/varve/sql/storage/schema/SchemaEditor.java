@@ -38,6 +38,7 @@ import dev.varve.sql.storage.remote.RemoteRows;
 import dev.varve.sql.storage.remote.RowOperation;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.txn.LockMode;
+import java.util.BitSet;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -223,12 +224,19 @@ public final class SchemaEditor {
 
   /// Converts all rows and copies them into a table with new spaces. Conversions and new defaults
   /// run as the caller; checks, generated columns and indexes run as the table's owner.
-  public void copy(Table from, Table to, UnaryOperator<@Nullable Object[]> convert) {
+  ///
+  /// @param changed the positions of the columns that get new values
+  public void copy(
+      Table from, Table to, BitSet changed, UnaryOperator<@Nullable Object[]> convert) {
     TableRows rows = transaction.rows(to, schema());
     transaction.expectWrites(context.rowCount(from));
     String owner = schema().entry(from.id()).grants().owner();
     boolean foreign = owner != null && !owner.equals(context.caller().user());
     RemoteRows remote = RemoteRows.of(context, to);
+    RowRules.Rewrite rules = rows.rules.rewrite(changed);
+    if (remote != null && remote.hasVersion3()) {
+      remote.broadcast(RowOperation.REWRITE, to.id(), out -> out.bytes(changed.toByteArray()));
+    }
     // A time series keeps its row ids, which are its order of arrival.
     // Those of different shards could collide.
     boolean stays = Objects.equals(distributedBy(from), distributedBy(to));
@@ -239,14 +247,14 @@ public final class SchemaEditor {
         (key, old) -> {
           @Nullable Object[] row = convert.apply(old);
           if (foreign || remote != null) {
-            var _ = rows.rules.supply(context, rows.writes, row, RowRules.Purpose.REWRITE);
+            rules.supply(context, rows.writes, row);
           }
           if (stays) {
             RowRules.requireSameSlot(from, old, to, row);
           }
           int shard = remote == null ? ShardAccess.LOCAL : remote.place(to, row);
           if (shard == ShardAccess.LOCAL) {
-            store(to, series ? key : null, row);
+            store(to, rules, series ? key : null, row);
           }
           if (remote != null && shard != ShardAccess.LOCAL) {
             MessageWriter out = remote.add(shard, RowOperation.COPY, to.id()).flag(series);
@@ -266,7 +274,8 @@ public final class SchemaEditor {
   /// Checks and stores a converted row, as its table's owner.
   ///
   /// @param oldKey its former key in a time series
-  public void store(Table table, byte @Nullable [] oldKey, @Nullable Object[] row) {
+  public void store(
+      Table table, RowRules.Rewrite rules, byte @Nullable [] oldKey, @Nullable Object[] row) {
     TableRows rows = transaction.rows(table, schema());
     if (oldKey != null) {
       rows.writes.space.lastRowId.accumulateAndGet(SeriesKey.of(oldKey).id(), Math::max);
@@ -274,7 +283,7 @@ public final class SchemaEditor {
     runAs(
         schema().entry(table.id()).grants().owner(),
         () -> {
-          rows.rules.complete(context, rows.writes, row, RowRules.Purpose.REWRITE);
+          rules.complete(context, rows.writes, row);
           rows.add(context, rows.key(row, oldKey), row, true);
         });
   }
@@ -299,7 +308,7 @@ public final class SchemaEditor {
         || to.space().columnar()
         || to.indexes().stream().anyMatch(index -> index.isComputed() || !index.isOrdered())
         || to.columns().stream().anyMatch(Column::isVirtual)) {
-      copy(from, to, row -> row);
+      copy(from, to, new BitSet(), row -> row);
       return;
     }
     repeat(RowOperation.REKEY, to, out -> out.number(from.space().id()));

@@ -6,7 +6,6 @@ import dev.varve.kv.Isolation;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;
-import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Domain;
@@ -19,10 +18,10 @@ import dev.varve.sql.shard.StoredRuns;
 import dev.varve.sql.shard.Tick;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.RowCursor;
+import dev.varve.sql.storage.RowRules;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.storage.TableRows;
 import dev.varve.sql.storage.remote.Decisions;
 import dev.varve.sql.storage.remote.ShardCoordinator;
 import dev.varve.sql.storage.remote.SlotMap;
@@ -42,6 +41,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -258,11 +258,8 @@ public final class ShardRepair {
     /// For each column, its position in the old rows, or -1.
     private final int[] origins;
 
-    /// The columns with the same type and no new constraint of a domain.
-    private final BitSet kept = new BitSet();
-
-    /// The checks that the rows have passed, unless a column has changed.
-    private List<Check> passed;
+    /// The columns that are new, or have another type, expression or constraint of a domain.
+    private final BitSet changed = new BitSet();
 
     Conversion(Catalog earlier, Table old, Table table, BitSet slots) {
       this.old = old;
@@ -271,24 +268,31 @@ public final class ShardRepair {
       name = Names.quote(table.name());
       List<Integer> fields = old.columns().stream().map(Column::slot).toList();
       origins = table.columns().stream().mapToInt(each -> fields.indexOf(each.slot())).toArray();
-      passed = old.checks();
       for (int i = 0; i < origins.length; i++) {
-        if (origins[i] < 0) {
-          continue;
-        }
-        SqlType type = table.columns().get(i).type();
-        if (!type.equals(old.columns().get(origins[i]).type())) {
-          passed = List.of();
-        } else if (!isStricter(type, earlier, catalog())) {
-          kept.set(i);
-        }
+        Column column = table.columns().get(i);
+        Column before = origins[i] < 0 ? null : old.columns().get(origins[i]);
+        changed.set(
+            i,
+            before == null
+                || !column.type().equals(before.type())
+                || !Objects.equals(column.generatedSql(), before.generatedSql())
+                || isStricter(column.type(), earlier, catalog()));
       }
     }
 
     /// A failed batch is halved until only the rows that cause the failure are left.
     void add(List<@Nullable Object[]> rows) {
       try {
-        run(context -> rows.forEach(row -> add(context, row)));
+        run(
+            context -> {
+              RowRules.Rewrite rules =
+                  context
+                      .transaction()
+                      .rows(table, context.schema())
+                      .rules
+                      .restore(changed, old.checks());
+              rows.forEach(row -> add(context, rules, row));
+            });
       } catch (SqlException e) {
         // These codes blame the row. Any other error, such as a full disk, ends the recovery.
         if (!e.code().matches("(22|23|54|P0)...|42846|42P01")) {
@@ -306,7 +310,7 @@ public final class ShardRepair {
       }
     }
 
-    private void add(StatementContext context, @Nullable Object[] stored) {
+    private void add(StatementContext context, RowRules.Rewrite rules, @Nullable Object[] stored) {
       int by = requireNonNull(Distribution.of(table)).column();
       Object key = origins[by] < 0 ? constant(by) : value(context, stored, by);
       if (key != null && !slots.get(HashSlots.of(key))) {
@@ -315,14 +319,7 @@ public final class ShardRepair {
       @Nullable Object[] row = new Object[origins.length];
       // A default that differs for each row cannot tell whether the row was on this shard.
       Arrays.setAll(row, i -> i == by ? key : value(context, stored, i));
-      TableRows target = context.transaction().rows(table, context.schema());
-      new SchemaEditor(context)
-          .runAs(
-              context.schema().entry(table.id()).grants().owner(),
-              () -> {
-                target.rules.refit(context, target.writes, row, kept, passed);
-                target.add(context, target.key(row, null), row, true);
-              });
+      new SchemaEditor(context).store(table, rules, null, row);
     }
 
     private @Nullable Object constant(int position) {

@@ -10,6 +10,7 @@ import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.shard.MessageReader;
 import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.storage.RowCursor;
+import dev.varve.sql.storage.RowRules;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.remote.PlacedRows;
 import dev.varve.sql.storage.remote.RowConflict;
@@ -34,6 +35,9 @@ public final class ShardRows {
 
   /// The tables that the statement has given new spaces, by the id of the old one.
   private final Map<Integer, Table> replaced = new HashMap<>();
+
+  /// The rules of the rewritten tables, by the id of the new space.
+  private final Map<Integer, RowRules.Rewrite> rewrites = new HashMap<>();
 
   private @Nullable RowCursor scanning;
 
@@ -177,10 +181,27 @@ public final class ShardRows {
     }
   }
 
+  private RowRules rules(Table table) {
+    return context.transaction().rows(table, context.schema()).rules;
+  }
+
+  private RowRules.Rewrite rewriteAll(Table table) {
+    BitSet all = new BitSet();
+    all.set(0, table.columns().size());
+    return rules(table).rewrite(all);
+  }
+
   private void define(RowOperation operation, Table table, MessageReader in) {
     SchemaEditor editor = new SchemaEditor(context);
     switch (operation) {
-      case COPY -> editor.store(table, in.flag() ? in.bytes() : null, in.values());
+      case REWRITE ->
+          rewrites.put(table.space().id(), rules(table).rewrite(BitSet.valueOf(in.bytes())));
+      case COPY ->
+          editor.store(
+              table,
+              rewrites.computeIfAbsent(table.space().id(), _ -> rewriteAll(table)),
+              in.flag() ? in.bytes() : null,
+              in.values());
       case REKEY -> editor.rekey(requireNonNull(replaced.get(in.integer())), table);
       case FILL_INDEX -> editor.fill(table, table.index(in.integer()));
       case VALIDATE_NOT_NULL -> editor.validateNotNull(table, in.integer());

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// One shard returns to an older state, while the others keep theirs.
@@ -94,18 +95,28 @@ class ShardRecoveryTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"REPLICATION", "(id)"})
-  void rows_stay_although_their_check_no_longer_holds(String distribution) {
+  @CsvSource({
+    "REPLICATION, ADD note text",
+    "(id), ADD note text",
+    "(id), RENAME due TO until",
+    "(id), RENAME CONSTRAINT offers_due_check TO fresh",
+    "(id), ALTER n TYPE bigint",
+    "(id), ADD CHECK (current_setting('app.open')::boolean)"
+  })
+  void rows_stay_although_their_check_no_longer_holds(String distribution, String change) {
     sql(
         "CREATE DOMAIN amount AS int",
         "CREATE TABLE offers (id int PRIMARY KEY, due timestamptz CHECK (due >= now()), price"
-            + " amount) DISTRIBUTE BY "
+            + " amount, n int) DISTRIBUTE BY "
             + distribution,
         "INSERT INTO offers SELECT generate_series(1, 30), now(), 0",
         "ALTER DOMAIN amount ADD CHECK (VALUE > 0) NOT VALID",
-        "ALTER TABLE offers ADD share int GENERATED ALWAYS AS (1 / (id - id)) VIRTUAL");
+        "SET app.open = true");
+    if (!change.contains("CHECK")) {
+      sql("ALTER TABLE offers ADD share int GENERATED ALWAYS AS (1 / (id - id)) VIRTUAL");
+    }
     backup = shards.backUp();
-    sql("ALTER TABLE offers ADD COLUMN note text");
+    sql("ALTER TABLE offers " + change);
     assertEquals(List.of(), shards.restore(1, backup));
     assertEquals(30, number(session, "SELECT count(*) FROM offers JOIN accounts USING (id)"));
   }
