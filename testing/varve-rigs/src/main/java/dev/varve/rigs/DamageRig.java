@@ -311,6 +311,13 @@ final class DamageRig implements AutoCloseable {
       } catch (VarveException e) {
         return "refused as " + e.getClass().getSimpleName() + ": " + e.getMessage();
       }
+      @Nullable String problem = read(store);
+      return problem == null && !fs.openFiles().isEmpty()
+          ? "files stay open: " + fs.openFiles()
+          : problem;
+    }
+
+    private @Nullable String read(RigStore store) {
       try {
         return compare(store);
       } catch (CorruptionException e) {
@@ -323,6 +330,8 @@ final class DamageRig implements AutoCloseable {
         return reader.verify(store).problems().stream().noneMatch(text -> text.contains(name))
             ? "verification does not name " + name + ", where a read found damage"
             : null;
+      } finally {
+        store.close();
       }
     }
 
