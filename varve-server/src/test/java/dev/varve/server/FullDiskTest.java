@@ -11,9 +11,12 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Fills a server's volume, empties it, and requires that no acknowledged write is lost, no
 /// rejected one appears, and writes resume.
@@ -81,7 +84,7 @@ class FullDiskTest {
         client.expect(workload.count, "" + items);
         for (int i = 0; i < (workload.remove.contains("#") ? items : 1); i++) {
           String reply = client.call(workload.remove.replace(" #", "").replace("#", "" + i));
-          assertTrue(!reply.startsWith("-"), reply);
+          assertTrue(!reply.startsWith("-"), i + " of " + items + " in " + workload + ": " + reply);
         }
         client.expect(workload.count, "0");
         client.expect("FLUSHALL", "OK");
@@ -113,6 +116,51 @@ class FullDiskTest {
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError("-Dvarve.seed=" + seed, e);
       }
+    }
+  }
+
+  /// Packed values lose elements by puts alone.
+  @ParameterizedTest
+  @ValueSource(ints = {40, 2000})
+  void elements_are_removed_from_a_full_volume(int elements) {
+    volume.limit(8 << 20);
+    try (TestServer server = start()) {
+      TestClient client = server.connect();
+      for (int i = 1; i <= elements; i++) {
+        for (String add :
+            List.of(
+                "RPUSH l #",
+                "HSET h # v",
+                "SADD s #",
+                "ZADD z # #",
+                "ZADD lex 0 #",
+                "XADD x #-0 f v")) {
+          client.call(add.replace("#", "" + i));
+        }
+      }
+      client.expect("JSON.SET j $ [1,2,3,4,5,6,7,8]", "OK");
+      client.expect("XGROUP CREATE x g 0", "OK");
+      client.call("XREADGROUP GROUP g c COUNT 20 STREAMS x >");
+      int items = 0;
+      while (add(client, WORKLOADS.getFirst(), items, 60_000) || items < 100) {
+        items++;
+      }
+      volume.limit((8 << 20) - (600 << 10));
+      String removals =
+"""
+LPOP l, RPOP l, BLPOP l 1, BRPOP l 1, LMPOP 1 l LEFT, BLMPOP 1 1 l LEFT, LREM l 1 20, LTRIM l 1 -2,
+HDEL h 1, HGETDEL h FIELDS 1 2, SREM s 1, SPOP s, ZREM z 20, ZPOPMIN z, ZPOPMAX z, BZPOPMIN z 1, BZPOPMAX z 1,
+ZMPOP 1 z MIN, BZMPOP 1 1 z MIN, ZREMRANGEBYRANK z 0 0, ZREMRANGEBYSCORE z 21 21, ZREMRANGEBYLEX lex [2 [2,
+XACK x g 1, XDEL x 9, XDELEX x IDS 1 10, XACKDEL x g IDS 1 11, XTRIM x MINID 3, XGROUP DELCONSUMER x g c, XGROUP DESTROY x g,
+JSON.DEL j $[0], JSON.FORGET j $[0], JSON.ARRPOP j, JSON.ARRTRIM j $ 1 2, JSON.CLEAR j\
+""";
+      assertEquals(
+          List.of(),
+          Stream.of(removals.split(",\\s"))
+              .map(each -> each + ": " + client.call(each).replaceAll(" .*", ""))
+              .filter(each -> each.contains(": -"))
+              .toList());
+      client.expect("LLEN l", "" + (elements - 9));
     }
   }
 }

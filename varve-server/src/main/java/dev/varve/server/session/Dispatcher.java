@@ -32,6 +32,17 @@ final class Dispatcher {
   private static final long CLOCK_NANOS = 20_000;
   private static final Reply QUEUED = new Reply.Simple("QUEUED");
 
+  /// The commands that may remove data by puts alone, as when they rewrite a packed value.
+  private static final Set<String> REMOVALS =
+      Set.of(
+"""
+flushdb lpop rpop blpop brpop lmpop blmpop lrem ltrim hdel hgetdel srem spop
+zrem zpopmin zpopmax bzpopmin bzpopmax zmpop bzmpop zremrangebylex zremrangebyrank
+zremrangebyscore xack xackdel xdel xdelex xtrim xgroup|delconsumer xgroup|destroy
+json.del json.forget json.clear json.arrpop json.arrtrim\
+"""
+              .split("\\s", -1));
+
   private final Service service;
   private final Lookups lookups;
   private final Set<ClientSession> paused = new HashSet<>();
@@ -289,7 +300,7 @@ final class Dispatcher {
     return Errors.reply(failure);
   }
 
-  /// Like Redis when it is out of memory, a full store accepts the writes without `DENYOOM`.
+  /// A full store accepts a write without `DENYOOM` if it removes something.
   private static Reply runHere(Call call) {
     if (call.mayStream && call.entry.command().handler() instanceof Streamable handler) {
       return ReplyStream.run(call, handler);
@@ -298,7 +309,8 @@ final class Dispatcher {
         ? call.shard()
             .view()
             .removing(
-                call.entry.name().equals("flushdb"), () -> call.entry.action().run(call, call.args))
+                REMOVALS.contains(call.entry.name()),
+                () -> call.entry.action().run(call, call.args))
         : call.entry.action().run(call, call.args);
   }
 

@@ -150,7 +150,8 @@ public final class PendingView implements View {
   /// Runs a command that does not add data. If it deletes anything, its puts do not keep the batch
   /// from committing on a full disk.
   ///
-  /// @param deletesLater whether it counts as deleting even if it only schedules a cleanup
+  /// @param deletesLater whether it counts as deleting even if it only schedules a cleanup or
+  ///   shrinks a value
   public <T> T removing(boolean deletesLater, Supplier<T> command) {
     int otherPuts = puts - removalPuts;
     int deletesBefore = deletes;
