@@ -131,7 +131,10 @@ final class Changes {
           triggers == null
               || triggers.fire(
                   RoutineCommand.Timing.INSTEAD_OF, change.event(), old, deletes ? null : row);
+      result.bind(old != null ? old : row);
+      before.take(old != null);
       result.bind(deletes ? requireNonNull(old) : row);
+      after.take(!deletes);
       return counts;
     };
   }

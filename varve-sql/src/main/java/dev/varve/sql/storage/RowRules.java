@@ -21,6 +21,7 @@ import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.StreamedBytes;
 import dev.varve.sql.type.Values;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -172,6 +173,11 @@ public final class RowRules {
       }
     }
     return rules;
+  }
+
+  /// Returns whether a generated column reads one of some columns.
+  public boolean isGeneratedFrom(int column, Collection<Integer> operands) {
+    return operands.stream().anyMatch(defaults[column]::reads);
   }
 
   /// Fills in the columns that a stored row lacks.

@@ -78,16 +78,20 @@ record InsteadBinder(
         Scope.fields(
             statement.target().alias().text(),
             new Relation(source, result, columns().stream().map(Column::name).toList()));
-    SelectList returned =
-        SelectList.bind(
-            statement.returning().items(), binder, new Scope(outer, Rels.concat(stored, others)));
-    requireSelect(stored);
+    ReturningBinder returned =
+        new ReturningBinder(
+            binder, statement, stored, null, new Scope(outer, Rels.concat(stored, others)));
+    requireSelect(stored, returned.versions.stored());
     assigned.forEach(position -> requireOn(Privilege.UPDATE, position));
     return new Command(
         source,
         new Command.Instead((View) entry.definition(), event, assigned, old, row, result),
-        returned.values(),
-        returned.describe());
+        returned.list.values(),
+        returned.list.describe(),
+        returned.versions,
+        List.of(),
+        List.of(),
+        List.of());
   }
 
   private void require(Privilege privilege) {
@@ -101,9 +105,9 @@ record InsteadBinder(
     binder.columnUses.add(new Write(entry.id(), privilege, 0), columns().get(position).name());
   }
 
-  private void requireSelect(List<Scope.Field> fields) {
+  private void requireSelect(List<Scope.Field> fields, List<Var> versioned) {
     for (int i = 0; i < fields.size(); i++) {
-      if (fields.get(i).column().used()) {
+      if (fields.get(i).column().used() || versioned.contains(fields.get(i).column())) {
         require(Privilege.SELECT);
         requireOn(Privilege.SELECT, i);
       }
@@ -217,7 +221,7 @@ record InsteadBinder(
         assigned.add(position);
       }
     }
-    requireSelect(view.fields());
+    requireSelect(view.fields(), List.of());
     return plan;
   }
 

@@ -19,20 +19,37 @@ final class ReturningBinder {
       new Command.Versions(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
 
   ReturningBinder(Binder binder, Statement.Dml statement, Target target, Scope scope) {
+    this(
+        binder,
+        statement,
+        statement.returning().isEmpty()
+            ? List.of()
+            : target.fields().stream().filter(target::isStored).toList(),
+        target.scan.columns().getLast(),
+        scope);
+    list.values().replaceAll(target::overStoredRow);
+  }
+
+  /// @param stored the columns that have two versions
+  /// @param rowKey null if the rows are those of `INSTEAD OF` triggers
+  ReturningBinder(
+      Binder binder,
+      Statement.Dml statement,
+      List<Scope.Field> stored,
+      @Nullable Var rowKey,
+      Scope scope) {
     Statement.Returning clause = statement.returning();
-    List<Scope.Field> stored =
-        clause.isEmpty() ? List.of() : target.fields().stream().filter(target::isStored).toList();
     List<Scope.Field> visible = new ArrayList<>(scope.fields);
     List<Var> before = version(stored, clause.oldAlias(), "old", clause.newAlias(), visible);
     List<Var> after = version(stored, clause.newAlias(), "new", null, visible);
     Scope extended = new Scope(scope.parent, visible);
     extended.mergeAction = scope.mergeAction;
     Var replaced = new Var("old.row_key", SqlType.BYTES);
-    extended.replacedKey = statement instanceof Statement.Insert ? replaced : null;
+    extended.replacedKey =
+        statement instanceof Statement.Insert && rowKey != null ? replaced : null;
     list = SelectList.bind(clause.items(), binder, extended);
-    list.values().replaceAll(target::overStoredRow);
-    if (replaced.used()) {
-      versions.stored().add(target.scan.columns().getLast());
+    if (rowKey != null && replaced.used()) {
+      versions.stored().add(rowKey);
       versions.before().add(replaced);
       versions.after().add(new Var("new.row_key", SqlType.BYTES));
     }

@@ -31,12 +31,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,20 @@ final class ForeignKeys {
   /// A parent key that was deleted or replaced.
   private record Removal(byte[] key, Object[] values, Object @Nullable [] replacement)
       implements Backlog.Item {
+    ForeignKey.Action action(ForeignKey key) {
+      return replacement == null ? key.onDelete() : key.onUpdate();
+    }
+
+    /// Returns the positions of the columns that the action sets; none if it deletes the children.
+    List<Integer> assigned(ForeignKey key) {
+      if (replacement == null && key.onDelete() == ForeignKey.Action.CASCADE) {
+        return List.of();
+      }
+      return replacement != null || key.resetOnDelete().isEmpty()
+          ? key.columns()
+          : key.resetOnDelete();
+    }
+
     static Removal of(@Nullable Object[] @Nullable [] parts) {
       return new Removal(firstKey(parts[0]), requireNonNull(parts[1]), parts[2]);
     }
@@ -255,23 +270,28 @@ final class ForeignKeys {
     removed.clear();
     for (Required required : level) {
       ForeignKey key = required.reference().key();
+      Table child = required.reference().child();
+      TableWriter declaring =
+          TableWriter.of(
+              context,
+              context.schema().catalog().partitions().declaring(child, child.declared(key)));
+      if (declaring.hasTriggers()) {
+        beginStatements(declaring, required);
+      }
       Backlog<Removal> recheck = backlog();
       forEachChild(
           required,
           required.keys(),
           (writer, node, row, parent) -> {
-            ForeignKey.Action action =
-                parent.replacement() == null ? key.onDelete() : key.onUpdate();
+            ForeignKey.Action action = parent.action(key);
             if (action == ForeignKey.Action.RESTRICT) {
               throw violation(required, row);
             }
             if (action == ForeignKey.Action.NO_ACTION || action == ForeignKey.Action.SET_DEFAULT) {
               recheck.add(parent);
             }
-            if (action == ForeignKey.Action.CASCADE && parent.replacement() == null) {
-              act(writer, List.of(), () -> writer.remove(node, row));
-            } else if (action != ForeignKey.Action.NO_ACTION) {
-              act(writer, key.columns(), () -> repoint(writer, node, row, key, action, parent));
+            if (action.changesRows()) {
+              asOwner(writer, () -> act(declaring, writer, node, row, key, parent));
             }
           });
       required.keys().close();
@@ -279,24 +299,41 @@ final class ForeignKeys {
     }
   }
 
-  /// Updates columns of a child, or deletes it. Its triggers and functions run as its table's
-  /// owner.
-  private void act(TableWriter child, List<Integer> columns, BooleanSupplier action) {
-    Triggers triggers = child.triggers();
+  /// An action counts as a statement on the table that declares the key, even without children.
+  private void beginStatements(TableWriter declaring, Required required) {
+    ForeignKey key = required.reference().key();
+    Set<List<Integer>> statements = new LinkedHashSet<>();
+    required
+        .keys()
+        .forEach(
+            parent -> {
+              if (parent.action(key).changesRows()) {
+                statements.add(parent.assigned(key));
+              }
+            });
+    for (List<Integer> columns : statements) {
+      asOwner(
+          declaring,
+          () ->
+              requireNonNull(declaring.triggers())
+                  .begin(
+                      columns.isEmpty() ? RoutineCommand.Event.DELETE : RoutineCommand.Event.UPDATE,
+                      declaring.table.positionsOf(required.reference().child()).apply(columns)));
+    }
+  }
+
+  /// The triggers and functions of a child run as its table's owner.
+  private void asOwner(TableWriter child, Runnable action) {
     Entry entry = context.schema().entry(child.table.id());
-    if (triggers == null && !mayCallRoutines(entry)) {
-      var _ = action.getAsBoolean();
+    if (!child.hasTriggers() && !mayCallRoutines(entry)) {
+      action.run();
       return;
     }
     context.runAs(
         context.identity().as(entry.grants().owner()),
         () -> {
-          if (triggers != null) {
-            triggers.begin(
-                columns.isEmpty() ? RoutineCommand.Event.DELETE : RoutineCommand.Event.UPDATE,
-                columns);
-          }
-          return action.getAsBoolean();
+          action.run();
+          return true;
         });
   }
 
@@ -305,45 +342,38 @@ final class ForeignKeys {
         || table.definition().columns().stream().anyMatch(each -> each.type().domain() != null);
   }
 
-  /// A partition's copy of a key acts like an update of the table that declares it.
-  private boolean repoint(
+  /// Updates or deletes a child. In a partition, that is a change of the declaring table.
+  private static void act(
+      TableWriter declaring,
       TableWriter child,
       Node node,
       Object[] old,
       ForeignKey key,
-      ForeignKey.Action action,
       Removal parent) {
-    @Nullable Object[] row = repoint(old, key, action, parent);
-    Table owner =
-        context.schema().catalog().partitions().declaring(child.table, child.table.declared(key));
-    if (!owner.isPartitioned()) {
-      return child.change(node, old, row);
+    List<Integer> assigned = parent.assigned(key);
+    PartitionWriter scope = declaring.partitions;
+    Triggers triggers = child.triggers();
+    if (scope != null && triggers != null) {
+      triggers.beginBelow(assigned);
     }
-    TableWriter above = TableWriter.of(context, owner);
-    for (int i : key.columns()) {
-      if (row[i] == TableWriter.DEFAULT) {
-        row[i] = above.defaultOf(owner.columnIndex(child.table.columns().get(i).name()));
-      }
-    }
-    return child.change(node, old, row, null, above.partitions);
-  }
-
-  private static Object[] repoint(
-      Object[] old, ForeignKey key, ForeignKey.Action action, Removal parent) {
-    Object[] row = old.clone();
-    boolean all = parent.replacement() != null || key.resetOnDelete().isEmpty();
-    for (int i = 0; i < key.columns().size(); i++) {
-      if (!all && !key.resetOnDelete().contains(key.columns().get(i))) {
-        continue;
-      }
-      row[key.columns().get(i)] =
-          switch (action) {
-            case CASCADE -> requireNonNull(parent.replacement())[i];
-            case SET_DEFAULT -> TableWriter.DEFAULT;
+    @Nullable Object[] row = assigned.isEmpty() ? null : old.clone();
+    for (int i : assigned) {
+      requireNonNull(row)[i] =
+          switch (parent.action(key)) {
+            case CASCADE -> requireNonNull(parent.replacement())[key.columns().indexOf(i)];
+            case SET_DEFAULT ->
+                scope == null
+                    ? TableWriter.DEFAULT
+                    : declaring.defaultOf(
+                        declaring.table.columnIndex(child.table.columns().get(i).name()));
             default -> null;
           };
     }
-    return row;
+    boolean changed =
+        row == null ? child.remove(node, old) : child.change(node, old, row, null, scope);
+    if (changed && scope != null) {
+      scope.collect(child, old, row);
+    }
   }
 
   /// Fails if a child refers to a key that does not exist at the end of the statement, or leaves

@@ -283,6 +283,18 @@ final class PartitionWriter {
     return deleted;
   }
 
+  /// Adds a change that a leaf has made by itself to the transition tables.
+  void collect(TableWriter writer, Object[] old, @Nullable Object @Nullable [] row) {
+    Event event = row == null ? Event.DELETE : Event.UPDATE;
+    if (triggers.keepsRows(event)) {
+      Leaf leaf = new Leaf(writer, table);
+      triggers.changed(
+          event,
+          leaf.up(old, new Object[old.length]),
+          row == null ? null : leaf.up(row, new Object[row.length]));
+    }
+  }
+
   /// Reads a row that is about to change, if a transition table needs it.
   private @Nullable Object @Nullable [] kept(Event event, Leaf leaf, byte[] key) {
     return triggers.keepsRows(event) ? context.get(leaf.writer.table, key, leaf.positions) : null;

@@ -2,6 +2,8 @@ package dev.varve.sql.storage.write;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Definition;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Trigger;
 import dev.varve.sql.setting.SettingTable;
@@ -27,7 +29,7 @@ public final class Triggers {
   private final List<Trigger> enabled;
   private final Map<Event, TriggerQueue.Group> begun = new EnumMap<>(Event.class);
 
-  /// The slots of the columns that the statement assigns to.
+  /// The slots of the columns that the statement assigns to, or generates anew.
   private final Set<Integer> assigned = new HashSet<>();
 
   private final Set<Integer> assignedPositions = new HashSet<>();
@@ -95,9 +97,8 @@ public final class Triggers {
   }
 
   private void begin(Event event, Collection<Integer> columns, boolean named) {
-    assignedPositions.addAll(columns);
-    for (int position : columns) {
-      assigned.add(context.schema().entry(relation).definition().columns().get(position).slot());
+    if (assignedPositions.addAll(columns)) {
+      noteAssigned();
     }
     if (begun.containsKey(event)) {
       return;
@@ -121,6 +122,34 @@ public final class Triggers {
                               && (t.oldTable() != null || t.newTable() != null)));
     }
     begun.put(event, group);
+  }
+
+  private void noteAssigned() {
+    Definition definition = context.schema().entry(relation).definition();
+    for (int i = 0; i < definition.columns().size(); i++) {
+      Column column = definition.columns().get(i);
+      if (assignedPositions.contains(i)
+          || (column.generatedSql() != null
+              && definition instanceof Table table
+              && mayChange(table, i))) {
+        assigned.add(column.slot());
+      }
+    }
+  }
+
+  /// Returns whether an update may change a generated column. A row trigger may change any operand.
+  private boolean mayChange(Table table, int generated) {
+    return context
+            .transaction()
+            .rows(table, context.schema())
+            .rules
+            .isGeneratedFrom(generated, assignedPositions)
+        || context.schema().catalog().triggers(relation).stream()
+            .anyMatch(
+                each ->
+                    each.forEachRow()
+                        && each.timing() == Timing.BEFORE
+                        && each.events().contains(Event.UPDATE));
   }
 
   /// Fires the triggers `FOR EACH STATEMENT` at once.
