@@ -156,3 +156,17 @@ ALTER TABLE t ADD share int GENERATED ALWAYS AS (100 / n) VIRTUAL => ok
 UPDATE t SET n = 1 WHERE id = 2 => ok 1
   differs (computes all VIRTUAL columns) => error 22012
 ALTER TABLE t DROP share => ok
+
+## A deferrable MATCH FULL sees the statement's own rows
+CREATE TABLE parent (k int, id int, PRIMARY KEY (k, id)) => ok
+CREATE TABLE child (k int, id int, FOREIGN KEY (k, id) REFERENCES parent MATCH FULL DEFERRABLE) => ok
+INSERT INTO parent VALUES (1, 1), (2, 2) => ok 2
+INSERT INTO child TABLE parent => ok 2
+INSERT INTO child VALUES (1, NULL) => error 23503
+UPDATE child SET id = NULL WHERE k = 2 => error 23503
+BEGIN => ok
+SET CONSTRAINTS ALL DEFERRED => ok
+UPDATE child SET id = NULL => ok 2
+UPDATE child SET id = k => ok 2
+COMMIT => ok
+SELECT count(*), sum(id) FROM child => 2|3

@@ -12,7 +12,6 @@ import dev.varve.sql.catalog.Schema.Reference;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.ParentKeys;
-import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.SpaceState;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableRows;
@@ -173,6 +172,7 @@ final class ForeignKeys {
   private void checkMixedNulls(ForeignKey key, @Nullable Object[] row) {
     Object[] values = Keys.pick(row, key.columns());
     Table child = rows.table;
+    TableRows own = rows;
     context.transaction().charge(128 + Values.sizeOfAll(values));
     if (!key.deferral().deferrable()) {
       throw new Violations(context, child).noParent(key, row);
@@ -186,15 +186,20 @@ final class ForeignKeys {
             child,
             key.name(),
             key.deferral(),
-            later -> {
-              try (RowCursor cursor = later.scan(child, child.allColumns())) {
-                while (cursor.next()) {
-                  if (Arrays.deepEquals(values, Keys.pick(cursor.row(), key.columns()))) {
-                    throw new Violations(later, child).noParent(key, cursor.row());
-                  }
-                }
-              }
-            });
+            later -> new ForeignKeys(later, own).rejectRowsWith(key, values));
+  }
+
+  /// Reads the latest rows, because a statement's snapshot lacks its own changes.
+  private void rejectRowsWith(ForeignKey key, Object[] values) {
+    scanLatest(
+        rows.writes,
+        Keys.all(rows.table.space()),
+        entry -> {
+          Object[] row = context.pieces().decode(rows.table, entry.value().toArray());
+          if (Arrays.deepEquals(values, Keys.pick(row, key.columns()))) {
+            throw new Violations(context, rows.table).noParent(key, row);
+          }
+        });
   }
 
   /// Locks the referenced keys that a deletion (`row` is null) or an update gives up.
