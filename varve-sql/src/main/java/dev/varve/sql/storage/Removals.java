@@ -36,6 +36,7 @@ final class Removals {
       return false;
     }
     boolean deletes = false;
+    boolean puts = false;
     for (WriteSet.Node node : written) {
       // An earlier insert of the same key shows in the set's total.
       WriteSet.Version version = node.version();
@@ -44,8 +45,10 @@ final class Removals {
         return false;
       }
       deletes |= rows < 0;
+      puts |= version != null && version.value() != null;
     }
-    return deletes || !transaction.hasWrites();
+    // Dropping a column deletes its large values, but no row.
+    return deletes || (!puts && !written.isEmpty()) || !transaction.hasWrites();
   }
 
   private static int stored(@Nullable Entry entry) {

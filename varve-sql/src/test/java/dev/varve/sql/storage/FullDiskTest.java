@@ -13,12 +13,15 @@ import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.session.Database;
+import dev.varve.sql.session.Scripts;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -232,6 +235,69 @@ class FullDiskTest {
         long used = limit - volume.usableSpace(DIRECTORY);
         assertTrue(used < 48 << 20, used + " bytes");
       }
+    }
+  }
+
+  @Test
+  void every_kind_of_data_is_removed_from_a_full_volume() {
+    volume.limit(16 << 20);
+    try (Database database = open()) {
+      Session session = database.session();
+"""
+CREATE TABLE plain (id int PRIMARY KEY, tags int[], b bytea)
+CREATE INDEX tagged ON plain USING gin (tags)
+CREATE TABLE child (id int REFERENCES plain ON DELETE SET NULL)
+CREATE TABLE columns (id int) WITH (engine = columnar)
+CREATE TABLE series (id int, at timestamp DEFAULT now()) TIMESERIES (at)
+CREATE MATERIALIZED VIEW hourly WITH (continuous) AS SELECT time_bucket('1 hour', at), count(*) FROM series GROUP BY 1
+CREATE TABLE parts (id int, n serial) PARTITION BY RANGE (id)
+CREATE TABLE part PARTITION OF parts DEFAULT
+CREATE TABLE published (id int PRIMARY KEY)
+CREATE PUBLICATION news FOR TABLE published
+SELECT pg_create_logical_replication_slot('reader', 'pgoutput')
+INSERT INTO plain SELECT g, ARRAY[g], CASE g WHEN 1 THEN repeat('x', 1500000)::bytea END FROM generate_series(1, 5000) g
+INSERT INTO child VALUES (2)
+INSERT INTO columns SELECT id FROM plain
+INSERT INTO series SELECT id FROM plain
+INSERT INTO parts VALUES (1), (2)
+INSERT INTO published VALUES (1), (2)
+CREATE MATERIALIZED VIEW copied AS TABLE parts
+SELECT lo_from_bytea(7, repeat('x', 100000)::bytea)
+"""
+          .lines()
+          .forEach(sql -> run(session, sql));
+      create(session, "btree");
+      assertThrows(
+          SqlException.class, () -> IntStream.range(0, 200).forEach(_ -> insert(session, 20_000)));
+      session.rollback();
+      volume.limit(15 << 20);
+      Stream<String> removals =
+"""
+DELETE FROM plain WHERE id = 2
+DELETE FROM columns WHERE id = 3
+DELETE FROM columns WHERE id % 2 = 0
+DELETE FROM series WHERE id = 3
+DELETE FROM series WHERE id % 2 = 0
+MERGE INTO parts USING (VALUES (1)) v (k) ON id = k WHEN MATCHED THEN DELETE
+DELETE FROM published WHERE id = 1
+TRUNCATE published
+SELECT count(*) FROM pg_logical_slot_get_binary_changes('reader', NULL, NULL, 'proto_version', '1', 'publication_names', 'news')
+SELECT pg_drop_replication_slot('reader')
+TRUNCATE parts RESTART IDENTITY
+REFRESH MATERIALIZED VIEW copied WITH NO DATA
+SELECT lo_unlink(7)
+DROP TABLE part
+ALTER TABLE series SET (ttl = '1 day')
+TRUNCATE series
+DROP MATERIALIZED VIEW hourly
+DROP INDEX tagged
+ALTER TABLE plain DROP b
+DROP SCHEMA public CASCADE
+"""
+              .lines();
+      assertEquals(
+          List.of(),
+          removals.filter(sql -> Scripts.outcome(session, sql).startsWith("!")).toList());
     }
   }
 }
