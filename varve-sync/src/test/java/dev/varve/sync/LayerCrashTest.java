@@ -96,6 +96,9 @@ class LayerCrashTest {
   /// Keeps the base from receiving a message between the two images of a cut.
   private final Object wire = new Object();
 
+  /// The image that all cuts since the base's last message share, or null.
+  private MemoryFileSystem baseImage;
+
   private volatile int acknowledged = -1;
   private int operations;
   private int recoveries;
@@ -170,6 +173,7 @@ class LayerCrashTest {
     Node.Direct link =
         message -> {
           synchronized (wire) {
+            baseImage = null;
             return base.receive("NONE", message);
           }
         };
@@ -183,7 +187,8 @@ class LayerCrashTest {
       int step = acknowledged;
       if (step >= 0 && operation.kind().changes() && ++operations % STRIDE == 0) {
         CrashImage image = image(seed + operations / STRIDE);
-        cuts.add(new Cut(disk.crash(image), base.backUp(), step, image + " at " + operation));
+        baseImage = baseImage == null ? base.backUp() : baseImage;
+        cuts.add(new Cut(disk.crash(image), baseImage, step, image + " at " + operation));
       }
     }
   }
