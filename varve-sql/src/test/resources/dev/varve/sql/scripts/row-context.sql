@@ -170,3 +170,14 @@ UPDATE child SET id = NULL => ok 2
 UPDATE child SET id = k => ok 2
 COMMIT => ok
 SELECT count(*), sum(id) FROM child => 2|3
+
+## A rewrite keeps values of every kind
+SET TIME ZONE 'Asia/Tokyo' => ok
+CREATE TYPE mood AS ENUM ('calm') => ok
+CREATE TYPE pair AS (m mood, of regclass) => ok
+CREATE TABLE t (id int, of regclass, ty regtype[], m mood[], p pair, at timestamptz, clock timetz, span tstzrange, c char(3), cash money, b bit(2), j json, r real, big bytea, copy bytea GENERATED ALWAYS AS (big) STORED) => ok
+INSERT INTO t SELECT g, 't', '{mood}', '{calm}', '(calm,t)', '2020-01-01', '10:00', '[2020-01-01,)', 'a', 1.5, '01', '{"a":  1}', 0.1, repeat('x', g * 50000)::bytea FROM generate_series(1, 3) g => ok 3
+ALTER TYPE mood ADD VALUE 'early' BEFORE 'calm' => ok
+ALTER TYPE pair ADD ATTRIBUTE n int => ok
+ALTER TABLE t ADD token uuid DEFAULT gen_random_uuid() => ok
+SELECT DISTINCT concat_ws(' ', of, ty, m, p, at, clock, span, c, cash, b, j, r, big = copy) FROM t => t {mood} {calm} (calm,t,) 2020-01-01 00:00:00+09 10:00:00+09 ["2020-01-01 00:00:00+09",) a   $1.50 01 {"a":  1} 0.1 t
