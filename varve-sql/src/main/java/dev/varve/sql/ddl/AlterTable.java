@@ -41,7 +41,8 @@ final class AlterTable {
     ADD_COLUMN,
     ATTRIBUTE,
     KEY,
-    OTHER
+    OTHER,
+    VALIDATE
   }
 
   private final DdlContext ddl;
@@ -139,6 +140,7 @@ final class AlterTable {
               || added instanceof Ddl.KeyFromIndex
               || added instanceof Ddl.Exclude ->
           Pass.KEY;
+      case Ddl.ValidateConstraint _ -> Pass.VALIDATE;
       default -> Pass.OTHER;
     };
   }

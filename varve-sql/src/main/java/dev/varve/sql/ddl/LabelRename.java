@@ -3,8 +3,10 @@ package dev.varve.sql.ddl;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Enumeration;
 import dev.varve.sql.catalog.Policy;
+import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.StoredQuery;
+import dev.varve.sql.catalog.Trigger;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.syntax.Identifiers;
@@ -19,7 +21,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Renames an enum's label, also where views and stored expressions have it as a string.
+/// Renames an enum's label, also where views, routines, triggers and stored expressions have it as
+/// a string.
 ///
 /// A string stands for the label if the text fails to bind with a string that is no label there.
 record LabelRename(DdlContext ddl, Entry type, String from, String to) {
@@ -37,6 +40,14 @@ record LabelRename(DdlContext ddl, Entry type, String from, String to) {
       if (query != null && !query.exact()) {
         changes.verify(before, id, type.id());
         ddl.put(withQuery(entry, binder(ddl.schema()).refine(query)));
+      } else if (entry.definition() instanceof Routine || entry.definition() instanceof Trigger) {
+        ddl.put(
+            entry.with(
+                RoutineTexts.replace(
+                    ddl.schema(),
+                    entry.definition(),
+                    text ->
+                        text.query().exact() ? text.query() : text.refine(binder(ddl.schema())))));
       }
     }
     for (int id : affected) {
@@ -73,6 +84,9 @@ record LabelRename(DdlContext ddl, Entry type, String from, String to) {
         entry.with(
             StoredExpressions.replace(
                 ddl, entry, text -> texts.getOrDefault(text.key(), text.sql())));
+    entry =
+        entry.with(
+            RoutineTexts.replace(before, entry.definition(), text -> renamedText(before, text)));
     StoredQuery query = old.query();
     if (query != null) {
       String sql =
@@ -86,6 +100,12 @@ record LabelRename(DdlContext ddl, Entry type, String from, String to) {
               : withQuery(entry, new StoredQuery(sql, query.bindings(), false));
     }
     ddl.put(entry);
+  }
+
+  private StoredQuery renamedText(Schema before, RoutineTexts.Text text) {
+    StoredQuery query = text.query();
+    String sql = renamed(query.sql(), trial -> text.check(binder(before), trial));
+    return sql.equals(query.sql()) ? query : new StoredQuery(sql, query.bindings(), false);
   }
 
   private static Entry withQuery(Entry entry, StoredQuery query) {

@@ -214,14 +214,20 @@ record TypeChanges(DdlContext ddl) {
     return draft.build();
   }
 
-  /// Adds the views and policies that read the given entries, directly or not.
+  /// Adds the entries whose texts read the given ones, directly or not.
   List<Integer> readers(Set<Integer> ids) {
     Set<Integer> seen = new LinkedHashSet<>(ids);
     List<Integer> all = new ArrayList<>(ids);
     for (int i = 0; i < all.size(); i++) {
       for (int id : ddl.schema().catalog().dependents(all.get(i)).keySet()) {
         Entry entry = ddl.schema().entry(id);
-        if ((entry.query() != null || entry.kind() == EntryKind.POLICY) && seen.add(id)) {
+        boolean reads =
+            entry.query() != null
+                || entry.kind() == EntryKind.POLICY
+                || entry.kind() == EntryKind.TRIGGER
+                || entry.kind() == EntryKind.ROUTINE
+                || ddl.schema().entry(all.get(i)).kind() == EntryKind.ROUTINE;
+        if (reads && seen.add(id)) {
           all.add(id);
         }
       }

@@ -172,6 +172,10 @@ final class PlStatements {
           SqlState.SYNTAX_ERROR, "INTO used with a command that cannot return data");
     }
     Object[] row = this.<@Nullable Object @Nullable []>read(rows::next);
+    if (!run.source().dynamic()) {
+      // A handler of the errors below sees this.
+      frame.found(row != null);
+    }
     if (row == null && run.strict()) {
       throw new SqlException(SqlState.NO_DATA_FOUND, "query returned no rows");
     }

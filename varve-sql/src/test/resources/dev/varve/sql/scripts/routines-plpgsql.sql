@@ -94,3 +94,7 @@ CALL clear() => ok
 SELECT count(*) FROM t => 0
 SELECT clear() => error 42809
 CALL abs(1) => error 42809
+
+## A failed INTO has set FOUND
+DO $$DECLARE n int; BEGIN SELECT generate_series(1, 2) INTO STRICT n; EXCEPTION WHEN too_many_rows THEN ASSERT found; END$$ => ok
+DO $$DECLARE n int; BEGIN PERFORM 1; SELECT 1 INTO STRICT n WHERE false; EXCEPTION WHEN no_data_found THEN ASSERT NOT found; END$$ => ok

@@ -181,3 +181,4 @@ ALTER TYPE mood ADD VALUE 'early' BEFORE 'calm' => ok
 ALTER TYPE pair ADD ATTRIBUTE n int => ok
 ALTER TABLE t ADD token uuid DEFAULT gen_random_uuid() => ok
 SELECT DISTINCT concat_ws(' ', of, ty, m, p, at, clock, span, c, cash, b, j, r, big = copy) FROM t => t {mood} {calm} (calm,t,) 2020-01-01 00:00:00+09 10:00:00+09 ["2020-01-01 00:00:00+09",) a   $1.50 01 {"a":  1} 0.1 t
+ALTER TABLE t VALIDATE CONSTRAINT known, ADD CONSTRAINT known CHECK (id > 0) NOT VALID => ok

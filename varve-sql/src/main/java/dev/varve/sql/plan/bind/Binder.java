@@ -335,6 +335,19 @@ public final class Binder {
     return currentRow;
   }
 
+  /// Binds a query or a change, and throws also for an invalid string that it assigns to a user's
+  /// type.
+  public void checkLabels(String sql) {
+    types.convertsLabels = true;
+    var _ = bind(Parser.parse(sql).statement());
+  }
+
+  /// Like [#checkLabels(String)], for an expression that is assigned to a type.
+  public void checkLabels(String sql, SqlType target) {
+    types.convertsLabels = true;
+    types.expect(bind(Parser.parseExpression(sql), List.of()), target);
+  }
+
   /// Binds a query, and returns it with the meaning of its names.
   public StoredQuery resolve(String sql) {
     resolver.startRecording();

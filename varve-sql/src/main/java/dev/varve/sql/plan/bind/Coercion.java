@@ -31,6 +31,9 @@ final class Coercion {
   /// The given parameter types; unknown ones are filled in from their context.
   final List<SqlType> inferred;
 
+  /// Whether a string that is assigned to a user's type is converted at once, and so may fail.
+  boolean convertsLabels;
+
   private final FunctionRegistry functions;
 
   /// The constants that were cast to text, and so are not quoted literals any more.
@@ -55,6 +58,11 @@ final class Coercion {
 
   /// Notes the type that the context expects of a value, in case it is a parameter.
   void expect(Scalar value, SqlType type) {
+    if (convertsLabels
+        && value instanceof Scalar.Constant(String text, SqlType _)
+        && UserTypes.id(type) != 0) {
+      var _ = Casts.convert(text, type);
+    }
     if (value instanceof Scalar.Parameter parameter
         && parameter.index() < inferred.size()
         && inferred.get(parameter.index()).kind() == SqlType.Kind.NULL) {

@@ -1,0 +1,38 @@
+## Routines follow a renamed label
+CREATE TYPE mood AS ENUM ('calm', 'busy') => ok
+CREATE TABLE t (id int, m mood) => ok
+CREATE FUNCTION is_calm(m mood) RETURNS text RETURN CASE WHEN m = 'calm' THEN 'calm' END => ok
+CREATE FUNCTION same(m mood DEFAULT 'calm', s text DEFAULT 'calm') RETURNS text LANGUAGE sql AS 'SELECT m || s' => ok
+CREATE FUNCTION fill(n int) RETURNS bigint BEGIN ATOMIC INSERT INTO t VALUES (n, 'calm'); SELECT count(*) FROM t WHERE m = 'calm' AND id = n; END => ok
+CREATE FUNCTION usual() RETURNS mood RETURN 'calm'::mood => ok
+CREATE PROCEDURE more() BEGIN ATOMIC INSERT INTO t VALUES (7, 'calm'), (8, 'busy'); INSERT INTO t SELECT 9, 'calm'; UPDATE t SET m = 'calm'; END => ok
+CREATE VIEW v AS SELECT same(), is_calm('calm'), usual() => ok
+CREATE TABLE u (s text DEFAULT is_calm('calm')) => ok
+ALTER TYPE mood RENAME VALUE 'calm' TO 'relaxed' => ok
+TABLE v => relaxedcalm|calm|relaxed
+CALL more() => ok
+INSERT INTO u DEFAULT VALUES RETURNING s => calm
+SELECT is_calm('relaxed') => calm
+SELECT same() => relaxedcalm
+ALTER TABLE t RENAME id TO number => ok
+SELECT fill(1) => 1
+
+## Triggers follow a renamed label
+CREATE TYPE mood AS ENUM ('calm', 'busy') => ok
+CREATE TABLE t (id int, m mood) PARTITION BY LIST (id) => ok
+CREATE TABLE part PARTITION OF t DEFAULT => ok
+CREATE FUNCTION skip() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END' => ok
+CREATE TRIGGER skip BEFORE INSERT ON t FOR EACH ROW WHEN (new.m = 'calm' AND new.id > 0) EXECUTE FUNCTION skip() => ok
+ALTER TYPE mood RENAME VALUE 'calm' TO 'relaxed' => ok
+ALTER TABLE t RENAME id TO number => ok
+INSERT INTO t VALUES (1, 'relaxed'), (2, 'busy') => ok 1
+
+## Partitions and added columns follow a renamed label
+CREATE TYPE mood AS ENUM ('calm', 'busy') => ok
+CREATE TABLE t (id int, m mood) PARTITION BY LIST (m) => ok
+CREATE TABLE part PARTITION OF t FOR VALUES IN ('calm') => ok
+INSERT INTO t VALUES (1, 'calm') => ok 1
+ALTER TABLE t ADD next mood DEFAULT 'calm' => ok
+ALTER TYPE mood RENAME VALUE 'calm' TO 'relaxed' => ok
+INSERT INTO t VALUES (2, 'relaxed') => ok 1
+SELECT * FROM t WHERE m = 'relaxed' ORDER BY id => 1|relaxed|relaxed; 2|relaxed|relaxed
