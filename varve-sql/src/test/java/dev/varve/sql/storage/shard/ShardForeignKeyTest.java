@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
 import dev.varve.kv.Isolation;
+import dev.varve.sql.script.Choices;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Scripts;
 import dev.varve.sql.session.Session;
@@ -27,7 +28,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Foreign keys among distributed, reference and ordinary tables must act as on one store.
 class ShardForeignKeyTest {
-  private static final Pattern CHOICE = Pattern.compile("\\{([^{}]*)}");
+
   private static final String ACTIONS =
       "ON DELETE {CASCADE|CASCADE|CASCADE|SET NULL|SET DEFAULT|NO ACTION} ON UPDATE"
           + " {CASCADE|CASCADE|CASCADE|CASCADE|SET NULL|NO ACTION} {||DEFERRABLE INITIALLY"
@@ -104,17 +104,7 @@ class ShardForeignKeyTest {
             .replace("@", ACTIONS)
             .replace("#", "{0|1|2|3|4|5|6|7}")
             .replace("$", "{" + String.join("|", TABLES) + "}");
-    while (CHOICE.matcher(text).find()) {
-      text =
-          CHOICE
-              .matcher(text)
-              .replaceAll(
-                  found -> {
-                    String[] options = found.group(1).split("\\|", -1);
-                    return options[random.nextInt(options.length)];
-                  });
-    }
-    return text;
+    return Choices.expand(text, random);
   }
 
   /// A third each have the usual thresholds, stage their changes, or insert in bulk.

@@ -1,0 +1,109 @@
+package dev.varve.sql.script;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Compares random scripts with PostgreSQL. `docs/internals/scripts.md` describes their templates.
+@EnabledIfSystemProperty(named = "varve.random", matches = "\\d+")
+class RandomScriptsTest {
+  private static final Path TEMPLATES = Path.of("src/test/resources/dev/varve/sql/templates");
+  private static final Pattern RULE = Pattern.compile("<[a-z]+>");
+  private static final int STEPS = 12;
+
+  private record Template(
+      Map<String, String> rules, String setup, List<String> steps, String state) {
+    static Template parse(String text) {
+      String[] parts = text.split("\n\n", -1);
+      return new Template(
+          parts[0]
+              .lines()
+              .map(line -> line.split(" ", 2))
+              .collect(Collectors.toMap(rule -> rule[0], rule -> rule[1])),
+          parts[1],
+          parts[2].lines().toList(),
+          parts[3].strip());
+    }
+
+    List<String> section(int seed) {
+      Random random = new Random(seed);
+      List<String> parts = new ArrayList<>(List.of("## Seed " + seed, setup));
+      random.ints(STEPS, 0, steps.size()).forEach(i -> parts.addAll(List.of(steps.get(i), state)));
+      return expand(String.join("\n", parts), random)
+          .replace(";;", "\n")
+          .lines()
+          .map(String::strip)
+          .toList();
+    }
+
+    private String expand(String text, Random random) {
+      return RULE.matcher(Choices.expand(text, random))
+          .replaceAll(name -> Matcher.quoteReplacement(expand(rules.get(name.group()), random)));
+    }
+  }
+
+  static List<String> names() throws IOException {
+    try (Stream<Path> files = Files.list(TEMPLATES)) {
+      return files
+          .map(file -> file.getFileName().toString().replace(".txt", ""))
+          .filter(name -> name.matches("(" + System.getProperty("varve.script", "") + ").*"))
+          .sorted()
+          .toList();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("names")
+  void results_match_postgresql(String name, @TempDir Path directory)
+      throws IOException, SQLException {
+    Template template = Template.parse(Files.readString(TEMPLATES.resolve(name + ".txt")));
+    int first = Integer.getInteger("varve.seed", 0);
+    List<String> lines =
+        IntStream.range(first, first + Integer.getInteger("varve.random"))
+            .mapToObj(template::section)
+            .flatMap(List::stream)
+            .toList();
+    try (ReferencePostgres postgres = new ReferencePostgres(directory)) {
+      lines =
+          Script.parse(name, lines).record(() -> new PostgresInterpreter(postgres.emptyDatabase()));
+    }
+    Path recorded =
+        Files.write(
+            Files.createDirectories(Path.of("target", "random")).resolve(name + ".sql"), lines);
+    AtomicBoolean diverged = new AtomicBoolean();
+    Script.parse(recorded.toString(), lines)
+        .check(
+            () -> {
+              diverged.set(false);
+              return new VarveInterpreter();
+            },
+            (step, actual) ->
+                bothFail(step, actual)
+                    || diverged.getAndSet(true)
+                    || step.result().matches("error (0A|XX)000")
+                    || actual.startsWith("error 0A000"));
+  }
+
+  /// A statement can have several faults. PostgreSQL's `COMMIT` of a failed transaction has no
+  /// error.
+  private static boolean bothFail(Script.Step step, String actual) {
+    return step.result().startsWith("error")
+        ? actual.startsWith("error") && !actual.startsWith("error XX")
+        : step.call().equals("COMMIT") && actual.equals("error 25P02");
+  }
+}
