@@ -107,7 +107,7 @@ record DdlContext(
       new Dependents(this).refine(entry.id());
       StoredExpressions.followRename(this, entry);
     }
-    new TriggerDefinitions(this).followColumns(old, entry);
+
     if (TypeChanges.differ(old, entry)) {
       new Dependents(this).refine(entry.id());
       new TypeChanges(this).propagate(before, entry.id());

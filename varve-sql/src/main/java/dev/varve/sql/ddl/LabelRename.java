@@ -47,7 +47,9 @@ record LabelRename(DdlContext ddl, Entry type, String from, String to) {
                     ddl.schema(),
                     entry.definition(),
                     text ->
-                        text.query().exact() ? text.query() : text.refine(binder(ddl.schema())))));
+                        text.query().exact()
+                            ? text.query()
+                            : text.resolve(binder(ddl.schema()), text.query().sql()))));
       }
     }
     for (int id : affected) {

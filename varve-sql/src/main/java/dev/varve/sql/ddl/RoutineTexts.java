@@ -30,12 +30,10 @@ final class RoutineTexts {
       }
     }
 
-    /// Returns the text with the present positions of its names.
-    StoredQuery refine(Binder binder) {
+    /// Binds another text in this place, and returns it with the positions of its names.
+    StoredQuery resolve(Binder binder, String sql) {
       binder.seeing(variables);
-      return target != null
-          ? binder.resolve(query.sql(), List.of())
-          : binder.resolveStatement(query.sql());
+      return target != null ? binder.resolve(sql, List.of()) : binder.resolveStatement(sql);
     }
   }
 

@@ -9,9 +9,7 @@ import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Grants;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Privilege;
-import dev.varve.sql.catalog.QueryText;
 import dev.varve.sql.catalog.Routine;
-import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Trigger;
 import dev.varve.sql.catalog.UserTypes;
@@ -19,7 +17,6 @@ import dev.varve.sql.function.Variables;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Expr;
-import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
@@ -310,36 +307,5 @@ record TriggerDefinitions(DdlContext ddl) {
             .filter(column -> fields.contains(column.name()))
             .map(Column::slot)
             .toList());
-  }
-
-  /// Rewrites the conditions of a table's triggers after its columns got other names.
-  void followColumns(Entry before, Entry after) {
-    for (Column old : before.definition().columns()) {
-      for (Trigger trigger : ddl.schema().catalog().triggers(after.id())) {
-        Trigger.Condition when = trigger.when();
-        Column now =
-            after.definition().columns().stream()
-                .filter(each -> each.slot() == old.slot())
-                .findAny()
-                .orElse(old);
-        if (when != null && when.columns().contains(old.slot()) && !now.name().equals(old.name())) {
-          SqlType row = UserTypes.of(after.definition());
-          String sql =
-              Identifiers.renameField(
-                  QueryText.of(ddl.schema(), when.query()),
-                  Set.of("old", "new"),
-                  old.name(),
-                  now.name());
-          Variables rows = new Variables.Listed("", List.of("old", "new"), List.of(row, row), null);
-          StoredQuery query =
-              new Binder(ddl.schema(), ddl.functions(), List.of())
-                  .seeing(rows)
-                  .resolveStatement(sql);
-          put(
-              trigger.with(
-                  trigger.name(), new Trigger.Condition(query, when.columns()), trigger.firing()));
-        }
-      }
-    }
   }
 }

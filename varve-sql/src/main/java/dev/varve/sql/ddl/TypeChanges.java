@@ -79,6 +79,9 @@ record TypeChanges(DdlContext ddl) {
   /// work.
   void propagate(Schema before, int id) {
     Set<Integer> affected = update(before.entry(id));
+    Set<Integer> withType = new LinkedHashSet<>(affected);
+    withType.add(id);
+    FieldRename.follow(ddl, before.entry(id), ddl.schema().entry(id), () -> readers(withType));
     if (!affected.isEmpty() && !fields(before.entry(id)).equals(fields(ddl.schema().entry(id)))) {
       readers(affected).forEach(each -> verify(before, each, id));
     }

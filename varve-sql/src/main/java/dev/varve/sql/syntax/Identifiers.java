@@ -1,7 +1,6 @@
 package dev.varve.sql.syntax;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -213,19 +212,16 @@ public final class Identifiers {
     return text.toString();
   }
 
-  /// Renames a field where it follows the name of one of some rows, as in `new.price`.
-  public static String renameField(String sql, Set<String> rows, String from, String to) {
-    Map<Integer, String> names = new HashMap<>();
+  /// Renames the first selection of a field, as in `new.price`, from an offset on.
+  public static String renameField(String sql, int offset, String from, String to) {
     Lexer lexer = new Lexer(sql);
-    String before = "";
     boolean selects = false;
     for (Token token = lexer.next(); token.kind() != Token.Kind.END; token = lexer.next()) {
-      if (selects && token.text().equals(from)) {
-        names.put(token.start(), Parser.quote(to));
+      if (selects && token.start() >= offset && token.text().equals(from)) {
+        return sql.substring(0, token.start()) + Parser.quote(to) + sql.substring(token.end());
       }
-      selects = token.is(".") && rows.contains(before);
-      before = token.text();
+      selects = token.is(".");
     }
-    return replace(sql, names);
+    return sql;
   }
 }

@@ -82,6 +82,8 @@ class RandomScriptsTest {
       lines =
           Script.parse(name, lines).record(() -> new PostgresInterpreter(postgres.emptyDatabase()));
     }
+    // The server rejects statements in a failed transaction, but the session below it does not.
+    lines.removeIf(line -> line.endsWith("=> error 25P02"));
     Path recorded =
         Files.write(
             Files.createDirectories(Path.of("target", "random")).resolve(name + ".sql"), lines);
@@ -104,6 +106,6 @@ class RandomScriptsTest {
   private static boolean bothFail(Script.Step step, String actual) {
     return step.result().startsWith("error")
         ? actual.startsWith("error") && !actual.startsWith("error XX")
-        : step.call().equals("COMMIT") && actual.equals("error 25P02");
+        : step.call().startsWith("COMMIT") && actual.equals("error 25P02");
   }
 }

@@ -36,3 +36,18 @@ ALTER TABLE t ADD next mood DEFAULT 'calm' => ok
 ALTER TYPE mood RENAME VALUE 'calm' TO 'relaxed' => ok
 INSERT INTO t VALUES (2, 'relaxed') => ok 1
 SELECT * FROM t WHERE m = 'relaxed' ORDER BY id => 1|relaxed|relaxed; 2|relaxed|relaxed
+
+## Routines and triggers follow a renamed field
+CREATE TYPE pair AS (x int, y int) => ok
+CREATE TABLE t (id int, x pair) => ok
+CREATE FUNCTION skip() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END' => ok
+CREATE FUNCTION gap(p pair) RETURNS int IMMUTABLE RETURN p.x - (p).y => ok
+CREATE FUNCTION total(r t) RETURNS int RETURN (r.x).x + gap((r).x) + (SELECT max((t.x).x) FROM t) => ok
+CREATE TRIGGER skip BEFORE INSERT ON t FOR EACH ROW WHEN ((new.x).x = 0 OR gap((new).x) < 0) EXECUTE FUNCTION skip() => ok
+ALTER TYPE pair RENAME ATTRIBUTE x TO "First one" => ok
+ALTER TYPE pair RENAME ATTRIBUTE y TO x => ok
+INSERT INTO t VALUES (1, (0, 0)), (2, (1, 2)), (3, (5, 1)) => ok 1
+SELECT total(t) FROM t => 14
+ALTER TABLE t RENAME x TO value => ok
+INSERT INTO t VALUES (4, (0, 0)), (5, (7, 0)) => ok 1
+SELECT total(t) FROM t ORDER BY id => 16; 21
