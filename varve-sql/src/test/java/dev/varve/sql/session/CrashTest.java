@@ -21,7 +21,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -109,8 +113,13 @@ class CrashTest {
           "CREATE SCHEMA IF NOT EXISTS other",
           "DROP SCHEMA IF EXISTS other CASCADE");
 
-  private record Image(
-      MemoryFileSystem files, int earliest, int latest, long handedOut, String label) {}
+  /// @param state what its recovery finds
+  private record Image(CompletableFuture<String> state, int earliest, int latest, String label) {}
+
+  /// Bounds the images on the heap, since one flush can have a thousand operations.
+  private final Semaphore waiting = new Semaphore(64);
+
+  private final ExecutorService recoveries = Executors.newSingleThreadExecutor();
 
   private final List<Image> images = new CopyOnWriteArrayList<>();
   private final List<String> states = new ArrayList<>();
@@ -180,7 +189,8 @@ class CrashTest {
     Random cuts = new Random(seed);
     Random random = new Random(~seed);
     int checked = 0;
-    try (Database database =
+    try (recoveries;
+        Database database =
             open(new FaultFileSystem(disk, operation -> cut(disk, operation, cuts, oneIn)));
         Session session = database.session()) {
       states.add(dump(session));
@@ -200,20 +210,26 @@ class CrashTest {
         if (step % 25 == 24) {
           database.store().flush();
         }
-        checked += recover(acknowledged);
+        checked += compare(acknowledged);
       }
     }
-    assertTrue(checked + recover(Integer.MAX_VALUE) > steps / oneIn, "too few power cuts");
+    assertTrue(checked + compare(Integer.MAX_VALUE) > steps / oneIn, "too few power cuts");
     assertTrue(Set.copyOf(states).size() > steps / 4, "the workload changes too little");
   }
 
   private void cut(MemoryFileSystem disk, FileOperation operation, Random random, int oneIn) {
     if (operation.kind().changes() && random.nextInt(oneIn) == 0) {
       CrashImage image = new CrashImage(random.nextLong(), MODES.get(random.nextInt(MODES.size())));
+      waiting.acquireUninterruptibly();
       int earliest = Math.max(acknowledged, promised);
       long seen = handedOut;
       MemoryFileSystem files = disk.crash(image);
-      images.add(new Image(files, earliest, acknowledged + 1, seen, image + " at " + operation));
+      int latest = acknowledged + 1;
+      String label = image + " at " + operation;
+      CompletableFuture<String> state =
+          CompletableFuture.supplyAsync(() -> recover(files, earliest, seen, label), recoveries)
+              .whenComplete((_, _) -> waiting.release());
+      images.add(new Image(state, earliest, latest, label));
     }
   }
 
@@ -270,53 +286,58 @@ class CrashTest {
     assertTrue(result.matches("|!(23505|42P0|427[01]).*"), result);
   }
 
-  private int recover(int known) {
+  private int compare(int known) {
     List<Image> due = images.stream().filter(image -> image.latest() <= known).toList();
     for (Image image : due) {
-      try (Database reader =
-          Database.owning(
-              Varve.builder(Path.of("db")).fileSystem(image.files()).readOnly().open())) {
-        assertEquals(List.of(), reader.verify().problems(), image.label());
-      } catch (FormatException beforeCreation) {
-        assertEquals(0, image.earliest(), image.label());
-      }
-      try (Database database = open(image.files());
-          Session session = database.session()) {
-        if (prepares && !run(session, "SELECT gid FROM pg_prepared_xacts").isEmpty()) {
-          run(session, "COMMIT PREPARED 'step'");
-        }
-        assertTrue(
-            states
-                .subList(image.earliest(), Math.min(image.latest() + 1, states.size()))
-                .contains(dump(session)),
-            image.label());
-        assertTrue(
-            session.schema().catalog().entries().stream().noneMatch(session.schema()::isTemporary),
-            image.label());
-        if (session.schema().findTable("p") != null) {
-          run(session, "INSERT INTO p (a) VALUES (-1)");
-        }
-        if (session.schema().findTable("k") != null) {
-          long next = Long.parseLong(run(session, "SELECT nextval('ids')"));
-          assertTrue(next > image.handedOut(), image.label());
-          assertEquals(
-              "0",
-              run(session, "SELECT count(*) FROM k WHERE tag >= ? OR -id >= ?", next, next),
-              image.label());
-          run(session, "INSERT INTO k (n) VALUES (0)");
-        }
-        if (session.schema().findTable("s") != null) {
-          run(session, "INSERT INTO s VALUES (timestamp_secs(0), 0, point(4, 9))");
-          assertEquals(
-              run(session, "SELECT sum(n) FROM s WHERE st_distance(at, 4, 9) <= 6"),
-              run(session, "SELECT sum(n) FROM s WHERE st_radius_3d(at, 4, 9, 0, 6)"),
-              image.label());
-        }
-        assertEquals(List.of(), database.verify().problems(), image.label());
-      }
+      assertTrue(
+          states
+              .subList(image.earliest(), Math.min(image.latest() + 1, states.size()))
+              .contains(image.state().join()),
+          image.label());
     }
     images.removeAll(due);
     return due.size();
+  }
+
+  /// @param seen the last value of the sequence that a client had received
+  private String recover(MemoryFileSystem files, int earliest, long seen, String label) {
+    try (Database reader =
+        Database.owning(Varve.builder(Path.of("db")).fileSystem(files).readOnly().open())) {
+      assertEquals(List.of(), reader.verify().problems(), label);
+    } catch (FormatException beforeCreation) {
+      assertEquals(0, earliest, label);
+    }
+    try (Database database = open(files);
+        Session session = database.session()) {
+      if (prepares && !run(session, "SELECT gid FROM pg_prepared_xacts").isEmpty()) {
+        run(session, "COMMIT PREPARED 'step'");
+      }
+      String state = dump(session);
+      assertTrue(
+          session.schema().catalog().entries().stream().noneMatch(session.schema()::isTemporary),
+          label);
+      if (session.schema().findTable("p") != null) {
+        run(session, "INSERT INTO p (a) VALUES (-1)");
+      }
+      if (session.schema().findTable("k") != null) {
+        long next = Long.parseLong(run(session, "SELECT nextval('ids')"));
+        assertTrue(next > seen, label);
+        assertEquals(
+            "0",
+            run(session, "SELECT count(*) FROM k WHERE tag >= ? OR -id >= ?", next, next),
+            label);
+        run(session, "INSERT INTO k (n) VALUES (0)");
+      }
+      if (session.schema().findTable("s") != null) {
+        run(session, "INSERT INTO s VALUES (timestamp_secs(0), 0, point(4, 9))");
+        assertEquals(
+            run(session, "SELECT sum(n) FROM s WHERE st_distance(at, 4, 9) <= 6"),
+            run(session, "SELECT sum(n) FROM s WHERE st_radius_3d(at, 4, 9, 0, 6)"),
+            label);
+      }
+      assertEquals(List.of(), database.verify().problems(), label);
+      return state;
+    }
   }
 
   private static String dump(Session session) {
