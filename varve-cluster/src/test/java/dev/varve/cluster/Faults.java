@@ -1,6 +1,7 @@
 package dev.varve.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.cluster.storage.Disk;
 import dev.varve.server.client.RespClient;
@@ -133,7 +134,14 @@ record Faults(ProcessCluster cluster, Workload workload, Random random) {
     byte[] noise = new byte[600_000];
     random.nextBytes(noise);
     String value = Base64.getEncoder().encodeToString(noise);
-    assertEquals("OK", Nodes.call(cluster.port(node), "SET", "large", value));
+    // A node that is low on space can win an election, and rejects writes until its handover.
+    Nodes.await(
+        () -> "the leader stays low on space",
+        () -> {
+          String reply = Nodes.call(cluster.port(node), "SET", "large", value);
+          assertTrue(reply.matches("OK|-NOSPACE the leader .*"), reply);
+          return reply.equals("OK");
+        });
     assertEquals("" + value.length(), Nodes.call(cluster.port(node), "STRLEN", "large"));
     Nodes.call(cluster.port(node), "DEL", "large");
   }
