@@ -238,6 +238,13 @@ public final class RowRules {
     return new Rewrite(changed, i -> readsAny(i, changed));
   }
 
+  /// Like [#rewrite], as if every column had changed.
+  public Rewrite rewriteAll() {
+    BitSet all = new BitSet();
+    all.set(0, columns.length);
+    return rewrite(all);
+  }
+
   /// Like [#rewrite], for rows of a backup, which have passed only some of the checks. A check that
   /// is not immutable is skipped: it cannot tell whether a row was valid when it was due.
   public Rewrite restore(BitSet changed, List<Check> passed) {

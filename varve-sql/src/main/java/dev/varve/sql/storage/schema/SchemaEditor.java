@@ -233,8 +233,10 @@ public final class SchemaEditor {
     String owner = schema().entry(from.id()).grants().owner();
     boolean foreign = owner != null && !owner.equals(context.caller().user());
     RemoteRows remote = RemoteRows.of(context, to);
-    RowRules.Rewrite rules = rows.rules.rewrite(changed);
-    if (remote != null && remote.hasVersion3()) {
+    // Older shards compute every column again, and all copies of a row must agree.
+    boolean selective = remote == null || remote.hasVersion3();
+    RowRules.Rewrite rules = selective ? rows.rules.rewrite(changed) : rows.rules.rewriteAll();
+    if (remote != null && selective) {
       remote.broadcast(RowOperation.REWRITE, to.id(), out -> out.bytes(changed.toByteArray()));
     }
     // A time series keeps its row ids, which are its order of arrival.

@@ -185,12 +185,6 @@ public final class ShardRows {
     return context.transaction().rows(table, context.schema()).rules;
   }
 
-  private RowRules.Rewrite rewriteAll(Table table) {
-    BitSet all = new BitSet();
-    all.set(0, table.columns().size());
-    return rules(table).rewrite(all);
-  }
-
   private void define(RowOperation operation, Table table, MessageReader in) {
     SchemaEditor editor = new SchemaEditor(context);
     switch (operation) {
@@ -199,7 +193,7 @@ public final class ShardRows {
       case COPY ->
           editor.store(
               table,
-              rewrites.computeIfAbsent(table.space().id(), _ -> rewriteAll(table)),
+              rewrites.computeIfAbsent(table.space().id(), _ -> rules(table).rewriteAll()),
               in.flag() ? in.bytes() : null,
               in.values());
       case REKEY -> editor.rekey(requireNonNull(replaced.get(in.integer())), table);

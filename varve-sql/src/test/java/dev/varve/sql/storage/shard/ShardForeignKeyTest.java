@@ -316,4 +316,23 @@ class ShardForeignKeyTest {
           """);
     }
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_rewrite_treats_all_copies_alike(boolean numbersCommits) {
+    try (TestShards shards = new TestShards(3, Varve::inMemory, Tuning.STANDARD, numbersCommits)) {
+      Scripts.check(
+          shards.coordinator(),
+"""
+CREATE FUNCTION rate() RETURNS int LANGUAGE plpgsql IMMUTABLE AS 'BEGIN RETURN 2; END'
+CREATE TABLE r (id int PRIMARY KEY, cost int GENERATED ALWAYS AS (id * rate()) STORED) DISTRIBUTE BY REPLICATION
+CREATE TABLE d (k int) DISTRIBUTE BY (k)
+INSERT INTO d SELECT generate_series(0, 29)
+INSERT INTO r VALUES (1)
+CREATE OR REPLACE FUNCTION rate() RETURNS int LANGUAGE plpgsql IMMUTABLE AS 'BEGIN RETURN 3; END'
+ALTER TABLE r SET (engine = lsm)
+SELECT max(cost) - min(cost) FROM d, r => 0
+""");
+    }
+  }
 }
