@@ -399,7 +399,7 @@ class LargeTransactionTest {
   }
 
   @Test
-  void a_backup_after_any_batch_holds_all_or_nothing() {
+  void a_backup_after_any_batch_holds_all_or_nothing() throws IOException {
     Path backups = Path.of("backups");
     List<RestorePoint> points = new ArrayList<>();
     String before = both(STATE);
@@ -431,6 +431,9 @@ class LargeTransactionTest {
           assertEquals(List.of(), restored.verify().problems());
         }
         unfinished |= staged && states.getLast().equals(after);
+      }
+      for (String name : disk.list(copy)) {
+        disk.delete(copy.resolve(name));
       }
     }
     assertEquals(List.of(before, after), states.stream().distinct().toList());
