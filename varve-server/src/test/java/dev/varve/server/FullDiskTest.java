@@ -161,6 +161,7 @@ JSON.DEL j $[0], JSON.FORGET j $[0], JSON.ARRPOP j, JSON.ARRTRIM j $ 1 2, JSON.C
               .filter(each -> each.contains(": -"))
               .toList());
       client.expect("LLEN l", "" + (elements - 9));
+      assertTrue(client.call("RPUSH l more").startsWith("-NOSPACE"));
     }
   }
 }

@@ -32,17 +32,6 @@ final class Dispatcher {
   private static final long CLOCK_NANOS = 20_000;
   private static final Reply QUEUED = new Reply.Simple("QUEUED");
 
-  /// The commands that may remove data by puts alone, as when they rewrite a packed value.
-  private static final Set<String> REMOVALS =
-      Set.of(
-"""
-flushdb lpop rpop blpop brpop lmpop blmpop lrem ltrim hdel hgetdel srem spop
-zrem zpopmin zpopmax bzpopmin bzpopmax zmpop bzmpop zremrangebylex zremrangebyrank
-zremrangebyscore xack xackdel xdel xdelex xtrim xgroup|delconsumer xgroup|destroy
-json.del json.forget json.clear json.arrpop json.arrtrim\
-"""
-              .split("\\s", -1));
-
   private final Service service;
   private final Lookups lookups;
   private final Set<ClientSession> paused = new HashSet<>();
@@ -309,7 +298,7 @@ json.del json.forget json.clear json.arrpop json.arrtrim\
         ? call.shard()
             .view()
             .removing(
-                REMOVALS.contains(call.entry.name()),
+                call.entry.command().rules().removes(),
                 () -> call.entry.action().run(call, call.args))
         : call.entry.action().run(call, call.args);
   }

@@ -63,7 +63,7 @@ final class HashCommands {
     table.add(
         "hdel key field [field ...]",
         -3,
-        "write fast",
+        "write removes fast",
         WRITES,
         "Removes fields.",
         (c, a) -> remove(open(c, a), a, "hdel"));

@@ -56,7 +56,7 @@ final class HashExpiryCommands {
     table.add(
         "hgetdel key" + FIELDS,
         -5,
-        "write fast",
+        "write removes fast",
         UPDATES,
         "Returns values and removes their fields.",
         HashExpiryCommands::getAndRemove);

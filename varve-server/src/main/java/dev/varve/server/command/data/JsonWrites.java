@@ -60,12 +60,18 @@ final class JsonWrites {
         "Sets values in several documents.",
         JsonWrites::setMany);
     for (String name : List.of("json.del", "json.forget")) {
-      table.add(name + " key [path]", -2, "write", UPDATES, "Removes values.", JsonWrites::delete);
+      table.add(
+          name + " key [path]",
+          -2,
+          "write removes",
+          UPDATES,
+          "Removes values.",
+          JsonWrites::delete);
     }
     table.add(
         "json.clear key [path]",
         -2,
-        "write",
+        "write removes",
         UPDATES,
         "Empties arrays and objects, and sets numbers to 0.",
         JsonWrites::clear);
@@ -102,14 +108,14 @@ final class JsonWrites {
     table.add(
         "json.arrpop key [path [index]]",
         -2,
-        "write",
+        "write removes",
         UPDATES,
         "Removes and returns an element of arrays, by default the last.",
         JsonWrites::pop);
     table.add(
         "json.arrtrim key path start stop",
         5,
-        "write",
+        "write removes",
         UPDATES,
         "Keeps only a range of arrays.",
         JsonWrites::trim);

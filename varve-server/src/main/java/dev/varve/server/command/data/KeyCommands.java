@@ -127,7 +127,7 @@ final class KeyCommands {
     table.add(
         "flushdb [ASYNC|SYNC]",
         -1,
-        "write @dangerous audit:1",
+        "write removes @dangerous audit:1",
         Keys.NONE,
         "Empties the selected database.",
         (c, a) -> flush(c, a, c.selected(), c.selected() + 1));

@@ -55,7 +55,7 @@ final class ListCommands {
     table.add(
         "ltrim key start stop",
         4,
-        "write",
+        "write removes",
         WRITES,
         "Keeps only a range of elements.",
         ListCommands::trim);
@@ -69,7 +69,7 @@ final class ListCommands {
     table.add(
         "lrem key count element",
         4,
-        "write",
+        "write removes",
         WRITES,
         "Removes equal elements.",
         ListCommands::remove);
@@ -111,14 +111,14 @@ final class ListCommands {
     table.add(
         "lmpop numkeys key [key ...] LEFT|RIGHT [COUNT count]",
         -4,
-        "write",
+        "write removes",
         Keys.counted(1, READ_WRITE),
         "Pops from the first non-empty list.",
         (c, a) -> popMany(c, a, false));
     table.add(
         "blmpop timeout numkeys key [key ...] LEFT|RIGHT [COUNT count]",
         -5,
-        "write blocking",
+        "write removes blocking",
         Keys.counted(2, READ_WRITE),
         "Blocking LMPOP.",
         (c, a) -> popMany(c, a, true));
@@ -142,14 +142,14 @@ final class ListCommands {
     table.add(
         prefix + "pop key [count]",
         -2,
-        "write fast",
+        "write removes fast",
         UPDATES,
         "Pops from the " + end + ".",
         (c, a) -> pop(c, a, left));
     table.add(
         "b" + prefix + "pop key [key ...] timeout",
         -3,
-        "write blocking",
+        "write removes blocking",
         Keys.range(1, -2, 1, READ_WRITE),
         "Pops the " + end + " of the first non-empty list, or blocks.",
         (c, a) -> popBlocking(c, a, left));

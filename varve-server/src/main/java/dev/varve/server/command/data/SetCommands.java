@@ -44,7 +44,7 @@ final class SetCommands {
     table.add(
         "srem key member [member ...]",
         -3,
-        "write fast",
+        "write removes fast",
         WRITES,
         "Removes members.",
         (c, a) -> HashCommands.remove(open(c, a), a, "srem"));
@@ -86,7 +86,12 @@ final class SetCommands {
         "Moves a member between sets.",
         SetCommands::move);
     table.add(
-        "spop key [count]", -2, "write fast", UPDATES, "Pops random members.", SetCommands::pop);
+        "spop key [count]",
+        -2,
+        "write removes fast",
+        UPDATES,
+        "Pops random members.",
+        SetCommands::pop);
     table.add(
         "srandmember key [count]",
         -2,

@@ -52,7 +52,7 @@ final class SortedSetCommands {
     table.add(
         "zrem key member [member ...]",
         -3,
-        "write fast",
+        "write removes fast",
         WRITES,
         "Removes members.",
         SortedSetCommands::remove);
@@ -108,14 +108,14 @@ final class SortedSetCommands {
     table.add(
         "zmpop numkeys key [key ...] MIN|MAX [COUNT count]",
         -4,
-        "write",
+        "write removes",
         Keys.counted(1, READ_WRITE),
         "Pops from the first non-empty sorted set.",
         (c, a) -> popMany(c, a, false));
     table.add(
         "bzmpop timeout numkeys key [key ...] MIN|MAX [COUNT count]",
         -5,
-        "write blocking",
+        "write removes blocking",
         Keys.counted(2, READ_WRITE),
         "Blocking ZMPOP.",
         (c, a) -> popMany(c, a, true));
@@ -127,14 +127,14 @@ final class SortedSetCommands {
     table.add(
         name + " key [count]",
         -2,
-        "write fast",
+        "write removes fast",
         UPDATES,
         "Pops the " + end + " members.",
         (c, a) -> pop(c, a, lowest));
     table.add(
         "b" + name + " key [key ...] timeout",
         -3,
-        "write fast blocking",
+        "write removes fast blocking",
         Keys.range(1, -2, 1, READ_WRITE),
         "Pops the " + end + " member of the first non-empty sorted set, or blocks.",
         (c, a) -> popBlocking(c, a, lowest));

@@ -72,21 +72,21 @@ final class SortedSetRanges {
     table.add(
         "zremrangebyrank key start stop",
         4,
-        "write",
+        "write removes",
         WRITES,
         "Removes a range of ranks.",
         (c, a) -> remove(c, a, By.RANK));
     table.add(
         "zremrangebyscore key min max",
         4,
-        "write",
+        "write removes",
         WRITES,
         "Removes a range of scores.",
         (c, a) -> remove(c, a, By.SCORE));
     table.add(
         "zremrangebylex key min max",
         4,
-        "write",
+        "write removes",
         WRITES,
         "Removes a range of names.",
         (c, a) -> remove(c, a, By.LEX));

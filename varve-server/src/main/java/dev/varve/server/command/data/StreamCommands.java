@@ -39,7 +39,7 @@ final class StreamCommands {
     table.add(
         "xtrim key " + trim + " " + StreamDeletion.POLICIES,
         -4,
-        "write",
+        "write removes",
         WRITES,
         "Removes the oldest entries.",
         StreamCommands::trim);
@@ -53,21 +53,21 @@ final class StreamCommands {
     table.add(
         "xdel key id [id ...]",
         -3,
-        "write fast",
+        "write removes fast",
         WRITES,
         "Removes entries.",
         StreamCommands::remove);
     table.add(
         "xdelex key " + StreamDeletion.POLICIES + " IDS count id [id ...]",
         -5,
-        "write fast",
+        "write removes fast",
         WRITES,
         "Removes entries, with regard to the groups that refer to them.",
         StreamDeletion::delete);
     table.add(
         "xackdel key group " + StreamDeletion.POLICIES + " IDS count id [id ...]",
         -6,
-        "write fast",
+        "write removes fast",
         WRITES,
         "Acknowledges pending entries and removes them.",
         StreamDeletion::acknowledge);

@@ -41,7 +41,7 @@ final class StreamGroupCommands {
     table.add(
         "xgroup|destroy key group",
         4,
-        "write",
+        "write removes",
         key,
         "Removes a group.",
         StreamGroupCommands::destroy);
@@ -55,14 +55,14 @@ final class StreamGroupCommands {
     table.add(
         "xgroup|delconsumer key group consumer",
         5,
-        "write",
+        "write removes",
         key,
         "Removes a consumer and its pending entries.",
         StreamGroupCommands::removeConsumer);
     table.add(
         "xack key group id [id ...]",
         -4,
-        "write fast",
+        "write removes fast",
         WRITES,
         "Acknowledges pending entries.",
         StreamGroupCommands::acknowledge);
