@@ -47,11 +47,14 @@ final class DomainChecks {
           SqlState.STATEMENT_TOO_COMPLEX,
           "the checks of domain %s are nested too deeply");
     }
+    // A check on the time or the session cannot tell whether a stored value was valid when written.
+    boolean stored = context.transaction.purpose() == SqlTransaction.Purpose.MOVE;
     depth++;
     try {
       for (int i = 0; i < compiled.checks.size(); i++) {
-        if (compiled.conditions.get(i).evaluate(context, new Object[] {value})
-                instanceof Boolean holds
+        RowRules.Expression condition = compiled.conditions.get(i);
+        if ((!stored || condition.isImmutable())
+            && condition.evaluate(context, new Object[] {value}) instanceof Boolean holds
             && !holds) {
           String name = compiled.checks.get(i).name();
           throw violation(

@@ -242,7 +242,7 @@ public final class RowRules {
   public Rewrite rewriteAll() {
     BitSet all = new BitSet();
     all.set(0, columns.length);
-    return rewrite(all);
+    return new Rewrite(all, _ -> true);
   }
 
   /// Like [#rewrite], for rows of a backup, which have passed only some of the checks. A check that

@@ -198,4 +198,16 @@ class ShardRecoveryTest {
     assertEquals(List.of(), shards.restore(1, backup));
     assertEquals(10_011, total(session));
   }
+
+  @Test
+  void rows_stay_although_the_check_of_their_domain_no_longer_holds() {
+    sql(
+        "CREATE DOMAIN deadline AS timestamptz CHECK (VALUE >= now())",
+        "CREATE TABLE offers (id int, due deadline) DISTRIBUTE BY (id)",
+        "INSERT INTO offers SELECT generate_series(1, 30), now()");
+    backup = shards.backUp();
+    sql("ALTER DOMAIN deadline SET NOT NULL");
+    assertEquals(List.of(), shards.restore(1, backup));
+    assertEquals(30, number(session, "SELECT count(*) FROM offers"));
+  }
 }
