@@ -41,8 +41,8 @@ final class AlterTable {
     ADD_COLUMN,
     ATTRIBUTE,
     KEY,
-    OTHER,
-    VALIDATE
+    CONSTRAINT,
+    OTHER
   }
 
   private final DdlContext ddl;
@@ -140,7 +140,7 @@ final class AlterTable {
               || added instanceof Ddl.KeyFromIndex
               || added instanceof Ddl.Exclude ->
           Pass.KEY;
-      case Ddl.ValidateConstraint _ -> Pass.VALIDATE;
+      case Ddl.AddConstraint _ -> Pass.CONSTRAINT;
       default -> Pass.OTHER;
     };
   }

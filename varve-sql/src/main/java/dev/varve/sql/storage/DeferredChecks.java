@@ -17,6 +17,7 @@ import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +85,16 @@ public final class DeferredChecks implements Participant {
       Consumer<StatementContext> check) {
     pending =
         Lazy.add(pending, new Pending(context.statement, table, other, name, deferral, check));
+  }
+
+  /// Counts the waiting checks that are known to hold as passed.
+  public void pass(StatementContext context, Predicate<Consumer<StatementContext>> holds) {
+    for (Pending each : pending) {
+      if (each.passed == 0 && holds.test(each.check)) {
+        each.passed = context.statement;
+      }
+    }
+    lastPassed = Math.max(lastPassed, context.statement);
   }
 
   int count() {

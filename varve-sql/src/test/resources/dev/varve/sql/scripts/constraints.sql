@@ -189,3 +189,31 @@ SET CONSTRAINTS public.c_p_fkey, c_a_b_key IMMEDIATE => ok
 ALTER TABLE c ADD note text => ok
 COMMIT => ok
 SELECT p, a FROM c ORDER BY a => 2|1; 2|2
+
+## A deferrable MATCH FULL sees the statement's own rows
+CREATE TABLE parent (k int, id int, PRIMARY KEY (k, id)) => ok
+CREATE TABLE child (k int, id int, FOREIGN KEY (k, id) REFERENCES parent MATCH FULL DEFERRABLE) => ok
+INSERT INTO parent VALUES (1, 1), (2, 2) => ok 2
+INSERT INTO child TABLE parent => ok 2
+INSERT INTO child VALUES (1, NULL) => error 23503
+UPDATE child SET id = NULL WHERE k = 2 => error 23503
+BEGIN => ok
+SET CONSTRAINTS ALL DEFERRED => ok
+UPDATE child SET id = NULL => ok 2
+UPDATE child SET id = k => ok 2
+COMMIT => ok
+SELECT count(*), sum(id) FROM child => 2|3
+BEGIN => ok
+SET CONSTRAINTS ALL DEFERRED => ok
+UPDATE child SET id = NULL => ok 2
+UPDATE child SET id = k WHERE k = 1 => ok 1
+SAVEPOINT broken => ok
+UPDATE child SET id = k => ok 2
+SET CONSTRAINTS ALL IMMEDIATE => ok
+ROLLBACK TO broken => ok
+COMMIT => error 23503
+
+## A constraint is added before the other actions of its statement
+CREATE TABLE parent (n int CONSTRAINT known CHECK (n > 0)) => ok
+CREATE TABLE child (n int) => ok
+ALTER TABLE child VALIDATE CONSTRAINT known, INHERIT parent, ADD CONSTRAINT known CHECK (n > 0) NOT VALID => ok

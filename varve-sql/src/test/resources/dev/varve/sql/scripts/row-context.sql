@@ -157,20 +157,6 @@ UPDATE t SET n = 1 WHERE id = 2 => ok 1
   differs (computes all VIRTUAL columns) => error 22012
 ALTER TABLE t DROP share => ok
 
-## A deferrable MATCH FULL sees the statement's own rows
-CREATE TABLE parent (k int, id int, PRIMARY KEY (k, id)) => ok
-CREATE TABLE child (k int, id int, FOREIGN KEY (k, id) REFERENCES parent MATCH FULL DEFERRABLE) => ok
-INSERT INTO parent VALUES (1, 1), (2, 2) => ok 2
-INSERT INTO child TABLE parent => ok 2
-INSERT INTO child VALUES (1, NULL) => error 23503
-UPDATE child SET id = NULL WHERE k = 2 => error 23503
-BEGIN => ok
-SET CONSTRAINTS ALL DEFERRED => ok
-UPDATE child SET id = NULL => ok 2
-UPDATE child SET id = k => ok 2
-COMMIT => ok
-SELECT count(*), sum(id) FROM child => 2|3
-
 ## A rewrite keeps values of every kind
 SET TIME ZONE 'Asia/Tokyo' => ok
 CREATE TYPE mood AS ENUM ('calm') => ok
@@ -181,4 +167,3 @@ ALTER TYPE mood ADD VALUE 'early' BEFORE 'calm' => ok
 ALTER TYPE pair ADD ATTRIBUTE n int => ok
 ALTER TABLE t ADD token uuid DEFAULT gen_random_uuid() => ok
 SELECT DISTINCT concat_ws(' ', of, ty, m, p, at, clock, span, c, cash, b, j, r, big = copy) FROM t => t {mood} {calm} (calm,t,) 2020-01-01 00:00:00+09 10:00:00+09 ["2020-01-01 00:00:00+09",) a   $1.50 01 {"a":  1} 0.1 t
-ALTER TABLE t VALIDATE CONSTRAINT known, ADD CONSTRAINT known CHECK (id > 0) NOT VALID => ok

@@ -94,6 +94,23 @@ final class ForeignKeys {
   private record Required(
       Reference reference, WriteSet parents, Backlog<Removal> keys, boolean removed) {}
 
+  /// The deferred check of a `MATCH FULL` key that was partly null.
+  private record MixedNulls(TableRows rows, ForeignKey key, Object[] values)
+      implements Consumer<StatementContext> {
+    @Override
+    public void accept(StatementContext context) {
+      if (!new ForeignKeys(context, rows).rejectRowsWith(key, values)) {
+        context
+            .transaction()
+            .deferred()
+            .pass(
+                context,
+                check ->
+                    check instanceof MixedNulls other && other.rows == rows && other.key == key);
+      }
+    }
+  }
+
   private interface ChildVisitor {
     void visit(TableWriter writer, Node node, Object[] row, Removal parent);
   }
@@ -172,7 +189,6 @@ final class ForeignKeys {
   private void checkMixedNulls(ForeignKey key, @Nullable Object[] row) {
     Object[] values = Keys.pick(row, key.columns());
     Table child = rows.table;
-    TableRows own = rows;
     context.transaction().charge(128 + Values.sizeOfAll(values));
     if (!key.deferral().deferrable()) {
       throw new Violations(context, child).noParent(key, row);
@@ -180,17 +196,14 @@ final class ForeignKeys {
     context
         .transaction()
         .deferred()
-        .add(
-            context,
-            child,
-            child,
-            key.name(),
-            key.deferral(),
-            later -> new ForeignKeys(later, own).rejectRowsWith(key, values));
+        .add(context, child, child, key.name(), key.deferral(), new MixedNulls(rows, key, values));
   }
 
   /// Reads the latest rows, because a statement's snapshot lacks its own changes.
-  private void rejectRowsWith(ForeignKey key, Object[] values) {
+  ///
+  /// @return whether the table has other keys that are partly null
+  private boolean rejectRowsWith(ForeignKey key, Object[] values) {
+    boolean[] others = {false};
     scanLatest(
         rows.writes,
         Keys.all(rows.table.space()),
@@ -199,7 +212,9 @@ final class ForeignKeys {
           if (Arrays.deepEquals(values, Keys.pick(row, key.columns()))) {
             throw new Violations(context, rows.table).noParent(key, row);
           }
+          others[0] |= Keys.hasNull(row, key.columns()) && ParentKeys.mixesNulls(key, row);
         });
+    return others[0];
   }
 
   /// Locks the referenced keys that a deletion (`row` is null) or an update gives up.
