@@ -3,6 +3,7 @@ package dev.varve.sql.ddl;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.type.Names;
@@ -18,7 +19,8 @@ record Dependents(DdlContext ddl) {
   /// Applies a change to a table. The dependents of a column that it drops are dropped too or are
   /// an error, and those of a column whose type it changes are an error.
   void alter(Table table, boolean cascade, Runnable change) {
-    Entry before = ddl.schema().entry(table.id());
+    Schema earlier = ddl.schema();
+    Entry before = earlier.entry(table.id());
     change.run();
     if (table.immediatePrimaryKey() != null
         && ddl.schema().table(table.id()).immediatePrimaryKey() == null) {
@@ -32,12 +34,22 @@ record Dependents(DdlContext ddl) {
       if (now == null) {
         new Drops(ddl, cascade)
             .dependentsOf(
-                describe(before, column),
+                describe(before, column.name()),
                 users(before, column, Dependency::owned),
                 users(before, column, dependency -> !dependency.owned()));
+        dropField(earlier, before, column.name(), cascade);
       } else if (!now.type().equals(column.type())) {
         requireUnused(before, column, SqlState.FEATURE_NOT_SUPPORTED, "change the type of");
       }
+    }
+  }
+
+  /// Drops the routines and triggers that select a dropped field from a row, or fails. The catalog
+  /// records no dependency for such a use.
+  void dropField(Schema before, Entry type, String field, boolean cascade) {
+    List<Entry> readers = new TypeChanges(ddl).readersOfDropped(before, type.id(), field);
+    if (!readers.isEmpty()) {
+      new Drops(ddl, cascade).dependentsOf(describe(type, field), List.of(), readers);
     }
   }
 
@@ -79,12 +91,12 @@ record Dependents(DdlContext ddl) {
       throw new SqlException(
           state,
           "cannot %s %s, because %s depends on it; drop that first"
-              .formatted(action, describe(owner, column), ddl.describe(users.getFirst())));
+              .formatted(action, describe(owner, column.name()), ddl.describe(users.getFirst())));
     }
   }
 
-  private String describe(Entry owner, Column column) {
-    return "column " + Names.quote(column.name()) + " of " + ddl.describe(owner);
+  private String describe(Entry owner, String column) {
+    return "column " + Names.quote(column) + " of " + ddl.describe(owner);
   }
 
   private static @Nullable Column inSlot(List<Column> columns, int slot) {

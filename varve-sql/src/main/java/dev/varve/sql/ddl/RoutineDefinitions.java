@@ -210,12 +210,7 @@ record RoutineDefinitions(DdlContext ddl) {
     if (inputs.stream().anyMatch(each -> Polymorphism.isPlaceholder(each.type()))) {
       throw invalid("a function with polymorphic arguments needs its body in a string");
     }
-    Variables variables =
-        new Variables.Listed(
-            create.name().text(),
-            inputs.stream().map(Routine.Parameter::name).toList(),
-            inputs.stream().map(Routine.Parameter::type).toList(),
-            null);
+    Variables variables = RoutineTexts.inputs(create.name().text(), inputs, null);
     Ddl.Source value = create.returned();
     List<Ddl.Source> sources =
         value == null

@@ -19,25 +19,35 @@ final class RoutineTexts {
   /// A statement or a parameter's default.
   ///
   /// @param variables what the text can read; they also hold its bindings
-  /// @param target the type of a default; null for a statement
-  record Text(StoredQuery query, Variables variables, @Nullable SqlType target) {
+  /// @param isDefault whether the text is an expression
+  /// @param target the type of a default or of a function's result, or null
+  record Text(StoredQuery query, Variables variables, boolean isDefault, @Nullable SqlType target) {
     /// Throws if another text would have an invalid label in this place.
     void check(Binder binder, String sql) {
-      if (target == null) {
-        binder.seeing(variables).checkLabels(sql);
-      } else {
-        binder.seeing(variables).checkLabels(sql, target);
-      }
+      binder.seeing(variables).checkLabels(isDefault ? "SELECT " + sql : sql, target);
     }
 
     /// Binds another text in this place, and returns it with the positions of its names.
     StoredQuery resolve(Binder binder, String sql) {
       binder.seeing(variables);
-      return target != null ? binder.resolve(sql, List.of()) : binder.resolveStatement(sql);
+      return isDefault ? binder.resolve(sql, List.of()) : binder.resolveStatement(sql);
     }
   }
 
   private RoutineTexts() {}
+
+  static List<Text> of(Schema schema, Definition definition) {
+    List<Text> texts = new ArrayList<>();
+    var _ =
+        replace(
+            schema,
+            definition,
+            text -> {
+              texts.add(text);
+              return text.query();
+            });
+    return texts;
+  }
 
   /// Returns a definition with other texts, which see the types of `schema`. Only routines and
   /// triggers have any.
@@ -48,7 +58,7 @@ final class RoutineTexts {
       SqlType row = UserTypes.of(schema.entry(trigger.relation()).definition());
       Variables rows =
           new Variables.Listed("", List.of("old", "new"), List.of(row, row), when.query());
-      StoredQuery query = change.apply(new Text(when.query(), rows, null));
+      StoredQuery query = change.apply(new Text(when.query(), rows, false, null));
       return trigger.with(
           trigger.name(), new Trigger.Condition(query, when.columns()), trigger.firing());
     }
@@ -67,7 +77,7 @@ final class RoutineTexts {
                   each.mode(),
                   each.name(),
                   each.type(),
-                  change.apply(new Text(initial, inputs(typed, initial), type))));
+                  change.apply(new Text(initial, inputs(typed, initial), true, type))));
     }
     return new Routine(
         routine.id(),
@@ -84,18 +94,27 @@ final class RoutineTexts {
 
   private static Routine.Body replace(
       Routine routine, Routine.Statements body, Function<Text, StoredQuery> change) {
-    return new Routine.Statements(
-        body.statements().stream()
-            .map(each -> change.apply(new Text(each, inputs(routine, each), null)))
-            .toList(),
-        body.atomic());
+    List<StoredQuery> changed = new ArrayList<>();
+    for (StoredQuery each : body.statements()) {
+      boolean last = changed.size() == body.statements().size() - 1;
+      changed.add(
+          change.apply(
+              new Text(each, inputs(routine, each), false, last ? routine.result() : null)));
+    }
+    return new Routine.Statements(List.copyOf(changed), body.atomic());
   }
 
   private static Variables inputs(Routine routine, StoredQuery text) {
+    return inputs(routine.name(), routine.inputs(), text);
+  }
+
+  /// Returns the variables that the texts of a routine can read.
+  static Variables inputs(
+      String routine, List<Routine.Parameter> inputs, @Nullable StoredQuery bindings) {
     return new Variables.Listed(
-        routine.name(),
-        routine.inputs().stream().map(Routine.Parameter::name).toList(),
-        routine.inputs().stream().map(Routine.Parameter::type).toList(),
-        text);
+        routine,
+        inputs.stream().map(Routine.Parameter::name).toList(),
+        inputs.stream().map(Routine.Parameter::type).toList(),
+        bindings);
   }
 }

@@ -14,6 +14,7 @@ import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.plan.bind.Binder;
+import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlException;
@@ -215,6 +216,40 @@ record TypeChanges(DdlContext ddl) {
       }
     }
     return draft.build();
+  }
+
+  /// Returns the routines and triggers that select a field which a type has lost since `before`.
+  List<Entry> readersOfDropped(Schema before, int typeId, String field) {
+    Set<Integer> ids = new LinkedHashSet<>(List.of(typeId));
+    addUsers(typeId, ids);
+    return readers(ids).stream()
+        .map(ddl.schema()::entry)
+        .filter(entry -> lacks(ddl.schema(), entry, field) && !lacks(before, entry, field))
+        .toList();
+  }
+
+  private void addUsers(int typeId, Set<Integer> ids) {
+    for (Entry user : users(typeId)) {
+      if (ids.add(user.id())) {
+        addUsers(user.id(), ids);
+      }
+    }
+  }
+
+  private boolean lacks(Schema schema, Entry reader, String field) {
+    for (RoutineTexts.Text text : RoutineTexts.of(schema, reader.definition())) {
+      try {
+        if (Identifiers.names(text.query().sql()).contains(field)) {
+          var _ = text.resolve(new Binder(schema, ddl.functions(), List.of()), text.query().sql());
+        }
+      } catch (SqlException e) {
+        ddl.statement().checkCancelled();
+        if (e.state() == SqlState.UNDEFINED_COLUMN) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /// Adds the entries whose texts read the given ones, directly or not.

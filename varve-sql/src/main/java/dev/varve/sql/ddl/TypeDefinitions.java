@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.Definition;
 import dev.varve.sql.catalog.Domain;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Enumeration;
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserRange;
 import dev.varve.sql.catalog.UserTypes;
@@ -115,7 +116,11 @@ record TypeDefinitions(DdlContext ddl) {
       } else if (labels && old instanceof Enumeration type) {
         changeLabels(entry, type, change);
       } else if (!labels && old instanceof Composite type) {
+        Schema before = ddl.schema();
         ddl.put(entry.with(changed(type, change)));
+        if (change instanceof TypeCommand.DropAttribute drop) {
+          new Dependents(ddl).dropField(before, entry, drop.name().text(), drop.cascade());
+        }
       } else {
         throw error(
             SqlState.WRONG_OBJECT_TYPE,

@@ -28,7 +28,12 @@ public sealed interface TypeCommand {
   record AddAttribute(Name name, TypeName type) implements TypeCommand {}
 
   /// `DROP ATTRIBUTE`.
-  record DropAttribute(Name name, boolean ifExists) implements TypeCommand {}
+  record DropAttribute(Name name, boolean ifExists, boolean cascade) implements TypeCommand {
+    /// Creates the action without `CASCADE`.
+    public DropAttribute(Name name, boolean ifExists) {
+      this(name, ifExists, false);
+    }
+  }
 
   /// `ALTER ATTRIBUTE ... TYPE`.
   record SetAttributeType(Name name, TypeName type) implements TypeCommand {}

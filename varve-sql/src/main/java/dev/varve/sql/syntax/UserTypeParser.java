@@ -142,7 +142,7 @@ record UserTypeParser(Tokens in, ExprParser exprs) {
     if (change == null) {
       throw in.expected("ADD VALUE, RENAME, SET SCHEMA, OWNER TO or a change of an attribute");
     }
-    // These concern typed tables, which Varve does not have.
+    // Except after DROP, these concern typed tables, which Varve does not have.
     in.acceptAny("cascade", "restrict");
     return change;
   }
@@ -153,7 +153,7 @@ record UserTypeParser(Tokens in, ExprParser exprs) {
     }
     if (in.accept("drop", "attribute")) {
       boolean ifExists = in.accept("if", "exists");
-      return new TypeCommand.DropAttribute(in.name(), ifExists);
+      return new TypeCommand.DropAttribute(in.name(), ifExists, in.at("cascade"));
     }
     if (in.accept("rename", "attribute")) {
       return new TypeCommand.RenameAttribute(in.name(), to());

@@ -308,4 +308,23 @@ class RoutinesTest {
       }
     }
   }
+
+  @Test
+  void a_result_without_a_cast_follows_a_renamed_label() {
+    try (Database database = Database.inMemory();
+        Session session = database.session()) {
+      assertEquals(
+          "[[relaxed, {relaxed}, calm]]",
+          run(
+              session,
+"""
+CREATE TYPE mood AS ENUM ('calm');
+CREATE FUNCTION one() RETURNS mood RETURN 'calm';
+CREATE FUNCTION many() RETURNS mood[] BEGIN ATOMIC SELECT 1; SELECT '{calm}'; END;
+CREATE FUNCTION word(m mood) RETURNS text RETURN 'calm';
+ALTER TYPE mood RENAME VALUE 'calm' TO 'relaxed';
+SELECT one()::text, many()::text, word(NULL)
+"""));
+    }
+  }
 }

@@ -116,7 +116,7 @@ class CrashTest {
   /// @param state what its recovery finds
   private record Image(CompletableFuture<String> state, int earliest, int latest, String label) {}
 
-  /// Bounds the images on the heap, since one flush can have a thousand operations.
+  /// Bounds the images on the heap, since one flush has many operations.
   private final Semaphore waiting = new Semaphore(64);
 
   private final ExecutorService recoveries = Executors.newSingleThreadExecutor();

@@ -271,6 +271,7 @@ SELECT lo_from_bytea(7, repeat('x', 100000)::bytea)
           SqlException.class, () -> IntStream.range(0, 200).forEach(_ -> insert(session, 20_000)));
       session.rollback();
       volume.limit(15 << 20);
+      assertTrue(Scripts.outcome(session, "INSERT INTO parts VALUES (3)").startsWith("!53100"));
       Stream<String> removals =
 """
 DELETE FROM plain WHERE id = 2

@@ -51,3 +51,23 @@ SELECT total(t) FROM t => 14
 ALTER TABLE t RENAME x TO value => ok
 INSERT INTO t VALUES (4, (0, 0)), (5, (7, 0)) => ok 1
 SELECT total(t) FROM t ORDER BY id => 16; 21
+
+## Routines and triggers depend on the fields that they select
+CREATE TYPE pair AS (x int, y int, z int) => ok
+CREATE TABLE t (id int, x int, y int, z int, p pair) => ok
+CREATE FUNCTION skip() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END' => ok
+CREATE TRIGGER of_column BEFORE INSERT ON t FOR EACH ROW WHEN ((new).x = 0) EXECUTE FUNCTION skip() => ok
+CREATE TRIGGER of_attribute BEFORE INSERT ON t FOR EACH ROW WHEN ((new.p).z = 0) EXECUTE FUNCTION skip() => ok
+CREATE FUNCTION of_column(r t) RETURNS int RETURN r.y => ok
+CREATE FUNCTION of_attribute(p pair) RETURNS int RETURN (p).y => ok
+ALTER TABLE t DROP x => error 2BP01
+ALTER TABLE t DROP y => error 2BP01
+ALTER TABLE t DROP z => ok
+ALTER TYPE pair DROP ATTRIBUTE x => ok
+ALTER TYPE pair DROP ATTRIBUTE y => error 2BP01
+ALTER TYPE pair DROP ATTRIBUTE z => error 2BP01
+ALTER TABLE t DROP x CASCADE, DROP y CASCADE => ok
+SELECT tgname FROM pg_trigger UNION ALL SELECT proname FROM pg_proc WHERE proname LIKE 'of\_%' => of_attribute; of_attribute
+ALTER TYPE pair DROP ATTRIBUTE y CASCADE, DROP ATTRIBUTE z CASCADE => ok
+SELECT tgname FROM pg_trigger UNION ALL SELECT proname FROM pg_proc WHERE proname LIKE 'of\_%' => (no rows)
+INSERT INTO t VALUES (1) => ok 1

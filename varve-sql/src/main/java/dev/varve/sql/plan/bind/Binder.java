@@ -337,15 +337,19 @@ public final class Binder {
 
   /// Binds a query or a change, and throws also for an invalid string that it assigns to a user's
   /// type.
-  public void checkLabels(String sql) {
+  ///
+  /// @param target the type to which a query's only column is assigned, or null
+  public void checkLabels(String sql, @Nullable SqlType target) {
     types.convertsLabels = true;
-    var _ = bind(Parser.parse(sql).statement());
-  }
-
-  /// Like [#checkLabels(String)], for an expression that is assigned to a type.
-  public void checkLabels(String sql, SqlType target) {
-    types.convertsLabels = true;
-    types.expect(bind(Parser.parseExpression(sql), List.of()), target);
+    Statement statement = Parser.parse(sql).statement();
+    if (target != null && statement instanceof Query query) {
+      Relation rows = queries.bindOutermost(query, Scope.empty());
+      if (rows.columns().size() == 1) {
+        types.expect(rows.definition(0), target);
+      }
+    } else {
+      var _ = bind(statement);
+    }
   }
 
   /// Binds a query, and returns it with the meaning of its names.

@@ -29,7 +29,7 @@ public final class Triggers {
   private final List<Trigger> enabled;
   private final Map<Event, TriggerQueue.Group> begun = new EnumMap<>(Event.class);
 
-  /// The slots of the columns that the statement assigns to, or generates anew.
+  /// The slots of the columns that the statement assigns to, or generates again.
   private final Set<Integer> assigned = new HashSet<>();
 
   private final Set<Integer> assignedPositions = new HashSet<>();
@@ -97,7 +97,8 @@ public final class Triggers {
   }
 
   private void begin(Event event, Collection<Integer> columns, boolean named) {
-    if (assignedPositions.addAll(columns)) {
+    if (assignedPositions.addAll(columns)
+        && enabled.stream().anyMatch(each -> !each.slots().isEmpty())) {
       noteAssigned();
     }
     if (begun.containsKey(event)) {
