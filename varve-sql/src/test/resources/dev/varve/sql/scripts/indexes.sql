@@ -70,3 +70,11 @@ EXPLAIN SELECT id FROM docs ORDER BY body ->> 'name' LIMIT 1 => @varve <<.*using
 SELECT id FROM docs ORDER BY body ->> 'name' DESC LIMIT 2 => 99; 98
 ALTER TYPE state RENAME VALUE 'open' TO 'new' => ok
 SELECT id FROM docs WHERE s = 'new' ORDER BY id LIMIT 2 => 100; 200
+
+## A prefix loses its padding in an index scan too
+CREATE TABLE t (s text PRIMARY KEY) => ok
+INSERT INTO t VALUES ('a'), ('ab'), ('b') => ok 3
+SELECT count(*) FROM t WHERE starts_with(s, 'a'::char(3)) => 2
+SELECT count(*) FROM t WHERE s ^@ 'a'::char(3) => 2
+SELECT count(*) FROM t WHERE s ~ '^a'::char(3) => 2
+SELECT count(*) FROM t WHERE s LIKE 'a%'::char(3) => 2

@@ -110,7 +110,7 @@ record Restriction(Var column, Op op, List<Scalar> values, @Nullable Scalar sour
       return List.of();
     }
     if (!call.name().equals("~")) {
-      return prefix(column, List.of(call.arg(1)));
+      return prefix(column, List.of(Scalars.cast(call.arg(1), SqlType.TEXT)));
     }
     // Most patterns have no prefix, so an unknown one must not lead to an index scan.
     String start =
