@@ -69,7 +69,7 @@ final class Changes {
 
   /// The columns of `old` or `new`.
   private final class Version {
-    private final Environment.Slot[] stored = slots(command.versions().stored());
+    private final Evaluator[] stored = builder.constants(command.versions().stored());
     private final Environment.Slot[] copies;
 
     Version(List<Var> columns) {
@@ -79,7 +79,7 @@ final class Changes {
     /// Copies the target's columns if the row exists in this version.
     void take(boolean exists) {
       for (int i = 0; i < copies.length; i++) {
-        copies[i].value = exists ? stored[i].value : null;
+        copies[i].value = exists ? stored[i].value() : null;
       }
     }
   }

@@ -39,8 +39,13 @@ public record Command(
     return new Command(rows, change, outputs, columns, versions, rowSources, checks, others);
   }
 
-  /// The columns that `RETURNING` reads as `old` and `new`, and those of the target that they copy.
-  public record Versions(List<Var> stored, List<Var> before, List<Var> after) {}
+  /// The columns that `RETURNING` reads as `old` and `new`, and their values in the target's row.
+  public record Versions(List<Scalar> stored, List<Var> before, List<Var> after) {
+    /// Returns the same columns with equivalent values.
+    public Versions with(List<Scalar> values) {
+      return new Versions(values, before, after);
+    }
+  }
 
   /// The query of `SET (a, b) = (query)`. It runs once for each row, and fills `columns`.
   public record RowSource(Subquery query, List<Var> columns) {}

@@ -28,12 +28,7 @@ public sealed interface TypeCommand {
   record AddAttribute(Name name, TypeName type) implements TypeCommand {}
 
   /// `DROP ATTRIBUTE`.
-  record DropAttribute(Name name, boolean ifExists, boolean cascade) implements TypeCommand {
-    /// Creates the action without `CASCADE`.
-    public DropAttribute(Name name, boolean ifExists) {
-      this(name, ifExists, false);
-    }
-  }
+  record DropAttribute(Name name, boolean ifExists, boolean cascade) implements TypeCommand {}
 
   /// `ALTER ATTRIBUTE ... TYPE`.
   record SetAttributeType(Name name, TypeName type) implements TypeCommand {}

@@ -196,3 +196,13 @@ CREATE TRIGGER echo INSTEAD OF INSERT ON w FOR EACH ROW EXECUTE FUNCTION echo() 
 INSERT INTO w (a) VALUES (DEFAULT) RETURNING * => outer|NULL
 ALTER VIEW w ALTER b DROP DEFAULT => ok
 INSERT INTO w DEFAULT VALUES RETURNING * => NULL|NULL
+
+## The old, new and excluded rows have a view's computed columns
+CREATE TABLE t (id int PRIMARY KEY, n int, hidden int DEFAULT 10) => ok
+CREATE TABLE names (n int, name text) => ok
+INSERT INTO names VALUES (1, 'one'), (2, 'two') => ok 2
+CREATE VIEW v AS SELECT id, n, n + hidden AS total, 7 AS seven, (SELECT name FROM names WHERE names.n = t.n) FROM t => ok
+INSERT INTO v VALUES (1, 1) RETURNING old.*, new.* => NULL|NULL|NULL|NULL|NULL|1|1|11|7|one
+UPDATE v SET n = 2 RETURNING old, new, (SELECT new.total - old.total) => (1,1,11,7,one)|(1,2,12,7,two)|1
+INSERT INTO v VALUES (1, 5) ON CONFLICT (id) DO UPDATE SET n = excluded.total WHERE excluded.total > v.total RETURNING old.total, new.total => 12|25
+DELETE FROM v RETURNING old.total, new.seven => 25|NULL

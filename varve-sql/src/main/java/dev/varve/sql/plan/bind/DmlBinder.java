@@ -128,7 +128,8 @@ final class DmlBinder {
         change,
         returning.list.values(),
         returning.list.describe(),
-        returning.versions,
+        returning.versions.with(
+            returning.versions.stored().stream().map(named::overStoredRow).toList()),
         List.copyOf(rowSources.values()),
         Rels.concat(
             named.applyPolicies(change, !statement.returning().isEmpty()),
@@ -496,25 +497,15 @@ final class DmlBinder {
               "ON CONFLICT DO UPDATE could reach a row that the view hides; use MERGE")
           .at(clause.position());
     }
-    List<Var> proposed =
-        target.table().columns().stream()
-            .map(c -> new Var("excluded." + c.name(), c.type()))
-            .toList();
-    List<Scope.Field> excluded =
-        targetFields.stream()
-            .filter(named::isStored)
-            .map(
-                f ->
-                    new Scope.Field("excluded", f.name(), proposed.get(f.column().ordinal()), true))
-            .toList();
-    Scope visible = new Scope(outer, Rels.concat(targetFields, excluded));
+    ExcludedRow excluded = new ExcludedRow(named);
+    Scope visible = new Scope(outer, Rels.concat(targetFields, excluded.fields));
     List<Scalar> row =
         clause.assignments().isEmpty()
             ? List.of()
-            : newRow(clause.assignments(), visible).stream().map(named::overStoredRow).toList();
-    rowSources.values().forEach(source -> named.overStoredRow(source.query()));
+            : newRow(clause.assignments(), visible).stream().map(excluded::expand).toList();
+    rowSources.values().forEach(source -> excluded.expand(source.query()));
     Scalar condition =
-        named.overStoredRow(
+        excluded.expand(
             Scalars.join(Op.AND, new ExprBinder(binder, visible).conditions(clause.where())));
     List<Index> arbiters = Arbiters.of(clause, binder, named, new Scope(null, targetFields));
     // The key counts as read. Before 0.3.0 that of DO NOTHING did not.
@@ -524,11 +515,11 @@ final class DmlBinder {
                 && binder.schema().entry(target.table().id()).isStrict());
     named.requireSelect(
         field ->
-            named.isStored(field)
-                && (proposed.get(field.column().ordinal()).used()
-                    || (readsKey
-                        && arbiters.stream()
-                            .anyMatch(key -> key.columns().contains(field.column().ordinal())))));
-    return new Command.Upsert(arbiters, proposed, row, condition);
+            excluded.isRead(field)
+                || (readsKey
+                    && named.isStored(field)
+                    && arbiters.stream()
+                        .anyMatch(key -> key.columns().contains(field.column().ordinal()))));
+    return new Command.Upsert(arbiters, excluded.columns, row, condition);
   }
 }

@@ -105,7 +105,7 @@ record InsteadBinder(
     binder.columnUses.add(new Write(entry.id(), privilege, 0), columns().get(position).name());
   }
 
-  private void requireSelect(List<Scope.Field> fields, List<Var> versioned) {
+  private void requireSelect(List<Scope.Field> fields, List<Scalar> versioned) {
     for (int i = 0; i < fields.size(); i++) {
       if (fields.get(i).column().used() || versioned.contains(fields.get(i).column())) {
         require(Privilege.SELECT);

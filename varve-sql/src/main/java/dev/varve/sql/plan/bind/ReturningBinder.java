@@ -22,9 +22,7 @@ final class ReturningBinder {
     this(
         binder,
         statement,
-        statement.returning().isEmpty()
-            ? List.of()
-            : target.fields().stream().filter(target::isStored).toList(),
+        statement.returning().isEmpty() ? List.of() : target.fields(),
         target.scan.columns().getLast(),
         scope);
     list.values().replaceAll(target::overStoredRow);

@@ -212,14 +212,19 @@ final class Target {
 
   /// Rewrites an expression so that it follows a row that was not read through the views.
   Scalar overStoredRow(Scalar value) {
-    if (computed.isEmpty()) {
+    return replace(value, computed);
+  }
+
+  /// Replaces columns in an expression, which a subquery must not read.
+  Scalar replace(Scalar value, Map<Scalar, Scalar> columns) {
+    if (columns.isEmpty()) {
       return value;
     }
-    Scalar result = Scalars.replace(value, computed);
-    if (Scalars.columns(List.of(result)).stream().anyMatch(computed::containsKey)) {
+    Scalar result = Scalars.replace(value, columns);
+    if (Scalars.columns(List.of(result)).stream().anyMatch(columns::containsKey)) {
       throw new SqlException(
               SqlState.FEATURE_NOT_SUPPORTED,
-              "a subquery here cannot read a column that the view computes")
+              "a column that the view computes cannot be combined with a subquery here")
           .at(name.position());
     }
     return result;

@@ -134,7 +134,7 @@ public final class Distributor {
         central(command.change(), wide),
         central(command.outputs(), wide),
         command.columns(),
-        command.versions(),
+        command.versions().with(central(command.versions().stored(), wide)),
         command.rowSources().stream()
             .map(row -> new Command.RowSource((Subquery) central(row.query(), wide), row.columns()))
             .toList(),
