@@ -1,19 +1,23 @@
 package dev.varve.sql.script;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,13 +62,7 @@ class RandomScriptsTest {
   }
 
   static List<String> names() throws IOException {
-    try (Stream<Path> files = Files.list(TEMPLATES)) {
-      return files
-          .map(file -> file.getFileName().toString().replace(".txt", ""))
-          .filter(name -> name.matches("(" + System.getProperty("varve.script", "") + ").*"))
-          .sorted()
-          .toList();
-    }
+    return SqlScriptsTest.names(TEMPLATES).stream().map(name -> name.replace(".txt", "")).toList();
   }
 
   @ParameterizedTest
@@ -87,18 +85,39 @@ class RandomScriptsTest {
     Path recorded =
         Files.write(
             Files.createDirectories(Path.of("target", "random")).resolve(name + ".sql"), lines);
+    Script script = Script.parse(recorded.toString(), lines);
+    check(script, _ -> new VarveInterpreter());
+    if (System.getProperty("varve.configuration") != null) {
+      assertAll(
+          ReplayTest.configurations().stream()
+              .map(
+                  each ->
+                      () ->
+                          check(
+                              new Script(each + " " + recorded, script.lines(), script.sections()),
+                              section -> each.interpreter(each.newTuning(), section))));
+    }
+  }
+
+  private static void check(
+      Script script, Function<List<Script.Step>, VarveInterpreter> interpreter)
+      throws IOException, SQLException {
+    Iterator<List<Script.Step>> sections = script.sections().iterator();
     AtomicBoolean diverged = new AtomicBoolean();
-    Script.parse(recorded.toString(), lines)
-        .check(
-            () -> {
-              diverged.set(false);
-              return new VarveInterpreter();
-            },
-            (step, actual) ->
-                bothFail(step, actual)
-                    || diverged.getAndSet(true)
-                    || step.result().matches("error (0A|XX)000")
-                    || actual.startsWith("error 0A000"));
+    AtomicReference<VarveInterpreter> current = new AtomicReference<>();
+    script.check(
+        () -> {
+          diverged.set(false);
+          current.set(interpreter.apply(sections.next()));
+          return current.get();
+        },
+        (step, actual) ->
+            bothFail(step, actual)
+                || (current.get() instanceof DistributedInterpreter shards
+                    && ReplayTest.agreesWithTwin(step, shards.twinResult(), actual))
+                || diverged.getAndSet(true)
+                || step.result().matches("error (0A|XX)000")
+                || actual.startsWith("error 0A000"));
   }
 
   /// A statement can have several faults. PostgreSQL's `COMMIT` of a failed transaction has no

@@ -127,7 +127,7 @@ class ReplayTest {
     return played;
   }
 
-  private static boolean agreesWithTwin(Script.Step step, @Nullable String twin, String actual) {
+  static boolean agreesWithTwin(Script.Step step, @Nullable String twin, String actual) {
     return twin == null || twin.equals(actual) || isReordered(step.call(), twin, actual);
   }
 

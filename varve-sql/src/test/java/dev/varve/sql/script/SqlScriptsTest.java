@@ -38,7 +38,11 @@ class SqlScriptsTest {
   }
 
   static List<String> names() throws IOException {
-    try (Stream<Path> files = Files.list(SCRIPTS)) {
+    return names(SCRIPTS);
+  }
+
+  static List<String> names(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
       return files
           .map(file -> file.getFileName().toString())
           .filter(name -> name.matches("(" + System.getProperty("varve.script", "") + ").*"))
