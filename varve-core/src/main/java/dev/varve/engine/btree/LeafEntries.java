@@ -44,8 +44,9 @@ final class LeafEntries {
   private static final int UNIT_SHIFT_MIN = 3;
 
   /// A lookup bisects after this many other keys with its head. A leaf has many if it spans two
-  /// long prefixes, as at the end of each SQL table.
-  private static final int MISSES_MAX = 3;
+  /// long prefixes, as at the end of each SQL table. A few, as under a composite key, cost less to
+  /// compare in turn.
+  private static final int MISSES_MAX = 8;
 
   static final LargeValue[] NO_LARGE_VALUES = {};
 

@@ -24,6 +24,9 @@ public final class KeyTable {
   /// lower.
   private long[] slots = new long[16];
 
+  /// Whether most keys of the last batch were known. [#findByColumn] searches twice for a new one.
+  private boolean repeats;
+
   private long bytes;
   private int[] firsts = {};
   private int[] scratch = {};
@@ -106,12 +109,15 @@ public final class KeyTable {
         && !keys.columns[0].hasNulls
         && !batch.columns[0].hasNulls) {
       findLongs(batch.columns[0].longs, batch.size, numbers, add);
-    } else if (add && before > 0) {
+    } else if (add && repeats) {
       findByColumn(batch, numbers);
     } else {
       for (int row = 0; row < batch.size; row++) {
         numbers[row] = findRow(batch, row, numbers[row], add);
       }
+    }
+    if (add) {
+      repeats = 2 * (keys.size - before) < batch.size;
     }
     if (keys.size > before) {
       bytes += (long) BYTES_PER_KEY * (keys.size - before);

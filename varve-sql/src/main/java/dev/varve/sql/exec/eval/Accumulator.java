@@ -31,7 +31,7 @@ public abstract class Accumulator {
 
   /// Creates the accumulator for a call whose arguments are at the given positions.
   public static Accumulator of(SetCall call, int[] args, Workspace workspace) {
-    if (args.length > call.inputs().size() && Endpoints.computes(call)) {
+    if (args.length > call.args().size() + call.order().size() && Endpoints.computes(call)) {
       return new Endpoints(call, args);
     }
     if (RankingAccumulator.computes(call, workspace.tuning)) {

@@ -181,6 +181,10 @@ final class TextSlices {
       long word = (long) WORDS.get(bytes, at);
       found -= Long.bitCount(word & ~(word << 1) & HIGH_BITS);
     }
+    if (at + Long.BYTES <= bytes.length) {
+      long word = (long) WORDS.get(bytes, at) & ((1L << (Byte.SIZE * (end - at))) - 1);
+      return found - Long.bitCount(word & ~(word << 1) & HIGH_BITS);
+    }
     for (; at < end; at++) {
       found -= (bytes[at] & 0xC0) == 0x80 ? 1 : 0;
     }
