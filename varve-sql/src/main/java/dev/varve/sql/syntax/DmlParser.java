@@ -4,7 +4,6 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,14 +45,7 @@ record DmlParser(Tokens in, QueryParser queries) {
     Query.Named target = new Query.Named(table, in.accept("as") ? in.name() : table, List.of());
     List<List<Expr>> paths = new ArrayList<>();
     List<Name> columns =
-        queries.atSubquery() || !in.at("(")
-            ? List.of()
-            : in.parenthesized(
-                () -> {
-                  Name column = in.name();
-                  paths.add(queries.exprs.composites.steps());
-                  return column;
-                });
+        queries.atSubquery() || !in.at("(") ? List.of() : in.parenthesized(() -> column(paths));
     Statement.Overriding overriding = overriding();
     Query source =
         in.accept("default", "values")
@@ -96,6 +88,13 @@ record DmlParser(Tokens in, QueryParser queries) {
     in.expect("update");
     return new Statement.OnConflict(
         key, keyCondition, constraint, assignments(), queries.clause("where"), at);
+  }
+
+  /// Parses the target of a value, and adds its subscripts and fields to `paths`.
+  private Name column(List<List<Expr>> paths) {
+    Name name = in.name();
+    paths.add(queries.exprs.composites.steps());
+    return name;
   }
 
   private Statement.Dml merge(List<Query.CommonTable> with) {
@@ -141,7 +140,8 @@ record DmlParser(Tokens in, QueryParser queries) {
   private Statement.Dml action(Query.Named target, Statement.Match match) {
     if (match == Statement.Match.SOURCE_ONLY) {
       in.expect("insert");
-      List<Name> columns = in.optionalNames();
+      List<List<Expr>> paths = new ArrayList<>();
+      List<Name> columns = in.at("(") ? in.parenthesized(() -> column(paths)) : List.of();
       Statement.Overriding overriding = overriding();
       int at = in.position();
       List<Expr> row = List.of();
@@ -153,7 +153,7 @@ record DmlParser(Tokens in, QueryParser queries) {
           List.of(),
           target,
           columns,
-          List.of(),
+          paths.stream().allMatch(List::isEmpty) ? List.of() : paths,
           overriding,
           new Query(new Query.ValueRows(List.of(row), at)),
           null,
@@ -172,13 +172,7 @@ record DmlParser(Tokens in, QueryParser queries) {
     do {
       boolean row = in.at("(");
       List<List<Expr>> paths = new ArrayList<>();
-      Supplier<Name> target =
-          () -> {
-            Name name = in.name();
-            paths.add(queries.exprs.composites.steps());
-            return name;
-          };
-      List<Name> columns = row ? in.parenthesized(target) : List.of(target.get());
+      List<Name> columns = row ? in.parenthesized(() -> column(paths)) : List.of(column(paths));
       in.expect("=");
       List<Expr> values = row ? rowOf(columns.size()) : List.of(queries.exprs.expression());
       if (values.size() != columns.size()) {

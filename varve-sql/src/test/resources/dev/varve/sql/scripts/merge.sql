@@ -36,3 +36,13 @@ b: MERGE INTO t USING (VALUES (1), (2)) s(k) ON id = k WHEN MATCHED THEN UPDATE 
 COMMIT => ok
 b: ... => ok 2
 SELECT * FROM t ORDER BY id => 1|11; 2|0
+
+## Elements and fields are targets of every assignment
+CREATE TYPE pair AS (x int, y int) => ok
+CREATE TABLE t (id int PRIMARY KEY, a int[], p pair, n int DEFAULT 7) => ok
+MERGE INTO t USING (VALUES (2)) s (k) ON id = k WHEN NOT MATCHED THEN INSERT (id, a[2], a[3], p.y, n) VALUES (k, 1, k, 5, DEFAULT) RETURNING t.* => 2|[2:3]={1,2}|(,5)|7
+MERGE INTO t USING (VALUES (3)) s (k) ON id = k WHEN NOT MATCHED THEN INSERT (id, a[1]) VALUES (k) => error 42601
+MERGE INTO t USING (VALUES (3)) s (k) ON id = k WHEN NOT MATCHED THEN INSERT (id, a[1]) VALUES (k, DEFAULT) => error 0A000
+UPDATE t SET (a[1], p.x, n) = (SELECT 9, id, n + 1) RETURNING * => 2|{9,1,2}|(2,5)|8
+UPDATE t SET a = NULL => ok 1
+UPDATE t SET a[1:2] = NULL RETURNING a => {}

@@ -185,9 +185,15 @@ final class DmlBinder {
     Command.Change change = null;
     if (clause.action() instanceof Statement.Insert insert) {
       List<Expr> row = ((Query.ValueRows) insert.source().body()).rows().getFirst();
-      List<Integer> ordinals = insertColumns(insert, row.size());
-      for (int i = 0; i < row.size(); i++) {
-        values.add(inserted(insert, row.get(i), ordinals.get(i), visible));
+      List<Integer> ordinals;
+      if (insert.paths().isEmpty()) {
+        ordinals = insertColumns(insert, row.size());
+        for (int i = 0; i < row.size(); i++) {
+          values.add(inserted(insert, row.get(i), ordinals.get(i), visible));
+        }
+      } else {
+        ordinals = columnsOfParts(insert);
+        values.addAll(assembleValues(insert, ordinals, row, visible));
       }
       List<Integer> filled = filledByViews(ordinals);
       filled.forEach(ordinal -> values.add(defaultOf(ordinal)));
@@ -249,7 +255,7 @@ final class DmlBinder {
             target.table().columns().get(ordinal), each.column().position());
       }
       if (!each.path().isEmpty()) {
-        Scalar part = new ExprBinder(binder, visible).bind(each.value());
+        Scalar part = assigned(each.value(), visible);
         row.set(ordinal, new Paths(binder, visible).assign(row.get(ordinal), each.path(), part));
       } else {
         row.set(ordinal, value(each.value(), ordinal, visible));
@@ -271,12 +277,15 @@ final class DmlBinder {
     if (expr instanceof Expr.Default) {
       return defaultOf(ordinal);
     }
-    Scalar value =
-        expr instanceof Expr.Operation part && part.operator().equals("column of")
-            ? columnOf(part.operands(), visible)
-            : new ExprBinder(binder, visible).bind(expr);
+    Scalar value = assigned(expr, visible);
     checkAssignable(value, ordinal, expr.position());
     return value;
+  }
+
+  private Scalar assigned(Expr expr, Scope visible) {
+    return expr instanceof Expr.Operation part && part.operator().equals("column of")
+        ? columnOf(part.operands(), visible)
+        : new ExprBinder(binder, visible).bind(expr);
   }
 
   /// Binds one column of `SET (a, b) = (query)`.
@@ -359,50 +368,65 @@ final class DmlBinder {
     return insertion(rows.plan(), taken, values, upsert);
   }
 
-  /// Binds an insert whose column list has subscripts or fields. Such a column starts as null.
-  private Command insertParts(Statement.Insert insert, Command.@Nullable Upsert upsert) {
+  /// Returns the columns of an insert whose list has subscripts or fields, each once.
+  private List<Integer> columnsOfParts(Statement.Insert insert) {
     named.require(Privilege.INSERT);
-    List<Integer> listed = insert.columns().stream().map(named::ordinal).toList();
+    List<Integer> listed = listed(insert);
     listed.forEach(ordinal -> named.requireOn(Privilege.INSERT, ordinal));
     Set<Integer> inParts = new HashSet<>();
-    List<Integer> ordinals =
-        ordinals(
-            IntStream.range(0, listed.size())
-                .filter(i -> insert.paths().get(i).isEmpty() || inParts.add(listed.get(i)))
-                .mapToObj(insert.columns()::get)
-                .toList());
+    return ordinals(
+        IntStream.range(0, listed.size())
+            .filter(i -> insert.paths().get(i).isEmpty() || inParts.add(listed.get(i)))
+            .mapToObj(insert.columns()::get)
+            .toList());
+  }
+
+  private List<Integer> listed(Statement.Insert insert) {
+    return insert.columns().stream().map(named::ordinal).toList();
+  }
+
+  /// Binds an insert whose column list has subscripts or fields. Such a column starts as null.
+  private Command insertParts(Statement.Insert insert, Command.@Nullable Upsert upsert) {
+    List<Integer> ordinals = columnsOfParts(insert);
     List<Var> columns = ordinals.stream().map(_ -> new Var("value", SqlType.NULL)).toList();
     Query query = insert.source();
     Rel source;
     if (query.body() instanceof Query.ValueRows values && query.equals(new Query(values))) {
       List<List<Scalar>> rows = new ArrayList<>();
       for (List<Expr> row : values.rows()) {
-        checkWidth(row.size(), listed, values.position());
-        rows.add(
-            assemble(
-                insert,
-                ordinals,
-                i ->
-                    row.get(i) instanceof Expr.Default
-                        ? (insert.paths().get(i).isEmpty() ? defaultOf(listed.get(i)) : DEFAULT)
-                        : new ExprBinder(binder, outer).bind(row.get(i))));
+        rows.add(assembleValues(insert, ordinals, row, outer));
       }
       source = new Rel.Rows(columns, rows);
     } else {
       Relation rows = binder.queries().bind(query, outer);
-      checkWidth(rows.columns().size(), listed, insert.target().name().position());
+      checkWidth(rows.columns().size(), listed(insert), insert.target().name().position());
       source =
           new Rel.LoopJoin(
               JoinType.INNER,
               rows.plan(),
-              new Rel.Rows(columns, List.of(assemble(insert, ordinals, rows.columns()::get))));
+              new Rel.Rows(
+                  columns, List.of(assemble(insert, ordinals, outer, rows.columns()::get))));
     }
     return insertion(source, ordinals, columns, upsert);
   }
 
+  private List<Scalar> assembleValues(
+      Statement.Insert insert, List<Integer> ordinals, List<Expr> row, Scope visible) {
+    List<Integer> listed = listed(insert);
+    checkWidth(row.size(), listed, ((Query.ValueRows) insert.source().body()).position());
+    return assemble(
+        insert,
+        ordinals,
+        visible,
+        i ->
+            row.get(i) instanceof Expr.Default
+                ? (insert.paths().get(i).isEmpty() ? defaultOf(listed.get(i)) : DEFAULT)
+                : new ExprBinder(binder, visible).bind(row.get(i)));
+  }
+
   /// Returns the values of the columns at `ordinals`, from a value for each listed column or part.
   private List<Scalar> assemble(
-      Statement.Insert insert, List<Integer> ordinals, IntFunction<Scalar> given) {
+      Statement.Insert insert, List<Integer> ordinals, Scope visible, IntFunction<Scalar> given) {
     List<Scalar> row = new ArrayList<>(Collections.nCopies(ordinals.size(), DEFAULT));
     for (int i = 0; i < insert.columns().size(); i++) {
       Name name = insert.columns().get(i);
@@ -426,7 +450,7 @@ final class DmlBinder {
       } else {
         Scalar container =
             row.get(at).equals(DEFAULT) ? new Scalar.Constant(null, column.type()) : row.get(at);
-        row.set(at, new Paths(binder, outer).assign(container, path, value));
+        row.set(at, new Paths(binder, visible).assign(container, path, value));
       }
     }
     return row;

@@ -136,7 +136,7 @@ record Paths(Binder binder, Scope scope) {
       return ArrayAccess.withElement(array, subscripts(a, last), a.values()[last], a.context());
     }
     return a.values()[last] == null
-        ? a.values()[0]
+        ? array
         : ArrayAccess.withSlice(
             array, side(a, 0, last), side(a, 1, last), a.array(last), a.context());
   }
