@@ -63,7 +63,7 @@ final class Changes {
     if (changed) {
       checks.require(Command.Stage.STORED);
     }
-    after.take(true);
+    after.take(changed);
     return changed;
   }
 
@@ -76,7 +76,7 @@ final class Changes {
       copies = slots(columns);
     }
 
-    /// Copies the target's columns if the row exists in this version.
+    /// Takes the values of the target's row if the row exists in this version.
     void take(boolean exists) {
       for (int i = 0; i < copies.length; i++) {
         copies[i].value = exists ? stored[i].value() : null;

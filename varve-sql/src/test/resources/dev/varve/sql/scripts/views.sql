@@ -206,3 +206,5 @@ INSERT INTO v VALUES (1, 1) RETURNING old.*, new.* => NULL|NULL|NULL|NULL|NULL|1
 UPDATE v SET n = 2 RETURNING old, new, (SELECT new.total - old.total) => (1,1,11,7,one)|(1,2,12,7,two)|1
 INSERT INTO v VALUES (1, 5) ON CONFLICT (id) DO UPDATE SET n = excluded.total WHERE excluded.total > v.total RETURNING old.total, new.total => 12|25
 DELETE FROM v RETURNING old.total, new.seven => 25|NULL
+CREATE VIEW shares AS SELECT id, n, 10 / n AS share FROM t => ok
+INSERT INTO shares VALUES (1, 5), (1, 0) ON CONFLICT DO NOTHING RETURNING new.share => 2
