@@ -76,7 +76,7 @@ final class Changes {
       copies = slots(columns);
     }
 
-    /// Takes the values of the target's row if the row exists in this version.
+    /// Takes the values of the target's row if it exists in this version.
     void take(boolean exists) {
       for (int i = 0; i < copies.length; i++) {
         copies[i].value = exists ? stored[i].value() : null;

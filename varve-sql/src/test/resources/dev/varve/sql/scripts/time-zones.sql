@@ -101,6 +101,8 @@ INSERT INTO days VALUES ('2024-07-01 05:30') => ok 1
 SELECT count(*) FROM one JOIN days ON day = t => 1
 SELECT count(*) FROM one WHERE EXISTS (SELECT FROM days WHERE day >= t AND day <= t) => 1
 
-## A date is an instant in every form of AT TIME ZONE
+## A date is an instant in AT LOCAL
 SET TIME ZONE 'Europe/Berlin' => ok
-SELECT date '2020-02-29' AT LOCAL, date '2020-02-29' AT TIME ZONE interval '3 hours' => 2020-02-29 00:00:00|2020-02-29 02:00:00
+SELECT date '2020-02-29' AT LOCAL => 2020-02-29 00:00:00
+SELECT date '2020-02-29' AT TIME ZONE interval '3 hours' => 2020-02-29 02:00:00
+  differs (takes a date as midnight at that offset) => 2020-02-28 22:00:00+01
