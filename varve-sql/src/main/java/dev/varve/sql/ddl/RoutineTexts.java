@@ -8,6 +8,7 @@ import dev.varve.sql.catalog.Trigger;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.function.Variables;
 import dev.varve.sql.plan.bind.Binder;
+import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,9 +100,19 @@ final class RoutineTexts {
       boolean last = changed.size() == body.statements().size() - 1;
       changed.add(
           change.apply(
-              new Text(each, inputs(routine, each), false, last ? routine.result() : null)));
+              new Text(each, inputs(routine, each), false, last ? result(routine) : null)));
     }
     return new Routine.Statements(List.copyOf(changed), body.atomic());
+  }
+
+  private static SqlType result(Routine routine) {
+    List<Routine.Parameter> outputs = routine.outputs();
+    return outputs.size() < 2
+        ? routine.result()
+        : RowType.anonymous(
+                outputs.stream().map(Routine.Parameter::name).toList(),
+                outputs.stream().map(Routine.Parameter::type).toList())
+            .type();
   }
 
   private static Variables inputs(Routine routine, StoredQuery text) {

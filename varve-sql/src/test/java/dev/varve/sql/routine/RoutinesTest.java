@@ -314,7 +314,7 @@ class RoutinesTest {
     try (Database database = Database.inMemory();
         Session session = database.session()) {
       assertEquals(
-          "[[relaxed, {relaxed}, calm]]",
+          "[[relaxed, {relaxed}, calm, (calm,relaxed), (relaxed,calm)]]",
           run(
               session,
 """
@@ -322,8 +322,11 @@ CREATE TYPE mood AS ENUM ('calm');
 CREATE FUNCTION one() RETURNS mood RETURN 'calm';
 CREATE FUNCTION many() RETURNS mood[] BEGIN ATOMIC SELECT 1; SELECT '{calm}'; END;
 CREATE FUNCTION word(m mood) RETURNS text RETURN 'calm';
+CREATE FUNCTION outputs(OUT note text, OUT m mood) BEGIN ATOMIC SELECT 'calm', 'calm'; END;
+CREATE TYPE rated AS (m mood, note text);
+CREATE FUNCTION fields() RETURNS rated BEGIN ATOMIC SELECT 'calm', 'calm'; END;
 ALTER TYPE mood RENAME VALUE 'calm' TO 'relaxed';
-SELECT one()::text, many()::text, word(NULL)
+SELECT one()::text, many()::text, word(NULL), outputs()::text, fields()::text
 """));
     }
   }

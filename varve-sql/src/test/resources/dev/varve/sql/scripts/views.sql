@@ -208,3 +208,16 @@ INSERT INTO v VALUES (1, 5) ON CONFLICT (id) DO UPDATE SET n = excluded.total WH
 DELETE FROM v RETURNING old.total, new.seven => 25|NULL
 CREATE VIEW shares AS SELECT id, n, 10 / n AS share FROM t => ok
 INSERT INTO shares VALUES (1, 5), (1, 0) ON CONFLICT DO NOTHING RETURNING new.share => 2
+
+## Subqueries read the computed columns of a changed view
+CREATE TABLE t (id int PRIMARY KEY, n int) => ok
+CREATE TABLE names (n int, name text) => ok
+INSERT INTO names VALUES (1, 'one'), (2, 'two'), (3, 'three') => ok 3
+CREATE VIEW v AS SELECT id, n, n + 1 AS next FROM t => ok
+CREATE VIEW w AS SELECT id, n, next, (SELECT name FROM names WHERE names.n = v.next) FROM v WHERE EXISTS (SELECT FROM names WHERE names.n = v.next) WITH CHECK OPTION => ok
+INSERT INTO w VALUES (1, 0), (2, 1) RETURNING name, old.name, new.* => one|NULL|1|0|1|one; two|NULL|2|1|2|two
+INSERT INTO w VALUES (3, 3) => error 44000
+WITH r AS (UPDATE w SET n = next RETURNING id, old.name, new.name, (SELECT upper(name) || next)) TABLE r ORDER BY id => 1|one|two|TWO2; 2|two|three|THREE3
+UPDATE w SET n = next => error 44000
+INSERT INTO v VALUES (1, 2) ON CONFLICT (id) DO UPDATE SET (id, n) = (SELECT 10 * v.next, excluded.next - 3) WHERE EXISTS (SELECT FROM names WHERE n = excluded.next) RETURNING * => 20|0|1
+DELETE FROM w WHERE id = 2 RETURNING ARRAY(SELECT n FROM names WHERE n < next ORDER BY n) => {1,2}

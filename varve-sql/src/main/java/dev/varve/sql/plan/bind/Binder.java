@@ -28,6 +28,7 @@ import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -338,7 +339,7 @@ public final class Binder {
   /// Binds a query or a change, and throws also for an invalid string that it assigns to a user's
   /// type.
   ///
-  /// @param target the type to which a query's only column is assigned, or null
+  /// @param target the type to which a query's result is assigned, or null
   public void checkLabels(String sql, @Nullable SqlType target) {
     types.convertsLabels = true;
     Statement statement = Parser.parse(sql).statement();
@@ -346,6 +347,13 @@ public final class Binder {
       Relation rows = queries.bindOutermost(query, Scope.empty());
       if (rows.columns().size() == 1) {
         types.expect(rows.definition(0), target);
+      }
+      if (target.definition() instanceof RowType row
+          && row.fields().size() == rows.columns().size()
+          && rows.columns().size() > 1) {
+        for (int i = 0; i < row.fields().size(); i++) {
+          types.expect(rows.definition(i), row.fields().get(i).type());
+        }
       }
     } else {
       var _ = bind(statement);

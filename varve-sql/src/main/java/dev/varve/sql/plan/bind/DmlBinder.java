@@ -527,7 +527,9 @@ final class DmlBinder {
         clause.assignments().isEmpty()
             ? List.of()
             : newRow(clause.assignments(), visible).stream().map(excluded::expand).toList();
-    rowSources.values().forEach(source -> excluded.expand(source.query()));
+    rowSources.replaceAll(
+        (_, source) ->
+            new Command.RowSource((Subquery) excluded.expand(source.query()), source.columns()));
     Scalar condition =
         excluded.expand(
             Scalars.join(Op.AND, new ExprBinder(binder, visible).conditions(clause.where())));

@@ -44,11 +44,11 @@ final class ExcludedRow {
     Map<Scalar, Scalar> computed = new HashMap<>();
     for (int i = 0; i < fields.size(); i++) {
       Scope.Field field = target.fields().get(i);
-      if (!target.isStored(field) && isRead(field)) {
+      if (!target.isStored(field) && fields.get(i).column().used()) {
         computed.put(fields.get(i).column(), definition(field));
       }
     }
-    return target.replace(target.overStoredRow(value), computed);
+    return Target.expand(target.overStoredRow(value), computed);
   }
 
   private Scalar definition(Scope.Field field) {

@@ -1,13 +1,17 @@
 package dev.varve.sql.plan.bind;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.plan.Command;
+import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.Write;
@@ -101,7 +105,7 @@ final class Target {
               Scalars.join(Op.AND, filter.conditions())));
     }
     for (int i = 0; rel instanceof Rel.Compute compute && i < compute.columns().size(); i++) {
-      computed.put(compute.columns().get(i), Scalars.replace(compute.values().get(i), computed));
+      computed.put(compute.columns().get(i), overStoredRow(compute.values().get(i)));
     }
     return found;
   }
@@ -212,14 +216,41 @@ final class Target {
 
   /// Rewrites an expression so that it follows a row that was not read through the views.
   Scalar overStoredRow(Scalar value) {
-    return replace(value, computed);
+    return expand(value, computed);
+  }
+
+  /// Replaces computed columns by their definitions. If a subquery reads some, the expression
+  /// becomes a query that computes those first.
+  static Scalar expand(Scalar value, Map<Scalar, Scalar> definitions) {
+    if (definitions.isEmpty()) {
+      return value;
+    }
+    Scalar result = Scalars.replace(value, definitions);
+    List<Var> left =
+        Scalars.columns(List.of(result)).stream().filter(definitions::containsKey).toList();
+    if (left.isEmpty()) {
+      return result;
+    }
+    Rel row =
+        new Rel.Rows(
+            left,
+            List.of(left.stream().map(column -> requireNonNull(definitions.get(column))).toList()));
+    if (result instanceof Subquery query && query.kind() == Subquery.Kind.ROW) {
+      Rel lateral = new Rel.LoopJoin(JoinType.INNER, row, query.logical());
+      return new Subquery(query.kind(), lateral, query.columns(), query.op(), List.of());
+    }
+    List<Var> output = List.of(new Var("value", result.type()));
+    return new Subquery(
+        Subquery.Kind.VALUE,
+        new Rel.Compute(row, output, List.of(result)),
+        output,
+        Op.EQ,
+        List.of());
   }
 
   /// Replaces columns in an expression, which a subquery must not read.
   Scalar replace(Scalar value, Map<Scalar, Scalar> columns) {
-    if (columns.isEmpty()) {
-      return value;
-    }
+
     Scalar result = Scalars.replace(value, columns);
     if (Scalars.columns(List.of(result)).stream().anyMatch(columns::containsKey)) {
       throw new SqlException(
