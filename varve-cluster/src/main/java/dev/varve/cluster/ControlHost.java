@@ -10,7 +10,10 @@ import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.partition.Request;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.shard.NotCommittedException;
+import dev.varve.server.sql.RowSteps;
 import dev.varve.server.sql.ShardedTables;
+import dev.varve.sql.storage.remote.SlotMap;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -97,8 +100,8 @@ record ControlHost(Status status, Membership membership, ShardService sharding) 
   }
 
   @Override
-  public boolean hasRows() {
-    return sharding.tables().filter(ShardedTables::hasRows).isPresent();
+  public Optional<SlotMap> rows() {
+    return sharding.tables().map(ShardedTables::places);
   }
 
   @Override
@@ -107,13 +110,11 @@ record ControlHost(Status status, Membership membership, ShardService sharding) 
   }
 
   @Override
-  public CompletableFuture<Long> moveRows() {
+  public RowSteps moveRows(BitSet slots, int to) {
     return sharding
         .tables()
-        .map(ShardedTables::moveRows)
-        .orElseGet(
-            () ->
-                CompletableFuture.failedFuture(new NotCommittedException("the node is starting")));
+        .orElseThrow(() -> new NotCommittedException("the node is starting"))
+        .migrate(slots, to);
   }
 
   @Override

@@ -145,8 +145,8 @@ final class ShardService implements Sharding {
   }
 
   @Override
-  public boolean isDraining(int shard) {
-    return controller.layout().shard(shard).map(Layout.Shard::draining).orElse(isDeleted(shard));
+  public boolean isLeaving(int shard) {
+    return controller.layout().isLeaving(shard);
   }
 
   /// Returns nothing while the server starts.
@@ -221,11 +221,9 @@ final class ShardService implements Sharding {
     return status.describe(mover::copied);
   }
 
-  /// Returns what the moves of keys and rows that this node drives are waiting for.
+  /// Returns what the migrations that this node drives are waiting for.
   List<LayoutStatus.Wait> waits() {
-    return Stream.concat(tables().map(ShardedTables::waiting).stream(), mover.waits().stream())
-        .limit(WAITS_MAX)
-        .toList();
+    return mover.waits().stream().limit(WAITS_MAX).toList();
   }
 
   private void requireWritable() {

@@ -1,5 +1,6 @@
 package dev.varve.cluster;
 
+import dev.varve.cluster.control.Strays;
 import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.storage.Layout;
 import dev.varve.cluster.storage.Member;
@@ -127,7 +128,7 @@ record Status(Replicas replicas, Peers peers, Formation formation) {
     if (leader == null || shard.founder() != 0) {
       return Optional.of("a leader");
     }
-    if (shard.draining() && layout().slotsOf(shard.id()) == 0) {
+    if (layout().isLeaving(shard.id())) {
       return Optional.of("its last rows and transactions to leave, before it is deleted");
     }
     if (!nodes.containsAll(shard.nodes())
@@ -163,8 +164,13 @@ record Status(Replicas replicas, Peers peers, Formation formation) {
   LayoutStatus describe(IntToLongFunction copying) {
     Layout layout = layout();
     List<LayoutStatus.Move> moves = new ArrayList<>();
-    layout.migrations().forEach(each -> moves.add(describe(each, copying.applyAsLong(each.id()))));
-    moves.addAll(rowMoves(layout));
+    SlotMap rows = SlotMap.read(replicas.first().data().store());
+    layout
+        .migrations()
+        .forEach(each -> moves.add(describe(each, copying.applyAsLong(each.id()), rows)));
+    if (rows != SlotMap.INITIAL) {
+      Strays.of(layout, rows).forEach(each -> moves.add(describe(each, 0, rows)));
+    }
     List<LayoutStatus.Wait> waits = new ArrayList<>();
     if (!moves.isEmpty()) {
       waits.addAll(
@@ -204,7 +210,7 @@ record Status(Replicas replicas, Peers peers, Formation formation) {
         report.map(Report::keys).orElse(List.of()));
   }
 
-  private static LayoutStatus.Move describe(Layout.Migration move, long chunkBytes) {
+  private static LayoutStatus.Move describe(Layout.Migration move, long chunkBytes, SlotMap rows) {
     return new LayoutStatus.Move(
         move.id(),
         move.first(),
@@ -213,26 +219,18 @@ record Status(Replicas replicas, Peers peers, Formation formation) {
         move.to(),
         move.next() - move.first(),
         move.bytes() + (move.stage() == Layout.Stage.COPYING ? chunkBytes : 0),
-        move.stage() == Layout.Stage.QUEUED && move.next() > move.first()
-            ? "copying"
-            : move.stage().name().toLowerCase(Locale.ROOT));
+        state(move, rows));
   }
 
-  /// Returns the runs of slots whose rows are not yet where the layout has them.
-  private List<LayoutStatus.Move> rowMoves(Layout layout) {
-    SlotMap rows = SlotMap.read(replicas.first().data().store());
-    List<LayoutStatus.Move> moves = new ArrayList<>();
-    for (LayoutStatus.Range range : layout.slots()) {
-      for (int first = range.first(); rows != SlotMap.INITIAL && first <= range.last(); ) {
-        int last = Math.min(range.last(), rows.endOfRange(first) - 1);
-        if (rows.shardOf(first) != range.shard()) {
-          moves.add(
-              new LayoutStatus.Move(
-                  0, first, last, rows.shardOf(first), range.shard(), 0, 0, "moving rows"));
-        }
-        first = last + 1;
-      }
+  private static String state(Layout.Migration move, SlotMap rows) {
+    if (move.id() == 0
+        || (move.stage() == Layout.Stage.COPYING
+            && rows != SlotMap.INITIAL
+            && Strays.awaitsRows(move, rows))) {
+      return "moving rows";
     }
-    return moves;
+    return move.stage() == Layout.Stage.QUEUED && move.next() > move.first()
+        ? "copying"
+        : move.stage().name().toLowerCase(Locale.ROOT);
   }
 }

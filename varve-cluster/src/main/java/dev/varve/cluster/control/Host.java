@@ -5,6 +5,9 @@ import dev.varve.cluster.storage.Member;
 import dev.varve.cluster.storage.Quota;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.reply.Packet;
+import dev.varve.server.sql.RowSteps;
+import dev.varve.sql.storage.remote.SlotMap;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -60,15 +63,15 @@ public interface Host {
   /// Returns whether a data shard may still be needed for SQL rows.
   boolean mayHoldRows(int shard);
 
-  /// Returns whether this node coordinates distributed tables.
-  boolean hasRows();
+  /// Returns where the rows are, unless the cluster has never had distributed tables.
+  Optional<SlotMap> rows();
 
   /// Returns whether a SQL session has worked lately.
   boolean hasSqlClients();
 
-  /// Moves the rows of some slots to where the layout has them, in one transaction. The result is
-  /// their size, or -1 if all are in place.
-  CompletableFuture<Long> moveRows();
+  /// Returns the steps that bring the rows of some slots to a shard. Without slots, they take the
+  /// tables from that shard.
+  RowSteps moveRows(BitSet slots, int to);
 
   /// See [dev.varve.server.partition.Request#send]. A request arrives at most once.
   CompletableFuture<Packet.Reader> send(Packet request);

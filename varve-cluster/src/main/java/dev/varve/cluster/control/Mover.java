@@ -8,20 +8,21 @@ import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.shard.ClientLatency;
 import dev.varve.server.shard.NotCommittedException;
-import java.util.Collections;
-import java.util.List;
+import dev.varve.server.sql.RowSteps;
+import java.util.BitSet;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Carries out one migration of the layout, a chunk of slots at a time: copy, catch up, fence,
-/// compare, switch, purge.
+/// Carries out one migration, a chunk of slots at a time. It first moves the chunk's rows, in
+/// transactions. The keys follow: copy, catch up, fence, compare, switch, purge.
 ///
 /// The switch in the layout is the commit point, and only the current attempt can make it. After a
-/// failure before it, a new attempt starts the chunk again; after it, the remaining steps are
+/// failure before it, a new attempt starts the keys again; after it, the remaining steps are
 /// repeated.
 ///
 /// @threads one calls [#run]
@@ -39,6 +40,11 @@ final class Mover {
 
   private static final int LARGE_PAGE_BYTES = 1 << 20;
 
+  /// The limits of the rest after a failed step of rows.
+  private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(200);
+
+  private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(12);
+
   private record Page(byte[] data, int checksum, boolean scanned, boolean current, boolean last) {}
 
   private final Movers movers;
@@ -48,6 +54,12 @@ final class Mover {
   private final Layout.Migration migration;
   private final Pace pace;
   private final AtomicLong copied = new AtomicLong();
+
+  /// Covers all chunks, since a step for a table without a slot index can be larger than one.
+  private volatile @Nullable RowSteps rows;
+
+  /// The chunk whose rows are moving.
+  private volatile Layout.@Nullable Migration rowChunk;
 
   Mover(Movers movers, Layout.Migration migration) {
     this.movers = movers;
@@ -63,14 +75,32 @@ final class Mover {
     return migration;
   }
 
-  /// Returns the bytes that the current attempt has copied.
+  /// Returns the bytes of the current chunk that it has copied.
   long copied() {
     return copied.get();
+  }
+
+  /// Returns what holds up the rows.
+  Optional<LayoutStatus.Wait> waitForRows() {
+    Layout.Migration move = rowChunk;
+    return move == null
+        ? Optional.empty()
+        : Optional.ofNullable(rows)
+            .map(RowSteps::waitsFor)
+            .map(
+                cause ->
+                    move.from() == move.to()
+                        ? new LayoutStatus.Wait("deleting shard " + move.to(), cause)
+                        : LayoutStatus.Wait.ofMove(
+                            "rows", move.next(), move.end(), move.from(), move.to(), cause));
   }
 
   /// Works until a step fails, and returns whether the migration has ended instead.
   boolean run() {
     try {
+      if (migration.id() == 0) {
+        return moveRows(migration, this::isStillStray);
+      }
       while (movers.mayRun()) {
         Optional<Layout.Migration> found =
             controller.layout().migrations().stream()
@@ -79,7 +109,6 @@ final class Mover {
         if (found.isEmpty() || !step(found.get())) {
           return found.isEmpty();
         }
-        copied.set(0);
         movers.obstacles.remove(migration.id());
       }
     } catch (NotCommittedException | IllegalStateException e) {
@@ -91,6 +120,14 @@ final class Mover {
       movers.rest(TimeUnit.SECONDS.toNanos(1), () -> true);
     }
     return false;
+  }
+
+  private boolean isStillStray() {
+    Layout layout = controller.layout();
+    return !movers.isInTheWay(migration)
+        && (migration.from() == migration.to()
+            || Layout.slotsOf(layout.slots(), migration.to()).nextClearBit(migration.first())
+                > migration.last());
   }
 
   private void waitsFor(String cause) {
@@ -120,6 +157,12 @@ final class Mover {
               return found.at(stage, end, draft.nextId++);
             });
     Layout.Migration move = found.at(stage, end, after.nextId() - 1);
+    if (!cancelled && awaitsRows(move)) {
+      // The source must neither keep an earlier fence nor track changes for that long.
+      var _ = call(request(Request.ABANDON, move.from(), move));
+      var _ = moveRows(move, () -> isCurrent(move));
+      return true;
+    }
     // The source comes first, since this also lifts the fence of an earlier attempt.
     var _ = call(request(cancelled ? Request.ABANDON : Request.SEND, move.from(), move));
     var _ = call(request(cancelled ? Request.ABANDON : Request.RECEIVE, move.to(), move));
@@ -135,8 +178,49 @@ final class Mover {
   private static boolean holdsShardOf(Layout.Migration move, Layout.Migration other) {
     return other.id() != move.id()
         && other.stage() != Layout.Stage.QUEUED
-        && !Collections.disjoint(
-            List.of(move.from(), move.to()), List.of(other.from(), other.to()));
+        && move.sharesShardWith(other);
+  }
+
+  private boolean awaitsRows(Layout.Migration move) {
+    return host.rows().filter(places -> Strays.awaitsRows(move, places)).isPresent();
+  }
+
+  /// Moves the rows of a chunk while that is wanted, and returns whether they have arrived.
+  private boolean moveRows(Layout.Migration move, BooleanSupplier wanted) {
+    if (rows == null) {
+      BitSet slots = new BitSet();
+      slots.set(move.next(), move.last() + 1);
+      rows = host.moveRows(slots, move.to());
+    }
+    movers.obstacles.remove(move.id());
+    rowChunk = move;
+    try {
+      while (awaitsRows(move)) {
+        if (!movers.mayRun() || !wanted.getAsBoolean()) {
+          return false;
+        }
+        long began = tasks.nanoTime();
+        CompletableFuture<Long> step = tasks.done(rows.next());
+        long took = tasks.nanoTime() - began;
+        if (step.isCompletedExceptionally()) {
+          // The step has kept writers from its slots in vain.
+          movers.rest(Math.clamp(3 * took, RETRY_NANOS_MIN, RETRY_NANOS_MAX), wanted);
+        } else if (step.resultNow() > 0) {
+          copied.addAndGet(step.resultNow());
+          throttle(step.resultNow(), movers.hasClients() ? took : 0, wanted);
+        }
+      }
+      return true;
+    } finally {
+      rowChunk = null;
+    }
+  }
+
+  /// Rests after some bytes have moved, and then for as long as the limit on the rate demands.
+  private void throttle(long bytes, long restNanos, BooleanSupplier wanted) {
+    double total = movers.charge(bytes);
+    movers.rest(restNanos, wanted);
+    movers.rest(Long.MAX_VALUE, () -> wanted.getAsBoolean() && !movers.allows(total));
   }
 
   private int chunkEnd(Layout.Migration move) {
@@ -180,9 +264,7 @@ final class Mover {
       Page next = page.scanned ? null : read(move);
       finishWrite(move, page, written);
       if (page.data.length > 0) {
-        double total = movers.charge(page.data.length);
-        movers.rest(restAfter(began), () -> isCurrent(move));
-        movers.rest(Long.MAX_VALUE, () -> isCurrent(move) && !movers.allows(total));
+        throttle(page.data.length, restAfter(began), () -> isCurrent(move));
       }
       if (next == null) {
         return;
@@ -192,7 +274,7 @@ final class Mover {
   }
 
   private void copy(Layout.Migration move) {
-    copied.set(0);
+    long rowBytes = copied.get();
     scan(move);
     host.reached("copied");
     while (!fence(move)) {
@@ -206,6 +288,7 @@ final class Mover {
       LOG.log(
           System.Logger.Level.ERROR,
           "The copy of slots " + move.next() + "-" + move.end() + " differs; copying them again");
+      copied.set(rowBytes);
       return;
     }
     replace(
@@ -302,6 +385,7 @@ final class Mover {
                     0,
                     Layout.Stage.QUEUED,
                     move.bytes() + copied.get()));
+    copied.set(0);
   }
 
   private void purge(int shard, Layout.Migration move) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -19,9 +20,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// On the leader of shard 0, runs a [Mover] for each migration that can proceed, and the
-/// [RowFollower]. A shard takes part in one migration at a time. Keys and rows share the layout's
-/// limit on the rate.
+/// On the leader of shard 0, runs a [Mover] for each migration that can proceed. A shard takes part
+/// in one migration at a time, and all share the layout's limit on the rate.
 ///
 /// @threads safe
 public final class Movers implements AutoCloseable {
@@ -34,8 +34,7 @@ public final class Movers implements AutoCloseable {
   final Controller controller;
   final Host host;
   final Tasks tasks;
-  private final RowFollower rows;
-  private final Map<Integer, Mover> running = new ConcurrentHashMap<>();
+  private final List<Mover> running = new CopyOnWriteArrayList<>();
 
   /// What each migration has waited for since it last completed a step.
   final Map<Integer, String> obstacles = new ConcurrentHashMap<>();
@@ -55,22 +54,23 @@ public final class Movers implements AutoCloseable {
     this.host = host;
     this.tasks = tasks;
     allowedAt = tasks.nanoTime();
-    rows = new RowFollower(this, host, tasks);
   }
 
   /// Returns the bytes that the current attempt of a migration has copied.
   public long copied(int migration) {
-    Mover mover = running.get(migration);
-    return mover == null ? 0 : mover.copied();
+    return running.stream()
+        .filter(mover -> mover.migration().id() == migration)
+        .mapToLong(Mover::copied)
+        .sum();
   }
 
   /// On the leader, returns the migrations that are held up by more than their place in the queue.
   public List<LayoutStatus.Wait> waits() {
     List<LayoutStatus.Wait> waits = new ArrayList<>();
-    for (Layout.Migration move :
-        mayRun() ? host.layout().migrations() : List.<Layout.Migration>of()) {
+    running.forEach(mover -> mover.waitForRows().ifPresent(waits::add));
+    for (Layout.Migration move : mayRun() ? queue() : List.<Layout.Migration>of()) {
       Stream.of(move.from(), move.to())
-          .filter(shard -> !isReady(shard))
+          .filter(shard -> move.from() != move.to() && !isReady(shard))
           .map(shard -> "shard " + shard + " to have a leader and a majority of its replicas")
           .findFirst()
           .or(() -> Optional.ofNullable(obstacles.get(move.id())))
@@ -78,7 +78,12 @@ public final class Movers implements AutoCloseable {
               cause ->
                   waits.add(
                       LayoutStatus.Wait.ofMove(
-                          "keys", move.next(), move.last(), move.from(), move.to(), cause)));
+                          move.id() == 0 ? "rows" : "keys",
+                          move.next(),
+                          move.last(),
+                          move.from(),
+                          move.to(),
+                          cause)));
     }
     return waits;
   }
@@ -114,13 +119,10 @@ public final class Movers implements AutoCloseable {
   }
 
   private synchronized void start() {
-    if (mayRun() && rows.begin()) {
-      tasks.execute(rows::run);
-    }
-    if (!host.layout().migrations().isEmpty() && mayRun()) {
+    if (mayRun()) {
       for (Layout.Migration move : startable()) {
         Mover mover = new Mover(this, move);
-        running.put(move.id(), mover);
+        running.add(mover);
         tasks.execute(() -> work(mover));
       }
     }
@@ -134,19 +136,39 @@ public final class Movers implements AutoCloseable {
     } catch (RuntimeException | Error e) {
       failure.set(e);
     } finally {
-      running.remove(mover.migration().id());
+      running.remove(mover);
     }
     if (ended) {
       start();
     }
   }
 
+  /// Returns the stored migrations, followed by those of [Strays].
+  private List<Layout.Migration> queue() {
+    Layout layout = host.layout();
+    List<Layout.Migration> queue = new ArrayList<>(layout.migrations());
+    host.rows()
+        .ifPresent(
+            rows -> {
+              queue.addAll(Strays.of(layout, rows));
+              queue.addAll(Strays.dismissals(layout, rows));
+            });
+    return queue;
+  }
+
+  /// Returns whether a stored migration that could otherwise run needs a shard of this one.
+  boolean isInTheWay(Layout.Migration stray) {
+    return host.layout().migrations().stream()
+        .anyMatch(
+            move -> move.sharesShardWith(stray) && isReady(move.from()) && isReady(move.to()));
+  }
+
   private List<Layout.Migration> startable() {
     // A leader of an earlier release knows only one migration at a time, the first.
-    List<Layout.Migration> queue = controller.layout().migrations();
+    List<Layout.Migration> queue = queue();
     return choose(
         host.isUpgraded() ? queue : queue.stream().limit(1).toList(),
-        running.values().stream().map(Mover::migration).toList(),
+        running.stream().map(Mover::migration).toList(),
         this::isReady);
   }
 
@@ -214,6 +236,12 @@ public final class Movers implements AutoCloseable {
     // A tenth of a second of credit covers the time that a page itself takes.
     allowed = Math.min(charged + limit / 10.0, allowed + (now - allowedAt) / 1e9 * limit);
     allowedAt = now;
+  }
+
+  /// Returns whether the cluster has clients. Steps count as commands too, so those of several
+  /// migrations would soon make a total look busy.
+  boolean hasClients() {
+    return host.hasSqlClients() || commandRates().anyMatch(rate -> rate >= BUSY_COMMANDS);
   }
 
   /// Returns the commands per second of each shard.

@@ -99,6 +99,10 @@ public record Layout(
       int attempt,
       Stage stage,
       long bytes) {
+    public boolean sharesShardWith(Migration other) {
+      return from == other.from || from == other.to || to == other.from || to == other.to;
+    }
+
     public Migration at(Stage changed, int chunkEnd, int currentAttempt) {
       return new Migration(
           id, first, last, from, to, next, chunkEnd, currentAttempt, changed, bytes);
@@ -125,6 +129,11 @@ public record Layout(
   /// Returns whether a data shard has existed and is gone.
   public boolean hasDeleted(int id) {
     return id != 0 && id < nextShard && shard(id).isEmpty();
+  }
+
+  /// Returns whether a data shard has given up its last slot and is to be deleted, or has been.
+  public boolean isLeaving(int id) {
+    return shard(id).map(shard -> shard.draining && slotsOf(id) == 0).orElse(hasDeleted(id));
   }
 
   public int shardOf(int slot) {

@@ -21,6 +21,7 @@ import dev.varve.simulation.Nemesis;
 import dev.varve.simulation.Node;
 import dev.varve.simulation.ReplicatedLog;
 import dev.varve.simulation.Simulation;
+import dev.varve.sql.storage.remote.SlotMap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,8 +58,19 @@ final class MigrationScenario {
   private final AppendHistory history = new AppendHistory();
   boolean operating = true;
 
+  /// The share of the steps for rows that fail.
+  final double rowConflicts;
+
+  /// Whether a table is distributed. In some runs, keys have moved before that.
+  boolean hasTables;
+
+  private final boolean startsWithTables;
+
   private MigrationScenario(Simulation run) {
     this.run = run;
+    rowConflicts = run.pick(List.of(0.0, 0.2, 0.7));
+    hasTables = startsWithTables = run.chance(0.5);
+    run.after(run.millis(1000, 6000), () -> hasTables = true);
     nodes =
         IntStream.rangeClosed(1, run.random().nextInt(3, 6))
             .mapToObj(id -> run.node("n" + id))
@@ -111,9 +123,7 @@ final class MigrationScenario {
   /// Checks that no shard serves a slot that the committed layout gives to another.
   private void checkOwners() {
     layout().shards().forEach(shard -> found(shard.id()));
-    run.check(
-        shards.get(0).truth.rows.stream().allMatch(range -> exists(range.shard())),
-        () -> "wrong owner: rows are in a deleted shard");
+    checkRows(shards.get(0).truth.rows);
     for (SimulatedShard shard : shards.values()) {
       Ownership owned = new Ownership(shard.truth.data, shard.id);
       for (LayoutStatus.Range range : layout().slots()) {
@@ -123,6 +133,23 @@ final class MigrationScenario {
                 : !owned.serves(range.first()) && !owned.serves(range.last()),
             () -> "wrong owner: shard " + shard.id + " and " + range);
       }
+    }
+  }
+
+  private void checkRows(SlotMap rows) {
+    run.check(
+        rows.shards().stream().allMatch(this::exists),
+        () -> "wrong owner: rows are in a deleted shard");
+    for (int slot = 0; slot < Slots.COUNT; slot = rows.endOfRange(slot)) {
+      run.check(
+          rows.shards().contains(rows.shardOf(slot)), () -> "rows are in a shard without tables");
+    }
+    for (Layout.Migration move : layout().migrations()) {
+      run.check(
+          !startsWithTables
+              || move.stage() != Layout.Stage.SWITCHING
+              || rows.slotsOf(move.to()).nextClearBit(move.next()) > move.end(),
+          () -> "keys without their rows: " + move);
     }
   }
 
@@ -192,7 +219,11 @@ final class MigrationScenario {
     Set<Integer> removed = shards.get(0).truth.removed;
     int replicas = Math.min(layout().replicas(), nodes.size() - removed.size());
     return layout().migrations().isEmpty()
-        && layout().slots().equals(shards.get(0).truth.rows)
+        && shards.keySet().stream()
+            .allMatch(
+                id ->
+                    Layout.slotsOf(layout().slots(), id)
+                        .equals(shards.get(0).truth.rows.slotsOf(id)))
         && (layout().leaving().isEmpty() || layout().shards().isEmpty())
         && layout().shards().stream()
             .allMatch(

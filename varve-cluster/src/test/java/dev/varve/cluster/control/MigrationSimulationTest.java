@@ -52,6 +52,8 @@ final class MigrationSimulationTest {
   @ParameterizedTest(name = "{0}")
   @CsvSource({
     "switches without a fence, Mover, copy, fence, 1, wrong owner",
+    "switches before the rows have arrived, Mover, step, awaitsRows, 0, keys without their rows",
+    "leaves stray rows, Mover, run, moveRows, 0, no convergence",
     "leaves the old copy, Mover, finish, purge, 0, stray copy",
     "keeps the copy of a failed attempt, Mover, step, purge, 0, stray copy",
     "ignores locks at the fence, Transfer, handle, isLocked, 0, not serializable|stray copy",

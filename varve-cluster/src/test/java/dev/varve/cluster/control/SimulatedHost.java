@@ -6,20 +6,25 @@ import dev.varve.cluster.storage.Quota;
 import dev.varve.cluster.task.SimulatedTasks;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.Sharding;
+import dev.varve.server.datatype.Slots;
 import dev.varve.server.partition.Request;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.shard.NotCommittedException;
+import dev.varve.server.sql.RowSteps;
 import dev.varve.simulation.Node;
+import dev.varve.sql.storage.remote.SlotMap;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.function.UnaryOperator;
 
 /// One life of a simulated node, with the production [Controller] and [Movers].
 final class SimulatedHost implements Host {
@@ -34,7 +39,7 @@ final class SimulatedHost implements Host {
   private final MigrationScenario cluster;
   private final Node node;
   private final SimulatedShard first;
-  private List<LayoutStatus.Range> rowsInFlight = List.of();
+  private final List<Integer> rowTargets = new ArrayList<>();
 
   SimulatedHost(MigrationScenario cluster, SimulatedTasks tasks) {
     this.cluster = cluster;
@@ -171,13 +176,12 @@ final class SimulatedHost implements Host {
 
   @Override
   public boolean mayHoldRows(int shard) {
-    return Stream.concat(first.on(node).rows.stream(), rowsInFlight.stream())
-        .anyMatch(range -> range.shard() == shard);
+    return rowTargets.contains(shard) || first.on(node).rows.shards().contains(shard);
   }
 
   @Override
-  public boolean hasRows() {
-    return true;
+  public Optional<SlotMap> rows() {
+    return Optional.of(first.on(node).rows).filter(_ -> cluster.hasTables);
   }
 
   @Override
@@ -185,22 +189,44 @@ final class SimulatedHost implements Host {
     return cluster.operating;
   }
 
-  /// Stands in for the transaction that moves rows. Clients often keep it from its locks.
   @Override
-  public CompletableFuture<Long> moveRows() {
-    List<LayoutStatus.Range> wanted = layout().slots();
-    if (wanted.equals(first.on(node).rows)) {
-      return CompletableFuture.completedFuture(-1L);
-    }
-    if (cluster.operating && tasks.run().chance(0.7)) {
+  public RowSteps moveRows(BitSet slots, int to) {
+    return new RowSteps() {
+      @Override
+      public CompletableFuture<Long> next() {
+        return step((BitSet) slots.clone(), to);
+      }
+
+      @Override
+      public String waitsFor() {
+        return null;
+      }
+    };
+  }
+
+  /// Stands in for a transaction that moves rows. Clients sometimes keep it from its locks.
+  private CompletableFuture<Long> step(BitSet slots, int to) {
+    if (cluster.operating && tasks.run().chance(cluster.rowConflicts)) {
       return CompletableFuture.failedFuture(new TimeoutException());
     }
-    rowsInFlight = wanted;
-    return first
-        .log
-        .propose(node, state -> state.rows = wanted)
-        .whenComplete((_, _) -> rowsInFlight = List.of())
-        .thenApply(_ -> 8L << 20);
+    UnaryOperator<SlotMap> change =
+        slots.isEmpty() ? map -> map.without(to) : map -> map.moving(slots, to);
+    slots.andNot(first.on(node).rows.slotsOf(to));
+    slots.clear(slots.nextSetBit(0) + tasks.run().random().nextInt(1, 8000), 2 * Slots.COUNT);
+    rowTargets.add(to);
+    long term = first.log.leadingTerm(node);
+    CompletableFuture<Boolean> locked = new CompletableFuture<>();
+    node.after(
+        tasks.run().millis(0, slots.isEmpty() || tasks.run().chance(0.1) ? 1000 : 10),
+        () -> locked.complete(true));
+    return locked
+        .thenCompose(
+            _ ->
+                term == leadingTerm()
+                    ? first.log.propose(node, state -> state.rows = change.apply(state.rows))
+                    : SimulatedShard.rejected())
+        .whenComplete((_, _) -> rowTargets.remove(/* element */ (Integer) to))
+        .thenApply(_ -> 1L << 20);
   }
 
   @Override

@@ -2,11 +2,11 @@ package dev.varve.cluster.control;
 
 import dev.varve.cluster.storage.Layout;
 import dev.varve.cluster.task.SimulatedTasks;
-import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.shard.NotCommittedException;
 import dev.varve.simulation.Node;
 import dev.varve.simulation.ReplicatedLog;
 import dev.varve.simulation.Simulation;
+import dev.varve.sql.storage.remote.SlotMap;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +29,7 @@ final class SimulatedShard {
     Layout layout = Layout.INITIAL;
 
     /// The slot map of the SQL rows.
-    List<LayoutStatus.Range> rows = Layout.INITIAL.slots();
+    SlotMap rows = SlotMap.INITIAL;
 
     @Nullable SimulatedLeader leader;
   }
@@ -71,9 +71,11 @@ final class SimulatedShard {
         if (index > committed) {
           committed = index;
           Layout before = truth.layout;
+          SlotMap rows = truth.rows;
           List<byte[]> slots = List.copyOf(truth.data.map("slots").values());
           entry.accept(truth);
           if (before != truth.layout
+              || rows != truth.rows
               || !truth.data.map("slots").values().stream().allMatch(slots::contains)) {
             onOwnerChange.run();
           }

@@ -127,8 +127,8 @@ public record LayoutStatus(
 
   /// A migration of the slots `first` to `last` between two shards.
   ///
-  /// @param state `queued`, `copying`, `switching` or `cancelling`; or `moving rows`, with id 0,
-  ///   for slots whose keys have moved and whose SQL rows are yet to follow
+  /// @param id 0 if only SQL rows move, to the shard that has the slots
+  /// @param state `queued`, `moving rows`, `copying`, `switching` or `cancelling`
   public record Move(
       int id,
       int first,

@@ -34,8 +34,8 @@ public interface Sharding {
   /// Returns whether a shard has been deleted. It had no undelivered decision then.
   boolean isDeleted(int shard);
 
-  /// Returns whether a shard is to be deleted once it is unused, or has been.
-  boolean isDraining(int shard);
+  /// Returns whether a shard has given up its last slot and is to be deleted, or has been.
+  boolean isLeaving(int shard);
 
   /// Returns whether the local replica may evaluate commands in this committer term.
   boolean leads(int shard, long term);

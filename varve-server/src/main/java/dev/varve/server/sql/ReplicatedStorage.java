@@ -235,7 +235,7 @@ final class ReplicatedStorage implements Storage, ShardLink {
 
   @Override
   public boolean isLeaving(int other) {
-    return node.sharding.isDraining(other);
+    return node.sharding.isLeaving(other);
   }
 
   @Override

@@ -3,7 +3,6 @@ package dev.varve.server.sql;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.Store;
-import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.Sharding;
 import dev.varve.server.partition.Request;
 import dev.varve.server.shard.Committer;
@@ -11,8 +10,11 @@ import dev.varve.server.shard.Vitals;
 import dev.varve.sql.storage.SqlMemory;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.remote.ShardCoordinator;
+import dev.varve.sql.storage.remote.SlotMap;
+import dev.varve.sql.storage.shard.RowMigration;
 import dev.varve.sql.storage.shard.RowMover;
 import dev.varve.sql.type.SqlException;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -42,14 +44,12 @@ public final class ShardedTables implements AutoCloseable {
   private final SqlService service;
   private final Map<Integer, DataShard> shards = new ConcurrentHashMap<>();
   private final ScheduledExecutorService timer =
-      Executors.newScheduledThreadPool(
-          2,
+      Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform()
               .name("varve-sql-shards-", 0)
               .stackSize(SqlService.STACK_BYTES)
               .factory());
   private volatile boolean closed;
-  private String lastFailure = "";
 
   ShardedTables(SqlService service, Store first, Sharding sharding) {
     this.service = service;
@@ -99,16 +99,6 @@ public final class ShardedTables implements AutoCloseable {
     return mover != null ? mover.uses(shard) : first.layers().contains(Storage.LAYER);
   }
 
-  /// On the leader of shard 0, returns what keeps rows from moving, or null.
-  public LayoutStatus.@Nullable Wait waiting() {
-    RowMover mover = service.openMover();
-    RowMover.Obstacle step = mover == null ? null : mover.obstacle();
-    return step == null
-        ? null
-        : LayoutStatus.Wait.ofMove(
-            "rows", step.first(), step.last(), step.from(), step.to(), step.cause());
-  }
-
   /// Answers a [Request#SQL] from any node.
   public CompletableFuture<byte[]> answer(int shard, byte[] request) {
     DataShard data = shards.get(shard);
@@ -134,10 +124,14 @@ public final class ShardedTables implements AutoCloseable {
     }
   }
 
-  /// Returns whether this node coordinates distributed tables, or did so until they were dropped.
-  public boolean hasRows() {
+  /// See [RowMover#places]. Until the tables are open, it returns the stored map.
+  public @Nullable SlotMap places() {
     RowMover mover = service.openMover();
-    return mover != null && mover.isNeeded();
+    if (mover != null) {
+      return mover.places();
+    }
+    SlotMap stored = SlotMap.read(first);
+    return stored == SlotMap.INITIAL ? null : stored;
   }
 
   /// See [RowMover#hasClients].
@@ -146,26 +140,60 @@ public final class ShardedTables implements AutoCloseable {
     return mover != null && mover.hasClients();
   }
 
-  /// Starts a [RowMover#step]. The next may start when it has ended.
-  public CompletableFuture<Long> moveRows() {
-    try {
-      return CompletableFuture.supplyAsync(this::step, timer);
-    } catch (RejectedExecutionException stopping) {
-      return CompletableFuture.failedFuture(stopping);
-    }
+  /// See [RowMover#migrate].
+  public RowSteps migrate(BitSet slots, int to) {
+    return new Steps(slots, to);
   }
 
-  private long step() {
-    RowMover mover = service.openMover();
-    try {
-      return mover == null || closed || !mover.isNeeded() ? -1 : mover.step();
-    } catch (RuntimeException | Error e) {
-      boolean passing = e instanceof SqlException sql && sql.code().matches("40...|55P03|57P01");
-      if (!passing && !closed && service.isLeader() && !lastFailure.equals(e.toString())) {
-        lastFailure = e.toString();
-        LOG.log(System.Logger.Level.WARNING, "Cannot move rows to their shard yet", e);
+  /// Continues with the new database when the tables have been opened again.
+  private final class Steps implements RowSteps {
+    private final BitSet slots;
+    private final int to;
+    private @Nullable RowMover bound;
+    private volatile @Nullable RowMigration migration;
+    private String lastFailure = "";
+
+    Steps(BitSet slots, int to) {
+      this.slots = slots;
+      this.to = to;
+    }
+
+    @Override
+    public CompletableFuture<Long> next() {
+      try {
+        return CompletableFuture.supplyAsync(this::step, workers);
+      } catch (RejectedExecutionException stopping) {
+        return CompletableFuture.failedFuture(stopping);
       }
-      throw e;
+    }
+
+    @Override
+    public @Nullable String waitsFor() {
+      RowMigration begun = migration;
+      return service.openMover() == null
+          ? "the SQL tables to open"
+          : begun == null ? null : begun.waitsFor();
+    }
+
+    private long step() {
+      RowMover mover = service.openMover();
+      if (mover == null) {
+        throw ReplicatedStorage.deposed();
+      }
+      if (mover != bound) {
+        bound = mover;
+        migration = mover.migrate(slots, to);
+      }
+      try {
+        return Math.max(0, requireNonNull(migration).step());
+      } catch (RuntimeException | Error e) {
+        boolean passing = e instanceof SqlException sql && sql.code().matches("40...|55P03|57P01");
+        if (!passing && !closed && service.isLeader() && !lastFailure.equals(e.toString())) {
+          lastFailure = e.toString();
+          LOG.log(System.Logger.Level.WARNING, "Cannot move rows to their shard yet", e);
+        }
+        throw e;
+      }
     }
   }
 

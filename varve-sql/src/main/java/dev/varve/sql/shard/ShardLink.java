@@ -35,7 +35,7 @@ public interface ShardLink extends ShardCalls, StoredRuns {
   /// Returns the shard to which the cluster's layout gives a slot.
   int plannedShard(int slot);
 
-  /// Returns whether the cluster means to delete a shard once it is unused.
+  /// Returns whether the cluster has deleted a shard, or may do so once its rows have left.
   boolean isLeaving(int shard);
 
   /// Reports a step of the protocol, at which a test may cause a fault.

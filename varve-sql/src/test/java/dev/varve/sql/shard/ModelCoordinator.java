@@ -44,7 +44,7 @@ final class ModelCoordinator extends ModelLeader {
   private final List<Integer> moves = new ArrayList<>();
 
   private final List<Barrier> barriers = new ArrayList<>();
-  private BitSet moving = new BitSet();
+  private final BitSet moving = new BitSet();
 
   /// Whether a transaction holds or awaits the lock on the table of all keys.
   private boolean tableLocked;
@@ -101,24 +101,27 @@ final class ModelCoordinator extends ModelLeader {
     return issued;
   }
 
-  /// Moves a key as `RowMover` does, unless another one is moving.
+  /// Moves a key as `RowMigration` does, unless it is moving. Unlike there, concurrent moves may
+  /// share a shard.
   void move(int key, int to) {
     int from = CommitScenario.shardOf(key, state.places);
-    if (ended || from == to || !moving.isEmpty()) {
+    if (ended || from == to || moving.get(key)) {
       return;
     }
-    moving = BitSet.valueOf(new long[] {1L << key});
-    barriers.add(Barrier.of(moving));
+    moving.set(key);
+
+    Barrier barrier = Barrier.of(BitSet.valueOf(new long[] {1L << key}));
+    barriers.add(barrier);
     var _ =
-        attempt(() -> exclude(key, from))
+        attempt(() -> exclude(barrier, key, from))
             && transact(cluster.history.begin(), run -> run.move(key, from, to));
-    barriers.remove(Barrier.of(moving));
-    moving = new BitSet();
+    barriers.remove(barrier);
+    moving.clear(key);
   }
 
-  private void exclude(int key, int from) {
+  private void exclude(Barrier barrier, int key, int from) {
     if (holders.get(from)) {
-      awaitClaims(Barrier.of(moving), from);
+      awaitClaims(barrier, from);
     }
     awaitWriters(keys -> keys.contains(key));
   }

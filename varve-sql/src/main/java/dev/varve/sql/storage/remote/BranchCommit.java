@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// @threads the transaction's
 final class BranchCommit implements CommitRound.Effects {
   /// Adds the decision to the batch of shard 0.
-  @Nullable Consumer<WriteBatch> decision;
+  private @Nullable Consumer<WriteBatch> decision;
+
+  private @Nullable SlotMap changedSlots;
 
   private final LeaderBranches branches;
   private final ShardCoordinator coordinator;
@@ -41,7 +43,7 @@ final class BranchCommit implements CommitRound.Effects {
     // Only an intent keeps a new leader from granting the locks again before the commit is visible.
     writers = branches.having(ShardMessage.CHANGED | ShardMessage.ROW_LOCKS);
     involved = branches.having(ShardMessage.CHANGED | ShardMessage.DEPENDS);
-    changesHere = transaction.hasLocalChanges() || branches.changedSlots != null;
+    changesHere = transaction.hasLocalChanges() || branches.slotChange != null;
     // A staged commit takes long to apply, which its second phase does in the background.
     boolean needsDecision = changesHere || branches.isLarge();
     round =
@@ -101,13 +103,24 @@ final class BranchCommit implements CommitRound.Effects {
 
   @Override
   public void commitLocally() {
-    if (changesHere || decision != null) {
-      durable = local.get();
-      if (branches.changedSlots != null) {
-        coordinator.moves.note(
-            coordinator.slots, branches.changedSlots, transaction.store().commits());
-        coordinator.slots = branches.changedSlots;
+    if (branches.slotChange != null) {
+      synchronized (coordinator.moves) {
+        changedSlots = branches.slotChange.apply(coordinator.slots);
+        durable = local.get();
+        coordinator.moves.note(coordinator.slots, changedSlots, transaction.store().commits());
+        coordinator.slots = changedSlots;
       }
+    } else if (changesHere || decision != null) {
+      durable = local.get();
+    }
+  }
+
+  void addRecords(WriteBatch batch) {
+    if (decision != null) {
+      decision.accept(batch);
+    }
+    if (changedSlots != null) {
+      batch.put(coordinator.records(), SlotMap.KEY, changedSlots.encoded);
     }
   }
 
@@ -146,7 +159,7 @@ final class BranchCommit implements CommitRound.Effects {
 
   private void decide(Consumer<WriteBatch> records) {
     boolean mixed =
-        branches.changedSlots != null
+        branches.slotChange != null
             || transaction.changesSchema()
             || transaction.tables().anyLocal();
     decision = records;

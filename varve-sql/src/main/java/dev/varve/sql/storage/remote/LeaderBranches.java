@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +30,8 @@ public final class LeaderBranches extends Branches {
   /// The shards whose snapshots were inconsistent in an attempt of a statement that is repeated.
   final BitSet wantedCut = new BitSet();
 
-  /// The slot map that the commit stores.
-  public @Nullable SlotMap changedSlots;
+  /// What the commit does to the slot map.
+  @Nullable UnaryOperator<SlotMap> slotChange;
 
   /// Whether a transaction with a fixed snapshot has taken its cut.
   boolean hasCut;
@@ -70,7 +71,12 @@ public final class LeaderBranches extends Branches {
 
   @Override
   public boolean hasChanges() {
-    return changedSlots != null || super.hasChanges();
+    return slotChange != null || super.hasChanges();
+  }
+
+  /// Makes the commit change the slot map, as other moves will have left it by then.
+  public void changeSlots(UnaryOperator<SlotMap> change) {
+    slotChange = change;
   }
 
   /// Locks slots for changing their rows, or exclusively for moving them.
@@ -252,11 +258,8 @@ public final class LeaderBranches extends Branches {
   /// Adds the decision and the slot map to the batch of shard 0.
   @Override
   public void addRecords(WriteBatch batch) {
-    if (commit != null && commit.decision != null) {
-      commit.decision.accept(batch);
-    }
-    if (changedSlots != null) {
-      batch.put(leader.records(), SlotMap.KEY, changedSlots.encoded);
+    if (commit != null) {
+      commit.addRecords(batch);
     }
   }
 

@@ -50,7 +50,10 @@ public final class ShardCoordinator extends Coordinator {
   final ShardOrder order = new ShardOrder();
   final Sequencer sequencer = new Sequencer(SNAPSHOTS_MAX);
   final SlotLocks slotLocks;
+
+  /// Its monitor orders the changes of the slot map.
   final SlotMoves moves = new SlotMoves();
+
   final Permits permits = new Permits(this);
 
   /// For each data shard, a local commit number that covers its last joint commit with the catalog,

@@ -12,14 +12,13 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The shard that holds the rows of each slot, and the shards that have the distributed tables.
 ///
-/// It is stored in shard 0, and changes in the transaction that moves the rows. It can therefore
-/// lag behind the cluster's layout.
+/// It is stored in shard 0, and changes in the transaction that moves the rows. It therefore
+/// differs from the cluster's layout while they move.
 public final class SlotMap {
   private static final int FORMAT = 1;
 
@@ -64,13 +63,15 @@ public final class SlotMap {
     return ends[rangeOf(slot)];
   }
 
-  /// Returns the first slot that a layout gives another shard, or the number of slots.
-  public int firstMisplaced(IntUnaryOperator layout) {
-    int slot = 0;
-    while (slot < HashSlots.COUNT && shardOf(slot) == layout.applyAsInt(slot)) {
-      slot++;
+  /// Returns the slots whose rows a shard holds.
+  public BitSet slotsOf(int shard) {
+    BitSet held = new BitSet();
+    for (int range = 0; range < ends.length; range++) {
+      if (owners[range] == shard) {
+        held.set(range == 0 ? 0 : ends[range - 1], ends[range]);
+      }
     }
-    return slot;
+    return held;
   }
 
   public static SlotMap decode(byte @Nullable [] stored) {
@@ -132,14 +133,19 @@ public final class SlotMap {
     return this == other || slots.stream().allMatch(slot -> shardOf(slot) == other.shardOf(slot));
   }
 
-  public boolean holdsSlots(int shard) {
-    return Arrays.stream(owners).anyMatch(owner -> owner == shard);
+  /// Returns whether a shard has the tables but no slot.
+  public boolean isVacant(int shard) {
+    return shards.contains(shard) && Arrays.stream(owners).noneMatch(owner -> owner == shard);
   }
 
   public SlotMap moving(BitSet slots, int shard) {
     IntUnaryOperator owner = slot -> slots.get(slot) ? shard : shardOf(slot);
+    BitSet edges = slots.get(1, HashSlots.COUNT);
+    edges.xor(slots);
+    Arrays.stream(ends).forEach(end -> edges.set(end - 1));
     int[] changed =
-        IntStream.rangeClosed(1, HashSlots.COUNT)
+        edges.stream()
+            .map(last -> last + 1)
             .filter(
                 end -> end == HashSlots.COUNT || owner.applyAsInt(end) != owner.applyAsInt(end - 1))
             .toArray();

@@ -25,6 +25,13 @@ record SlotMove(BitSet slots, int from, int to) {
     }
   }
 
+  /// Returns the move of at most so many of the slots.
+  SlotMove first(int count) {
+    BitSet some = new BitSet();
+    slots.stream().limit(count).forEach(some::set);
+    return new SlotMove(some, from, to);
+  }
+
   private static List<Table> tables(StatementContext context) {
     return context.schema().catalog().distributed().stream()
         .filter(table -> !Distribution.isReference(table))

@@ -5,7 +5,7 @@ import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.type.HashSlots;
 import java.util.BitSet;
 
-/// The rows and bytes in each slot of a shard, by which a [RowMover] sizes its steps.
+/// The rows and bytes in each slot of a shard, by which a [RowMigration] sizes its steps.
 ///
 /// @threads one at a time
 final class SlotSizes {

@@ -25,6 +25,8 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -127,7 +129,7 @@ public final class TestShards implements AutoCloseable {
     for (int slot = 0; slot < HashSlots.COUNT; slot++) {
       layout.set(slot, slot * count / HashSlots.COUNT);
     }
-    follow();
+    spread();
   }
 
   /// Returns the coordinator's database.
@@ -204,20 +206,39 @@ public final class TestShards implements AutoCloseable {
   /// Moves the slots from `first` to `last`, with their rows.
   public void move(int first, int last, int shard) {
     IntStream.rangeClosed(first, last).forEach(slot -> layout.set(slot, shard));
-    follow();
+    BitSet slots = new BitSet();
+    slots.set(first, last + 1);
+    migrate(slots, shard);
   }
 
   /// Takes the tables from a shard that has no slots.
   public void dismiss(int shard) {
     leaving.add(shard);
-    follow();
+    migrate(new BitSet(), shard);
     leaving.remove(shard);
   }
 
-  private void follow() {
+  /// Moves all rows to the shards that the layout gives their slots.
+  private void spread() {
+    for (int shard = 0; shard < stores.size(); shard++) {
+      BitSet slots = new BitSet();
+      for (int slot = 0; slot < HashSlots.COUNT; slot++) {
+        slots.set(slot, layout.get(slot) == shard);
+      }
+      if (!slots.isEmpty()) {
+        migrate(slots, shard);
+      }
+    }
+  }
+
+  private void migrate(BitSet slots, int shard) {
+    Map<RowMover, RowMigration> begun = new HashMap<>();
     for (int failures = 0; ; ) {
       try {
-        if (coordinator().mover().step() < 0) {
+        if (begun
+                .computeIfAbsent(coordinator().mover(), mover -> mover.migrate(slots, shard))
+                .step()
+            < 0) {
           return;
         }
         failures = 0;

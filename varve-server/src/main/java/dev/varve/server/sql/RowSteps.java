@@ -1,0 +1,16 @@
+package dev.varve.server.sql;
+
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// The transactions that bring the rows of some slots to a shard.
+///
+/// @threads safe
+public interface RowSteps {
+  /// Starts a step, after the last one has ended. It moves the first slots that have not arrived,
+  /// and its result is the size of their rows. A failed step can be repeated.
+  CompletableFuture<Long> next();
+
+  /// Returns what has kept the last step from completing, or null.
+  @Nullable String waitsFor();
+}
