@@ -50,6 +50,11 @@ final class MigrationStatusTest {
                         .anyMatch(move -> move.state().equals("moving rows"));
               });
         }
+        assertEquals("OK", cluster.call(0, "CLUSTER CANCEL"));
+        Nodes.await(
+            () -> "the migration is not cancelled",
+            () -> cluster.node(0).layout().migrations().stream().allMatch(move -> move.id() == 0));
+        assertEquals("OK", cluster.call(0, "CLUSTER MIGRATE 0 3000 2"));
         open.commit();
         cluster.awaitBalanced();
         assertEquals("100", SqlNodes.run(open, "SELECT count(*) FROM t"));

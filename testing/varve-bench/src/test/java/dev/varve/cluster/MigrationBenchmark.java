@@ -77,7 +77,7 @@ final class MigrationBenchmark {
         benchmark.underLoad();
       }
       if (ROW_BYTES > 0) {
-        benchmark.rows(1000);
+        benchmark.rows(Integer.getInteger("rowBytes", 1000));
       }
       if (READINGS > 0) {
         benchmark.series();
@@ -144,7 +144,7 @@ final class MigrationBenchmark {
       }
     }
     Waits.pause(Duration.ofSeconds(4));
-    double[] seconds = DoubleStream.generate(this::moveRows).limit(MOVES).sorted().toArray();
+    double[] seconds = DoubleStream.generate(this::move).limit(MOVES).sorted().toArray();
     String count = sql("SELECT 'rows: ' || count(*) FROM moving");
     assertTrue(count.contains("rows: " + bytes / (Long.BYTES + valueBytes)), count);
     print("rows", 0, valueBytes, bytes, seconds, " | ");
@@ -168,7 +168,7 @@ final class MigrationBenchmark {
         LongStream.rangeClosed(1, ROBOTS)
             .filter(robot -> HashSlots.of(robot) <= range.last())
             .count();
-    CompletableFuture<Double> seconds = CompletableFuture.supplyAsync(this::moveRows);
+    CompletableFuture<Double> seconds = CompletableFuture.supplyAsync(this::move);
     long wait = 0;
     int rows = READINGS;
     while (!seconds.isDone()) {
@@ -191,14 +191,6 @@ final class MigrationBenchmark {
     String reply = Nodes.call(cluster.port(0), "SQL", "RUN", statement);
     assertFalse(reply.startsWith("-"), reply);
     return reply;
-  }
-
-  /// Rows follow the layout after the keys.
-  private double moveRows() {
-    long began = System.nanoTime();
-    var _ = move();
-    cluster.awaitBalanced();
-    return (System.nanoTime() - began) / 1e9;
   }
 
   private void underLoad() {

@@ -63,10 +63,29 @@ final class RowTransfer {
         context.estimateBytes(table.space())
             / Math.max(1, context.transaction().state(table.space()).rows);
     SlotSizes sizes = new SlotSizes();
-    while (advance(table, column, slots, _ -> false)) {
-      sizes.addRow(slot(), rowBytes, !indexed);
+    Index index = slotIndex(table, column);
+    for (BitSet left = (BitSet) slots.clone(); advance(table, column, left, _ -> false); ) {
+      int slot = slot();
+      if (index == null) {
+        sizes.addRow(slot, rowBytes, true);
+        continue;
+      }
+      // A slot's rows are scattered over the table, so only its first one is fetched.
+      requireNonNull(cursor).close();
+      cursor = null;
+      left.clear(0, slot + 1);
+      try (RowCursor entries =
+          context.scan(table, index, range(slot, slot + 1), false, new int[0])) {
+        while (entries.next()) {
+          sizes.addRow(slot, rowBytes, false);
+        }
+      }
     }
     return sizes;
+  }
+
+  private static IndexRange range(long firstSlot, long endSlot) {
+    return new IndexRange(new Object[0], firstSlot, true, endSlot, false);
   }
 
   private int slot() {
@@ -138,12 +157,12 @@ final class RowTransfer {
       Index index = slotIndex(table, column);
       indexed = index != null;
       nextSlot = slots.nextClearBit(first);
-      IndexRange range = new IndexRange(new Object[0], (long) first, true, (long) nextSlot, false);
+
       int[] columns = {column};
       cursor =
           index == null
               ? context.scan(table, columns)
-              : context.scan(table, index, range, false, columns);
+              : context.scan(table, index, range(first, nextSlot), false, columns);
       cursor.skipSegments(skipsSegment);
     }
     return true;
