@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.cluster.group.Tuning;
 import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.storage.Quota;
+import dev.varve.server.client.RespClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,9 +14,12 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -145,6 +149,62 @@ final class NodeQuotaTest {
       }
       Supplier<String> plan = () -> cluster.call(0, "CLUSTER REBALANCE REPLICAS 2 DRYRUN");
       Nodes.await(plan, () -> plan.get().contains("does not fit: " + cluster.address(0)));
+    }
+  }
+
+  @Test
+  @Tag("acceptance")
+  void keys_and_rows_leave_a_node_on_which_even_shard_0_is_full() throws IOException {
+    try (TestCluster cluster =
+        new TestCluster(
+            root,
+            new Tuning(
+                Duration.ofSeconds(3), Duration.ofSeconds(3), TestCluster.QUICK.snapshotAfter()))) {
+      cluster.memory = "48MiB";
+      cluster.disk = Integer.toString(BOUND);
+      cluster.add(0, false);
+      cluster.awaitHealthy(1);
+      cluster.rebalance("SHARDS 1 REPLICAS 1");
+      sql(cluster, "CREATE TABLE ordinary (id int)");
+      sql(cluster, "CREATE TABLE notes (id int PRIMARY KEY) DISTRIBUTE BY (id)");
+      sql(
+          cluster,
+          "CREATE TABLE readings (id int, at timestamp NOT NULL) TIMESERIES (at) DISTRIBUTE BY"
+              + " (id)");
+      sql(cluster, "INSERT INTO notes SELECT generate_series(1, 1000)");
+      sql(
+          cluster,
+          "INSERT INTO readings SELECT g % 50, timestamp_secs(g) FROM generate_series(1, 20000) g");
+      assertEquals("OK", cluster.call(0, "SET b kept"));
+      cluster.disk = "0";
+      cluster.add(1, false);
+      cluster.awaitHealthy(2);
+      cluster.rebalance("SHARDS 2 REPLICAS 1");
+
+      Files.write(cluster.directory(0).state().resolve("ballast"), new byte[BOUND / 8 * 7]);
+      Supplier<String> insert = () -> sql(cluster, "INSERT INTO ordinary VALUES (1)");
+      Nodes.await(insert, () -> insert.get().contains("store.disk"));
+
+      // Their rejected writes must not fail the migration's.
+      try (ExecutorService clients = Executors.newCachedThreadPool()) {
+        IntStream.range(0, 8)
+            .forEach(
+                _ ->
+                    clients.execute(
+                        () -> {
+                          try (RespClient client = Nodes.connect(cluster.port(0))) {
+                            while (!clients.isShutdown()) {
+                              var _ = client.call("SET", "{b}other", "value");
+                            }
+                          }
+                        }));
+        assertEquals("OK", cluster.call(0, "CLUSTER MIGRATE 0 16383 2"));
+        cluster.awaitBalanced();
+      }
+
+      assertEquals("kept", cluster.call(0, "GET b"));
+      String count = sql(cluster, "SELECT count(*) + (SELECT count(*) FROM readings) FROM notes");
+      assertTrue(count.contains("[[21000]]"), count);
     }
   }
 

@@ -66,6 +66,7 @@ public final class Partition {
   private final Map<UUID, Image> pins = new HashMap<>();
   private volatile @Nullable Summary summary;
   private long loadedAt = -1;
+  private long generation;
   private boolean closed;
 
   /// Opens the tables.
@@ -201,9 +202,14 @@ public final class Partition {
     shard.enter();
     if (loadedAt != shard.view().discards()) {
       loadedAt = shard.view().discards();
+      Ownership.Move move = ownership.move();
       ownership.load();
       participant.load();
-      transfer.dropCopy();
+      // A copy survives the writes that a full shard rejects. A page that saw one fails with it.
+      if (generation != shard.generation() || !move.equals(ownership.move())) {
+        generation = shard.generation();
+        transfer.dropCopy();
+      }
       stamps.replaced(0);
     }
   }
@@ -298,8 +304,12 @@ public final class Partition {
       }
       default -> {
         databases.begin(System.currentTimeMillis());
-        responses.respond(
-            response, transfer.handle(kind, in).integer(latency.slowdown(System.nanoTime())));
+        // Only a page adds data. A full shard must be able to give slots away.
+        Packet result =
+            kind == Request.WRITE_PAGE
+                ? transfer.handle(kind, in)
+                : shard.view().removing(true, () -> transfer.handle(kind, in));
+        responses.respond(response, result.integer(latency.slowdown(System.nanoTime())));
       }
     }
   }

@@ -250,6 +250,12 @@ public final class Shard implements Executor, AutoCloseable {
     return term;
   }
 
+  /// Returns a number that changes with the term, and when a submitted batch has failed. A
+  /// rejection leaves it unchanged.
+  public long generation() {
+    return generation;
+  }
+
   /// Identifies the open batch.
   public long batchNumber() {
     return batchNumber;
