@@ -80,6 +80,10 @@ final class Mover {
     return copied.get();
   }
 
+  boolean isMovingRows() {
+    return rowChunk != null;
+  }
+
   /// Returns what holds up the rows.
   Optional<LayoutStatus.Wait> waitForRows() {
     Layout.Migration move = rowChunk;
@@ -201,13 +205,19 @@ final class Mover {
         }
         long began = tasks.nanoTime();
         CompletableFuture<Long> step = tasks.done(rows.next());
-        long took = tasks.nanoTime() - began;
+        long now = tasks.nanoTime();
+        long rest =
+            Pace.restAfterRows(now - began, movers.withRows(), host.layout().shards().size());
+        boolean hasClients = movers.hasClients();
+        if (!hasClients) {
+          pace.ignoreOwnCommits(now);
+        }
         if (step.isCompletedExceptionally()) {
           // The step has kept writers from its slots in vain.
-          movers.rest(Math.clamp(3 * took, RETRY_NANOS_MIN, RETRY_NANOS_MAX), wanted);
+          movers.rest(Math.clamp(3 * rest, RETRY_NANOS_MIN, RETRY_NANOS_MAX), wanted);
         } else if (step.resultNow() > 0) {
           copied.addAndGet(step.resultNow());
-          throttle(step.resultNow(), movers.hasClients() ? took : 0, wanted);
+          throttle(step.resultNow(), hasClients ? rest : 0, wanted);
         }
       }
       return true;
@@ -356,7 +366,7 @@ final class Mover {
 
   /// Reads the end of a result, which a node of an earlier release omits.
   private void noteLatency(int shard, Packet.Reader in) {
-    pace.report(shard, in.hasMore() ? in.integer() : ClientLatency.PENDING);
+    pace.report(shard, in.hasMore() ? in.integer() : ClientLatency.PENDING, tasks.nanoTime());
   }
 
   private boolean isCurrent(Layout.Migration move) {

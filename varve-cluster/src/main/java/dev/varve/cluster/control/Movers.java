@@ -238,6 +238,11 @@ public final class Movers implements AutoCloseable {
     allowedAt = now;
   }
 
+  /// Returns how many migrations are moving rows.
+  int withRows() {
+    return (int) running.stream().filter(Mover::isMovingRows).count();
+  }
+
   /// Returns whether the cluster has clients. Steps count as commands too, so those of several
   /// migrations would soon make a total look busy.
   boolean hasClients() {

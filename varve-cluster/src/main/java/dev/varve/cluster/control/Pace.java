@@ -17,6 +17,7 @@ final class Pace {
   private static final double FACTOR_MAX = 8;
 
   private static final double FIRST_FACTOR = 3;
+  private static final int SHARDS_PER_ROW_STEP = 8;
 
   /// The load changes during a long migration, so it pauses for the usual latency to be measured.
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -28,13 +29,30 @@ final class Pace {
 
   private double factor = FIRST_FACTOR;
   private long pausedAt;
+  private long ignoresUntil;
 
   Pace(long now) {
     pausedAt = now;
+    ignoresUntil = now;
+  }
+
+  /// Returns how long to rest for clients after a step of rows, whose locks they wait for without
+  /// the shards measuring it. Up to eight shards together are in such a step for half of the time.
+  ///
+  /// @param migrations how many are moving rows
+  static long restAfterRows(long nanos, int migrations, int shards) {
+    int turns = Math.ceilDiv(migrations, Math.max(1, Math.ceilDiv(shards, SHARDS_PER_ROW_STEP)));
+    return nanos * (2L * turns - 1);
+  }
+
+  /// Notes a step of rows in an idle cluster. The shards take its commits for those of a client.
+  void ignoreOwnCommits(long now) {
+    ignoresUntil = now + ClientLatency.IDLE_NANOS;
   }
 
   /// Takes a result of [ClientLatency#slowdown].
-  void report(int shard, int slowdown) {
+  void report(int shard, int reported, long now) {
+    int slowdown = now - ignoresUntil < 0 ? ClientLatency.IDLE : reported;
     if (slowdown == ClientLatency.PENDING) {
       slowdowns.merge(shard, slowdown, Math::max);
       return;

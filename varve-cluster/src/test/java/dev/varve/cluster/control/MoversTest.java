@@ -111,7 +111,7 @@ final class MoversTest {
     long worked = 0;
     long began = now;
     while (now - began < 60_000 * MILLISECOND) {
-      pace.report(1, latency.slowdown(now));
+      pace.report(1, latency.slowdown(now), now);
       long period = step + pace.rest(step, false, now);
       long wait = (long) (MILLISECOND * cost.applyAsDouble((double) step / period));
       for (long end = now + period; now < end; now += MILLISECOND) {
@@ -130,11 +130,28 @@ final class MoversTest {
   }
 
   @Test
+  void parallel_steps_of_rows_share_half_of_the_time_unless_there_are_many_shards() {
+    assertEquals(10, Pace.restAfterRows(10, 1, 3));
+    assertEquals(70, Pace.restAfterRows(10, 4, 8));
+    assertEquals(10, Pace.restAfterRows(10, 4, 32));
+  }
+
+  @Test
+  void the_commits_of_moved_rows_do_not_slow_their_keys() {
+    Pace pace = new Pace(0);
+    pace.ignoreOwnCommits(0);
+    pace.report(1, ClientLatency.NO_BASELINE, 900 * MILLISECOND);
+    assertFalse(pace.hasClients());
+    pace.report(1, ClientLatency.NO_BASELINE, 1100 * MILLISECOND);
+    assertTrue(pace.hasClients());
+  }
+
+  @Test
   void idle_shards_get_no_rest_unless_others_are_busy() {
     long now = System.nanoTime();
     Pace pace = new Pace(now);
     assertTrue(pace.hasClients());
-    pace.report(1, new ClientLatency().slowdown(now));
+    pace.report(1, new ClientLatency().slowdown(now), now);
     assertFalse(pace.hasClients());
     assertEquals(0, pace.rest(MILLISECOND, false, now));
     assertEquals(MILLISECOND, pace.rest(MILLISECOND, true, now));

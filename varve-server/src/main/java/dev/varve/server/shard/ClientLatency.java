@@ -16,7 +16,9 @@ public final class ClientLatency {
   /// [#slowdown] returns this while there is nothing to compare with.
   public static final int NO_BASELINE = 1000;
 
-  private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  /// How long a shard counts as used after a commit.
+  public static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final int SAMPLES_MIN = 8;
 
