@@ -38,7 +38,6 @@ public final class RowMigration {
   /// The slots of steps that have failed for a lock. They are locked before any of their rows.
   private final BitSet contended = new BitSet();
 
-  /// Without slots, it takes the tables from the shard instead, which must have no rows.
   RowMigration(RowMover mover, ShardCoordinator coordinator, BitSet wanted, int to) {
     this.mover = mover;
     this.coordinator = coordinator;
