@@ -93,7 +93,7 @@ final class Mover {
             .map(RowSteps::waitsFor)
             .map(
                 cause ->
-                    move.from() == move.to()
+                    !move.hasSlots()
                         ? new LayoutStatus.Wait("deleting shard " + move.to(), cause)
                         : LayoutStatus.Wait.ofMove(
                             "rows", move.next(), move.end(), move.from(), move.to(), cause));
@@ -129,7 +129,7 @@ final class Mover {
   private boolean isStillStray() {
     Layout layout = controller.layout();
     return !movers.isInTheWay(migration)
-        && (migration.from() == migration.to()
+        && (!migration.hasSlots()
             || Layout.slotsOf(layout.slots(), migration.to()).nextClearBit(migration.first())
                 > migration.last());
   }
@@ -143,8 +143,7 @@ final class Mover {
       finish(found);
       return true;
     }
-    if (found.stage() == Layout.Stage.QUEUED
-        && !(movers.isReady(found.from()) && movers.isReady(found.to()))) {
+    if (found.stage() == Layout.Stage.QUEUED && !movers.areReady(found)) {
       return false;
     }
     boolean cancelled = found.stage() == Layout.Stage.CANCELLING;
@@ -199,30 +198,38 @@ final class Mover {
     movers.obstacles.remove(move.id());
     rowChunk = move;
     try {
-      while (awaitsRows(move)) {
-        if (!movers.mayRun() || !wanted.getAsBoolean()) {
-          return false;
+      while (movers.mayRun() && wanted.getAsBoolean()) {
+        if (!awaitsRows(move)) {
+          return true;
         }
-        long began = tasks.nanoTime();
-        CompletableFuture<Long> step = tasks.done(rows.next());
-        long now = tasks.nanoTime();
-        long rest =
-            Pace.restAfterRows(now - began, movers.withRows(), host.layout().shards().size());
-        boolean hasClients = movers.hasClients();
-        if (!hasClients) {
-          pace.ignoreOwnCommits(now);
-        }
-        if (step.isCompletedExceptionally()) {
-          // The step has kept writers from its slots in vain.
-          movers.rest(Math.clamp(3 * rest, RETRY_NANOS_MIN, RETRY_NANOS_MAX), wanted);
-        } else if (step.resultNow() > 0) {
-          copied.addAndGet(step.resultNow());
-          throttle(step.resultNow(), hasClients ? rest : 0, wanted);
+        if (!move.hasSlots() || movers.areReady(move)) {
+          stepRows(rows, wanted);
+        } else {
+          // A step would keep its slots locked while it waits for the shard.
+          movers.rest(RETRY_NANOS_MIN, wanted);
         }
       }
-      return true;
+      return false;
     } finally {
       rowChunk = null;
+    }
+  }
+
+  private void stepRows(RowSteps steps, BooleanSupplier wanted) {
+    long began = tasks.nanoTime();
+    CompletableFuture<Long> step = tasks.done(steps.next());
+    long now = tasks.nanoTime();
+    long rest = Pace.restAfterRows(now - began, movers.withRows(), host.layout().shards().size());
+    boolean hasClients = movers.hasClients();
+    if (!hasClients) {
+      pace.ignoreOwnCommits(now);
+    }
+    if (step.isCompletedExceptionally()) {
+      // The step has kept writers from its slots in vain.
+      movers.rest(Math.clamp(3 * rest, RETRY_NANOS_MIN, RETRY_NANOS_MAX), wanted);
+    } else if (step.resultNow() > 0) {
+      copied.addAndGet(step.resultNow());
+      throttle(step.resultNow(), hasClients ? rest : 0, wanted);
     }
   }
 

@@ -70,7 +70,7 @@ public final class Movers implements AutoCloseable {
     running.forEach(mover -> mover.waitForRows().ifPresent(waits::add));
     for (Layout.Migration move : mayRun() ? queue() : List.<Layout.Migration>of()) {
       Stream.of(move.from(), move.to())
-          .filter(shard -> move.from() != move.to() && !isReady(shard))
+          .filter(shard -> move.hasSlots() && !isReady(shard))
           .map(shard -> "shard " + shard + " to have a leader and a majority of its replicas")
           .findFirst()
           .or(() -> Optional.ofNullable(obstacles.get(move.id())))
@@ -159,8 +159,7 @@ public final class Movers implements AutoCloseable {
   /// Returns whether a stored migration that could otherwise run needs a shard of this one.
   boolean isInTheWay(Layout.Migration stray) {
     return host.layout().migrations().stream()
-        .anyMatch(
-            move -> move.sharesShardWith(stray) && isReady(move.from()) && isReady(move.to()));
+        .anyMatch(move -> move.sharesShardWith(stray) && areReady(move));
   }
 
   private List<Layout.Migration> startable() {
@@ -200,8 +199,12 @@ public final class Movers implements AutoCloseable {
     return chosen;
   }
 
+  boolean areReady(Layout.Migration move) {
+    return isReady(move.from()) && isReady(move.to());
+  }
+
   /// Slots move only between shards that have a leader and a majority of their planned voters.
-  boolean isReady(int shard) {
+  private boolean isReady(int shard) {
     return host.group(shard)
         .filter(
             lead ->

@@ -51,7 +51,7 @@ public final class Strays {
 
   /// Returns whether the current chunk of a migration has work left for rows.
   public static boolean awaitsRows(Layout.Migration move, SlotMap rows) {
-    return move.next() > move.end()
+    return !move.hasSlots()
         ? rows.isVacant(move.to())
         : rows.shardOf(move.next()) != move.to() || rows.endOfRange(move.next()) <= move.end();
   }

@@ -99,6 +99,11 @@ public record Layout(
       int attempt,
       Stage stage,
       long bytes) {
+    /// Returns false for the migration that only takes the empty tables from a leaving shard.
+    public boolean hasSlots() {
+      return first <= last;
+    }
+
     public boolean sharesShardWith(Migration other) {
       return from == other.from || from == other.to || to == other.from || to == other.to;
     }
