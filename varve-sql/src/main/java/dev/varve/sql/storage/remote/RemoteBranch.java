@@ -27,6 +27,10 @@ final class RemoteBranch {
   /// A branch that is older than this has all of its messages repeated.
   private static final long LONG_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+  /// How often a running message is polled, for about a second, after its coordinator's role has
+  /// ended.
+  private static final int LATE_POLLS_MAX = 10;
+
   /// What a message does when the shard does not answer.
   enum Delivery {
     /// It is repeated.
@@ -140,6 +144,7 @@ final class RemoteBranch {
     private boolean begins;
     private boolean mayHaveRun;
     private long lastHeard;
+    private int latePolls;
 
     Exchange(byte[] body, Delivery delivery, @Nullable StatementShards statement) {
       this.body = body;
@@ -212,6 +217,12 @@ final class RemoteBranch {
 
     private void poll(MessageReader in) {
       mayHaveRun = true;
+      // The shard may be waiting for the next coordinator, which this node cannot become while its
+      // sessions run.
+      if (!owner.coordinator.calls.isCurrent() && ++latePolls > LATE_POLLS_MAX) {
+        giveUp();
+        return;
+      }
       lastHeard = System.nanoTime();
       List<Long> ids = new ArrayList<>();
       while (in.hasMore()) {

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -109,6 +110,25 @@ final class DeputyTest {
   @AfterEach
   void close() {
     shards.close();
+  }
+
+  /// The node opens the database of its next role only when the sessions of this one have ended.
+  @Test
+  void a_commit_that_waits_on_its_shard_ends_with_the_followers_role() {
+    CompletableFuture<Boolean> successor = new CompletableFuture<>();
+    try (TestFollower.Client client = follower.new Client()) {
+
+      client.run("BEGIN");
+      client.run(insert(a, 1));
+      shards.beforeWrite =
+          _ -> {
+            follower.current = false;
+            successor.completeOnTimeout(true, 30, TimeUnit.SECONDS).join();
+          };
+      assertCode("40003", () -> client.run("COMMIT"));
+    } finally {
+      successor.complete(true);
+    }
   }
 
   private static String fill(String sql, int key, int small, int large) {

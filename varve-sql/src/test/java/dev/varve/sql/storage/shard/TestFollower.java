@@ -27,6 +27,7 @@ final class TestFollower implements Storage, DeputyLink {
   final Queue<List<Change>> entries = new ConcurrentLinkedQueue<>();
   final Database database;
   volatile Runnable afterCatchUp = () -> {};
+  volatile boolean current = true;
   private final TestShards shards;
   private final Store store;
   private FollowedLog log;
@@ -112,7 +113,7 @@ final class TestFollower implements Storage, DeputyLink {
 
   @Override
   public boolean isCurrent() {
-    return true;
+    return current;
   }
 
   @Override
