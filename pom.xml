@@ -6,7 +6,7 @@
 
   <groupId>dev.varve</groupId>
   <artifactId>varve-parent</artifactId>
-  <version>0.2.0-SNAPSHOT</version>
+  <version>0.4.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Varve</name>
@@ -50,7 +50,7 @@
     <!-- Spring Boot's BOM is not imported: every build of any module would download all it names. -->
     <springBoot.version>4.2.0</springBoot.version>
     <!-- The date of the release; it makes two builds of one commit equal byte for byte. -->
-    <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-01T00:00:00Z</project.build.outputTimestamp>
     <varve.lint>all,-missing-explicit-ctor,-processing,-requires-automatic,-exports,-module</varve.lint>
     <!-- The last Error Prone flag for main code; the launcher uses it to skip the checks. -->
     <varve.checks>-XepDisableWarningsInGeneratedCode</varve.checks>

@@ -63,7 +63,7 @@ spec:
               app.kubernetes.io/name: varve
       containers:
         - name: varve
-          image: varve:0.2.0
+          image: varve:0.4.0
           args:
             - -d
             - /data/node

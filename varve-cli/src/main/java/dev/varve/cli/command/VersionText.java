@@ -1,5 +1,9 @@
 package dev.varve.cli.command;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.IVersionProvider;
 
 /// The versions of the command and of the Java that runs it.
@@ -7,7 +11,16 @@ public final class VersionText implements IVersionProvider {
   /// The version of the command.
   public static String version() {
     String version = VersionText.class.getPackage().getImplementationVersion();
-    return version == null ? "0.2.0-SNAPSHOT" : version;
+    return version == null ? "0.4.0-SNAPSHOT" : version;
+  }
+
+  /// Returns the commit that was built, with `-modified` if the sources differed, or `unknown`.
+  public static String commit() {
+    try (InputStream in = VersionText.class.getResourceAsStream("commit.txt")) {
+      return in == null ? "unknown" : new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /// The version of Java.
@@ -17,6 +30,6 @@ public final class VersionText implements IVersionProvider {
 
   @Override
   public String[] getVersion() {
-    return new String[] {"varve " + version() + " on " + java()};
+    return new String[] {"varve " + version() + " on " + java() + " (commit " + commit() + ")"};
   }
 }
