@@ -99,6 +99,21 @@
           <artifactId>varve-import</artifactId>
           <version>${project.version}</version>
           <scope>test</scope>
+          <!-- MapDB asks for ranges of these, which Maven would look up in every build. -->
+          <exclusions>
+            <exclusion>
+              <groupId>com.google.guava</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>org.eclipse.collections</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>org.jetbrains.kotlin</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
         </dependency>
       </dependencies>
     </profile>

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -36,6 +37,7 @@ final class ApiTest {
   }
 
   @Test
+  @Tag("slow")
   void released_api_of_varve_import_is_intact() throws Exception {
     assumeTrue(
         getClass().getClassLoader().getResource("dev/varve/foreign") != null,

@@ -4,10 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.varve.Varve;
-import dev.varve.cluster.NodeDirectory;
 import dev.varve.cluster.Refounding;
 import dev.varve.cluster.group.Tuning;
-import dev.varve.cluster.net.ClusterKey;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
@@ -46,10 +44,7 @@ final class ClusterTest {
     release.unpack(FILE, directory);
     Path root = directory.resolve(state);
     List<String> topology = Files.readAllLines(directory.resolve(Writer.TOPOLOGY));
-    List<Script> scripts =
-        Script.readAll(release.file(Script.RECORDED)).stream()
-            .filter(script -> !script.isStandalone())
-            .toList();
+    List<Script> scripts = Script.readAll(release.file(Script.RECORDED), Writer.CLUSTER);
     try (Site primary = new Site(root.resolve("primary"), SNAPSHOT_AFTER);
         Site standby = new Site(root.resolve("standby"), SNAPSHOT_AFTER)) {
       primary.awaitHealthy(Writer.SHARDS);
@@ -79,21 +74,12 @@ final class ClusterTest {
   void backup_restores_into_a_new_cluster() throws Exception {
     release.unpack(FILE, directory);
     assumeTrue(Files.exists(directory.resolve(Writer.BACKUPS)), "the release had no such backups");
-    Path root = directory.resolve("restored/primary");
-    FixtureHost.address();
-    new Refounding(new NodeDirectory(root.resolve("node-1")))
-        .restore(
-            Writer.node(1, List.of()),
-            ClusterKey.generate(),
-            1,
-            Site.config(root),
-            new Refounding.Source(Writer.SERIES, 0, 1));
     // The backup precedes the writes that are in doubt.
     List<Script> scripts =
-        Script.readAll(release.file(Script.RECORDED)).stream()
-            .filter(script -> !script.isStandalone() && !script.file().endsWith("in-doubt.txt"))
+        Script.readAll(release.file(Script.RECORDED), Writer.CLUSTER).stream()
+            .filter(script -> !script.file().endsWith("in-doubt.txt"))
             .toList();
-    try (Site site = new Site(root, SNAPSHOT_AFTER);
+    try (Site site = Site.restore(directory, new Refounding.Source(Writer.SERIES, 0, 1));
         Runner runner = new Runner(site, release)) {
       site.awaitHealthy(Writer.SHARDS);
       runner.check(scripts, Script.READ);

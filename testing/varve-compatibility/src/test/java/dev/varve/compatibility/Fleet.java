@@ -138,14 +138,18 @@ final class Fleet {
     run(device, ROUND.replace("#", Integer.toString(round)));
   }
 
-  static Sync sync(Database device, String name, Standalone base) {
+  static Sync.Builder syncTo(Standalone base) {
     return Sync.to("postgresql://fleet@127.0.0.1:" + base.pgPorts().getFirst() + "/varve")
-        .as(name)
         .password("fixture")
+        .interval(Duration.ofMillis(1))
+        .timeout(Waits.LIMIT);
+  }
+
+  static Sync sync(Database device, String name, Standalone base) {
+    return syncTo(base)
+        .as(name)
         .table(TABLES.keySet().toArray(String[]::new))
         .where("events", FILTER)
-        .interval(Duration.ofMillis(1))
-        .timeout(Waits.LIMIT)
         .open(device);
   }
 

@@ -36,6 +36,10 @@ public final class Freeze {
         (to, scratch) -> Files.write(to.file(Outcomes.FILE), Outcomes.observe(scratch)));
     parts.put(StagedStore.FILE, StagedStore::write);
     parts.put(Fleet.FILE, Fleet::write);
+    parts.put(ArchivedStore.FILE, ArchivedStore::write);
+    parts.put(ArchivedCluster.FILE, ArchivedCluster::write);
+    parts.put(Followers.FILE, Followers::write);
+    parts.put(Recording.FILE, Recording::write);
     parts.put(Script.RECORDED, Freeze::writeScripts);
 
     Path target = Path.of(arguments[0]);
@@ -53,6 +57,7 @@ public final class Freeze {
   private static void writeScripts(Release release, Path scratch) throws Exception {
     long start = System.currentTimeMillis();
     write(release, Writer.PLAIN, scratch, start);
+    TransientForms.requireIn(scratch.resolve(Writer.PLAIN).resolve("killed"));
     record(release, scratch.resolve(Writer.PLAIN).resolve("closed"));
     write(release, Writer.ENCRYPTED, scratch, start);
     write(release, Writer.CLUSTER, scratch, start);
@@ -70,7 +75,7 @@ public final class Freeze {
 
   /// Records what the release itself replies on the store that it wrote.
   private static void record(Release release, Path store) throws Exception {
-    List<Script> scripts = Script.readAll(Writer.SCRIPTS);
+    List<Script> scripts = Script.readAll(Writer.SCRIPTS, Writer.PLAIN);
     List<Script> recorded = new ArrayList<>();
     for (Script script : scripts) {
       Path file = release.file(Script.RECORDED).resolve(script.file().getFileName());

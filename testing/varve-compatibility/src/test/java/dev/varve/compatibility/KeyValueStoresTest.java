@@ -107,7 +107,7 @@ final class KeyValueStoresTest {
     assertEquals(List.of(), store.verify(true, ProgressListener.NONE).problems());
   }
 
-  private static void assertEntries(int rounds, KeyspaceView view) {
+  static void assertEntries(int rounds, KeyspaceView view) {
     Map<String, String> found = new TreeMap<>();
     for (Entry entry : view.entries(KeyRange.all(), 1_000)) {
       found.put(new String(entry.key(), UTF_8), new String(entry.value(), UTF_8));

@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the libraries besides the driver as named modules. It is skipped if the build made no jars.
+@Tag("slow")
 final class ModulePathTest {
   private static final String OWN = "varve-(core|sql|zstd|lua|server|sync|mcap|junit)-.*";
 

@@ -66,7 +66,9 @@ final class Outcomes {
           "/api/upload/progress",
           "/api/upload/cancel",
           "/api/upload/close",
-          "/api/logout");
+          "/api/logout",
+          "/write",
+          "/api/v2/write");
 
   /// The body of each `POST`, with the fields of all routes.
   private static final String BODY =
@@ -99,7 +101,8 @@ final class Outcomes {
     return outcomes.lines;
   }
 
-  private void run(String command, Interruption interruption) {
+  /// Runs the command without input or output, and returns its exit code.
+  static int varve(List<String> words, Interruption interruption) {
     OutputStream none = OutputStream.nullOutputStream();
     Streams streams =
         new Streams(
@@ -111,11 +114,15 @@ final class Outcomes {
             false,
             Streams.WIDTH,
             Map.of());
+    return Main.run(words, streams, interruption);
+  }
+
+  private void run(String command, Interruption interruption) {
     List<String> words =
         Stream.of(command.split("\\|", -1))
             .map(word -> word.startsWith("@") ? directory.resolve(word.substring(1)) + "" : word)
             .toList();
-    lines.add("varve " + command + " exits with " + Main.run(words, streams, interruption));
+    lines.add("varve " + command + " exits with " + varve(words, interruption));
   }
 
   private void request(int port) throws Exception {

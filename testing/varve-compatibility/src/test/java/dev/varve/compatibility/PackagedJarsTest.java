@@ -25,6 +25,7 @@ import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,6 +87,7 @@ final class PackagedJarsTest {
   }
 
   @Test
+  @Tag("slow")
   void driver_runs_on_the_module_path_and_in_a_linked_image() throws Exception {
     Path lib = Files.createDirectory(directory.resolve("lib"));
     for (String name :

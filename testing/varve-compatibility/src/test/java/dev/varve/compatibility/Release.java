@@ -54,9 +54,10 @@ record Release(Path directory) {
   /// is compressed as a whole, which stores the similar files of replicas only once.
   void pack(String archive, Path source) throws IOException {
     boolean solid = archive.endsWith(".xz");
+    LZMA2Options options = new LZMA2Options();
+    options.setDictSize(64 << 20);
     try (OutputStream file = Files.newOutputStream(file(archive));
-        var zip =
-            new ZipOutputStream(solid ? new XZOutputStream(file, new LZMA2Options()) : file)) {
+        var zip = new ZipOutputStream(solid ? new XZOutputStream(file, options) : file)) {
       zip.setLevel(solid ? Deflater.NO_COMPRESSION : Deflater.BEST_COMPRESSION);
       for (Path each : filesBelow(source)) {
         zip.putNextEntry(new ZipEntry(source.relativize(each).toString()));

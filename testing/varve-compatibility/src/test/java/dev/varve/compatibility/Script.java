@@ -34,11 +34,13 @@ record Script(Path file, Map<String, List<Step>> sections) {
     }
   }
 
-  static List<Script> readAll(Path directory) throws IOException {
+  static List<Script> readAll(Path directory, String kind) throws IOException {
     List<Script> scripts = new ArrayList<>();
     Map<String, String> corrections = corrections(directory.resolveSibling("corrections.txt"));
     for (Path file : Release.list(directory)) {
-      scripts.add(read(file, corrections));
+      if (isFor(kind, file)) {
+        scripts.add(read(file, corrections));
+      }
     }
     return scripts;
   }
@@ -73,9 +75,14 @@ record Script(Path file, Map<String, List<Step>> sections) {
     return new Script(file, sections);
   }
 
-  /// Returns whether the script needs the Java API, or commands that a sharded cluster lacks.
-  boolean isStandalone() {
-    return file.getFileName().toString().startsWith("standalone-");
+  /// Returns whether a kind of fixture has the script's data. `standalone-*` needs the Java API or
+  /// commands that a sharded cluster lacks, and `plain-*` is too large for the other fixtures.
+  private static boolean isFor(String kind, Path file) {
+    return switch (file.getFileName().toString().split("-", 2)[0]) {
+      case "standalone" -> !kind.equals(Writer.CLUSTER);
+      case Writer.PLAIN -> kind.equals(Writer.PLAIN);
+      default -> true;
+    };
   }
 
   List<Step> steps(String section) {

@@ -2,8 +2,10 @@ package dev.varve.compatibility;
 
 import dev.varve.cluster.ClusterNode;
 import dev.varve.cluster.NodeDirectory;
+import dev.varve.cluster.Refounding;
 import dev.varve.cluster.SteppedNodes;
 import dev.varve.cluster.group.Tuning;
+import dev.varve.cluster.net.ClusterKey;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.VarveException;
 import dev.varve.server.client.RemoteCluster;
@@ -32,8 +34,12 @@ final class Site implements Deployment, AutoCloseable {
 
   /// Starts a node in each subdirectory.
   Site(Path root, ByteSize snapshotAfter) throws Exception {
+    this(root, snapshotAfter, config(root));
+  }
+
+  Site(Path root, ByteSize snapshotAfter, ServerConfig settings) throws Exception {
     directories = Release.list(root);
-    ServerConfig config = config(root).with("bind", host());
+    ServerConfig config = settings.with("bind", host());
     Tuning tuning = new Tuning(ELECTION_TIMEOUT, Duration.ofSeconds(10), snapshotAfter);
     try {
       for (Path directory : directories) {
@@ -45,6 +51,15 @@ final class Site implements Deployment, AutoCloseable {
       close();
       throw e;
     }
+  }
+
+  /// Starts a new cluster of one node from the backups of an unpacked fixture.
+  static Site restore(Path fixture, Refounding.Source source) throws Exception {
+    Path root = fixture.resolve("restored/primary");
+    FixtureHost.address();
+    new Refounding(new NodeDirectory(root.resolve("node-1")))
+        .restore(Writer.node(1, List.of()), ClusterKey.generate(), 1, config(root), source);
+    return new Site(root, Tuning.DEFAULTS.snapshotAfter());
   }
 
   /// Returns the settings of a site's nodes. All copies of a cluster share one backup directory.

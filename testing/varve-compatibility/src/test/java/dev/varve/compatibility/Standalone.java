@@ -8,6 +8,7 @@ import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.server.VarveServer;
+import dev.varve.server.config.ServerConfig;
 import dev.varve.sql.jdbc.VarveDataSource;
 import dev.varve.sql.session.Database;
 import java.nio.file.Path;
@@ -33,10 +34,14 @@ final class Standalone implements Deployment, AutoCloseable {
 
   /// Takes ownership of the store.
   Standalone(Store store) {
+    this(store, Deployment.config());
+  }
+
+  Standalone(Store store, ServerConfig config) {
     this.store = store;
     database = Database.on(store);
     database.register(new WordsPlugin());
-    server = VarveServer.start(store, Deployment.config());
+    server = VarveServer.start(store, config);
   }
 
   /// Returns a builder for a store, which is encrypted unless `keyFile` is null.

@@ -44,8 +44,8 @@ final class StandaloneTest {
     }
     Store store = Standalone.builder(path, key).mustExist().open();
     assertEquals(state.equals("closed"), store.recovery().clean());
-    check(store, Script.READ, Script.CHANGE);
-    check(Standalone.builder(path, key).mustExist().open(), Script.READ_AGAIN);
+    check(kind, store, Script.READ, Script.CHANGE);
+    check(kind, Standalone.builder(path, key).mustExist().open(), Script.READ_AGAIN);
   }
 
   @ParameterizedTest
@@ -54,7 +54,7 @@ final class StandaloneTest {
     Path restored = directory.resolve("restored");
     Varve.restore(
         unpack(kind, "backups"), restored, new RestorePoint.Newest(), ProgressListener.NONE);
-    check(Standalone.builder(restored, key(kind)).mustExist().open(), Script.READ);
+    check(kind, Standalone.builder(restored, key(kind)).mustExist().open(), Script.READ);
   }
 
   @ParameterizedTest
@@ -67,7 +67,7 @@ final class StandaloneTest {
         InputStream in = key == null ? file : Varve.decryptExport(file, export, KeyFile.at(key))) {
       store.importFrom(in, export, ImportMode.INTO_EMPTY, ProgressListener.NONE);
     }
-    check(store, Script.READ);
+    check(kind, store, Script.READ);
   }
 
   private Path unpack(String kind, String name) throws IOException {
@@ -80,8 +80,8 @@ final class StandaloneTest {
   }
 
   /// Verifies the store as it was opened, runs the sections, and closes the store.
-  private void check(Store store, String... sections) throws Exception {
-    List<Script> scripts = Script.readAll(release.file(Script.RECORDED));
+  private void check(String kind, Store store, String... sections) throws Exception {
+    List<Script> scripts = Script.readAll(release.file(Script.RECORDED), kind);
     List<String> problems = Standalone.verify(store);
     try (Standalone server = new Standalone(store);
         Runner runner = new Runner(server, release)) {

@@ -92,7 +92,7 @@ public final class Writer {
       if (arguments[0].equals(CLUSTER)) {
         writeCluster(directory);
       } else {
-        writeStore(directory, keyFile(arguments[0], directory));
+        writeStore(arguments[0], directory);
       }
       code = HALTED;
     } catch (Exception | AssertionError e) {
@@ -102,20 +102,21 @@ public final class Writer {
     }
   }
 
-  private static void writeStore(Path directory, Path keyFile) throws Exception {
+  private static void writeStore(String kind, Path directory) throws Exception {
+    Path keyFile = keyFile(kind, directory);
     if (keyFile != null) {
       Files.writeString(keyFile, "0123456789abcdef".repeat(4) + "\n");
     }
     Store store =
         Standalone.builder(directory.resolve("killed"), keyFile).options(Standalone.OPTIONS).open();
     Standalone server = new Standalone(store);
-    run(server, Script.WRITE);
+    run(server, kind, Script.WRITE);
     store.flush();
     if (keyFile == null) {
       store.backup(directory.resolve("backups"));
     }
-    run(server, Script.WRITE_AFTER_FLUSH);
-    run(server, Script.WRITE_IN_DOUBT);
+    run(server, kind, Script.WRITE_AFTER_FLUSH);
+    run(server, kind, Script.WRITE_IN_DOUBT);
     try (OutputStream out = Files.newOutputStream(directory.resolve("export"))) {
       store.exportTo(out);
     }
@@ -140,14 +141,14 @@ public final class Writer {
     standby.awaitHealthy(1);
     primary.admin(admin -> admin.rebalance(SHARDS - 1, 3, false));
     primary.awaitHealthy(SHARDS);
-    run(primary, Script.WRITE);
+    run(primary, CLUSTER, Script.WRITE);
     primary.admin(admin -> admin.backups().backup(SERIES, true));
     primary.admin(admin -> admin.migrate(0, 2_999, 2));
     Waits.untilNo(() -> primary.shardOf(0) == 2 ? null : "the slots have not moved");
     primary.awaitHealthy(SHARDS);
     standby.admin(admin -> admin.sites().follow(List.of(founder.peerAddress().toString()), false));
     standby.catchUp();
-    run(primary, Script.WRITE_AFTER_FLUSH);
+    run(primary, CLUSTER, Script.WRITE_AFTER_FLUSH);
     primary.admin(admin -> admin.backups().backup(SERIES, false));
     standby.catchUp();
     primary.awaitHealthy(SHARDS);
@@ -172,7 +173,7 @@ public final class Writer {
         .start(
             new FutureTask<>(
                 () -> {
-                  run(site, Script.WRITE_IN_DOUBT);
+                  run(site, CLUSTER, Script.WRITE_IN_DOUBT);
                   return null;
                 }));
     Waits.untilNo(() -> reached.equals(steps) ? null : "only these steps were reached: " + reached);
@@ -184,13 +185,9 @@ public final class Writer {
         new Address(FixtureHost.NAME, port), port + 10, false, peers, "zone-" + number);
   }
 
-  private static void run(Deployment deployment, String section) throws Exception {
+  private static void run(Deployment deployment, String kind, String section) throws Exception {
     try (Runner runner = new Runner(deployment)) {
-      runner.record(
-          Script.readAll(SCRIPTS).stream()
-              .filter(script -> deployment instanceof Standalone || !script.isStandalone())
-              .toList(),
-          section);
+      runner.record(Script.readAll(SCRIPTS, kind), section);
     }
   }
 }
