@@ -52,14 +52,11 @@
     <!-- The date of the release; it makes two builds of one commit equal byte for byte. -->
     <project.build.outputTimestamp>2027-01-01T00:00:00Z</project.build.outputTimestamp>
     <varve.lint>all,-missing-explicit-ctor,-processing,-requires-automatic,-exports,-module</varve.lint>
-    <!-- The last Error Prone flag for main code; the launcher uses it to skip the checks. -->
-    <varve.checks>-XepDisableWarningsInGeneratedCode</varve.checks>
-    <!-- The JIT level of javac. With Error Prone, level 4 pays off from about 50,000 lines. -->
-    <varve.javacLevel>1</varve.javacLevel>
-    <!-- The classes of javac and Error Prone, ready to map. A missing archive only costs time. -->
+    <!-- The classes of javac, ready to map. A missing archive only costs time. -->
     <varve.javacArchive>${maven.multiModuleProjectDirectory}/target/javac.jsa</varve.javacArchive>
-    <!-- The JUnit tag expression that selects tests; the soak and acceptance profiles change it. -->
-    <varve.tags>!soak &amp; !acceptance</varve.tags>
+    <!-- The JUnit tag expression that selects tests; the profiles of the tiers change it. -->
+    <varve.tags>!slow &amp; !soak &amp; !acceptance</varve.tags>
+    <varve.testArgs/>
     <!-- The number of test JVMs in modules that others wait for. Many of their tests only wait. -->
     <varve.forks>2</varve.forks>
     <!-- Short tests end before the optimizing compiler pays off; the soak profile turns it on. -->
@@ -300,49 +297,21 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <!-- Error Prone needs javac's own packages; only a javac of its own gets these. -->
             <fork>true</fork>
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
-            <proc>full</proc>
+            <proc>none</proc>
             <compilerArgs>
               <arg>-Xlint:${varve.lint}</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               <!-- Texts are put together by plain code: the JVM would make a class for each at its first use. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:CheckOptionalEmptiness=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:ReferenceEquality:OFF -Xep:ArrayRecordComponent:OFF ${varve.checks}</arg>
-              <arg>-J-XX:TieredStopAtLevel=${varve.javacLevel}</arg>
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-Xms320m</arg>
               <arg>-J-Xmn256m</arg>
-              <arg>-J-XX:ReservedCodeCacheSize=128m</arg>
               <arg>-J-XX:SharedArchiveFile=${varve.javacArchive}</arg>
               <arg>-J-Xlog:disable</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
           <executions>
             <execution>
@@ -350,31 +319,6 @@
               <configuration>
                 <!-- Tests run on the class path, so they are compiled on it too. -->
                 <useModulePath>false</useModulePath>
-                <!-- As above, without NullAway: in a test a null that must not be is a failure. -->
-                <compilerArgs combine.self="override">
-                  <arg>-Xlint:${varve.lint}</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-.* -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:ReferenceEquality:OFF -Xep:ArrayRecordComponent:OFF</arg>
-                  <arg>-J-XX:TieredStopAtLevel=${varve.javacLevel}</arg>
-                  <arg>-J-XX:+UseSerialGC</arg>
-                  <arg>-J-Xms320m</arg>
-                  <arg>-J-Xmn256m</arg>
-                  <arg>-J-XX:ReservedCodeCacheSize=128m</arg>
-                  <arg>-J-XX:SharedArchiveFile=${varve.javacArchive}</arg>
-                  <arg>-J-Xlog:disable</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                </compilerArgs>
               </configuration>
             </execution>
           </executions>
@@ -399,6 +343,8 @@
             <groups>${varve.tags}</groups>
             <systemPropertyVariables>
               <varve.shared>${varve.shared}</varve.shared>
+              <!-- Finds RepeatHint, in the modules that use the core's test classes. -->
+              <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -531,60 +477,10 @@
             </goals>
             <configuration>
               <compileSourceRoots>${project.basedir}/build</compileSourceRoots>
-              <includes>Format.java</includes>
+              <includes>Notices.java</includes>
               <compilerArgs combine.children="append">
                 <arg>-J-XX:+AutoCreateSharedArchive</arg>
               </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- Checks every Java file's format, once, in the parent: it needs the JDK 25 that the
-             toolchain found, whatever Maven itself runs on. "mvn -Pformat validate" rewrites. -->
-        <artifactId>maven-dependency-plugin</artifactId>
-        <inherited>false</inherited>
-        <executions>
-          <execution>
-            <id>formatter</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>com.google.googlejavaformat</groupId>
-                  <artifactId>google-java-format</artifactId>
-                  <version>${googleJavaFormat.version}</version>
-                  <classifier>all-deps</classifier>
-                  <destFileName>google-java-format.jar</destFileName>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.directory}/tools</outputDirectory>
-              <silent>true</silent>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <inherited>false</inherited>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>java</executable>
-              <arguments>
-                <argument>build/Format.java</argument>
-                <argument>${project.build.directory}/tools/google-java-format.jar</argument>
-                <argument>${varve.format}</argument>
-              </arguments>
             </configuration>
           </execution>
         </executions>
@@ -593,18 +489,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <id>defaults</id>
-      <activation>
-        <property>
-          <name>!varve.noDefaults</name>
-        </property>
-      </activation>
-      <properties>
-        <varve.format>check</varve.format>
-        <varve.testArgs/>
-      </properties>
-    </profile>
     <profile>
       <!-- Brings other products that the bench measures beside Varve: some 100 MB. -->
       <id>peers</id>
@@ -620,6 +504,25 @@
       </modules>
     </profile>
     <profile>
+      <!-- The fast and the slow tests. The profiles soak and acceptance override it. -->
+      <id>slow</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <varve.tags>!soak &amp; !acceptance</varve.tags>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The linter and the selection of tests, which the scripts in .ci run. -->
+      <id>checks</id>
+      <modules>
+        <module>testing/varve-checks</module>
+      </modules>
+    </profile>
+    <profile>
       <!-- Every rig at length: an hour, or -Dvarve.soakMinutes=N. -->
       <id>soak</id>
       <properties>
@@ -631,7 +534,8 @@
       </properties>
     </profile>
     <profile>
-      <!-- Runs PIT in the verify phase, on the test class paths that are written here. -->
+      <!-- Runs PIT in the verify phase, on the test class paths that are written here. The linter
+           reads them too. -->
       <id>mutation</id>
       <modules>
         <module>testing/varve-mutation</module>
@@ -714,12 +618,6 @@
       <modules>
         <module>integrations/varve-jdbc</module>
       </modules>
-    </profile>
-    <profile>
-      <id>format</id>
-      <properties>
-        <varve.format>rewrite</varve.format>
-      </properties>
     </profile>
   </profiles>
 </project>

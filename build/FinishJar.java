@@ -32,7 +32,7 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 import link.Linker;
 
-/// Completes a jar that Maven has built.
+/// Completes a jar that Maven has built, once. After a change to this program, run `mvn clean`.
 ///
 /// Usage: `java FinishJar.java JAR TIMESTAMP STEP...`, where a step is one of:
 ///
@@ -54,6 +54,11 @@ public final class FinishJar {
   public static void main(String[] arguments) throws IOException {
     String jar = arguments[0];
     boolean links = arguments[2].equals("--link");
+    // Maven compiles a module again whenever a jar that it uses has been written.
+    Path finished = Path.of(jar).resolveSibling("jar-finished");
+    if (Files.exists(finished) && Files.readString(finished).equals(stateOf(jar))) {
+      return;
+    }
 
     List<String> update =
         new ArrayList<>(List.of("--update", "--file", jar, "--date", arguments[1]));
@@ -76,6 +81,11 @@ public final class FinishJar {
     if (links) {
       link(Path.of(jar), OffsetDateTime.parse(arguments[1]).toLocalDateTime());
     }
+    Files.writeString(finished, stateOf(jar));
+  }
+
+  private static String stateOf(String jar) throws IOException {
+    return Files.size(Path.of(jar)) + " " + Files.getLastModifiedTime(Path.of(jar));
   }
 
   private static void link(Path jar, LocalDateTime time) throws IOException {

@@ -162,29 +162,6 @@
       <!-- The jar plugin reads the module's descriptor with the JDK that Maven itself runs on, which
            may be 17: so this one file is compiled a second time, to 17's class file format. -->
       <plugin>
-        <artifactId>maven-clean-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>module-descriptor</id>
-            <phase>compile</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.build.outputDirectory}</directory>
-                  <includes>
-                    <include>module-info.class</include>
-                  </includes>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>
@@ -204,9 +181,6 @@
             </goals>
             <configuration>
               <release>17</release>
-              <proc>none</proc>
-              <incrementalModuleDetection>false</incrementalModuleDetection>
-              <useIncrementalCompilation>false</useIncrementalCompilation>
               <includes>
                 <include>module-info.java</include>
               </includes>

@@ -12,10 +12,6 @@
   <name>Varve core</name>
   <description>The embedded store. It has no runtime dependency.</description>
 
-  <properties>
-    <varve.javacLevel>4</varve.javacLevel>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -47,29 +43,6 @@
       <!-- The jar plugin reads the module's descriptor with the JDK that Maven itself runs on, which
            may be 17: so this one file is compiled a second time, to 17's class file format. -->
       <plugin>
-        <artifactId>maven-clean-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>module-descriptor</id>
-            <phase>compile</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.build.outputDirectory}</directory>
-                  <includes>
-                    <include>module-info.class</include>
-                  </includes>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>
@@ -80,9 +53,6 @@
             </goals>
             <configuration>
               <release>17</release>
-              <proc>none</proc>
-              <incrementalModuleDetection>false</incrementalModuleDetection>
-              <useIncrementalCompilation>false</useIncrementalCompilation>
               <includes>
                 <include>module-info.java</include>
               </includes>

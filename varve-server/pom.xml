@@ -12,10 +12,6 @@
   <name>Varve server</name>
   <description>A network server for a Varve store: Redis and PostgreSQL protocols, users and monitoring.</description>
 
-  <properties>
-    <varve.javacLevel>4</varve.javacLevel>
-  </properties>
-
   <dependencyManagement>
     <dependencies>
       <dependency>

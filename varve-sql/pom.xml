@@ -12,10 +12,6 @@
   <name>Varve SQL</name>
   <description>Tables, SQL and a JDBC driver on a Varve store.</description>
 
-  <properties>
-    <varve.javacLevel>4</varve.javacLevel>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.varve</groupId>

@@ -78,7 +78,8 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <annotationProcessorPaths combine.children="append">
+              <proc>full</proc>
+              <annotationProcessorPaths>
                 <path>
                   <groupId>org.openjdk.jmh</groupId>
                   <artifactId>jmh-generator-annprocess</artifactId>

@@ -4,9 +4,16 @@ import java.time.Duration;
 
 /// Chooses how much a randomized or repeated test does.
 public final class Samples {
-  private static final boolean SOAK = System.getProperty("varve.soak.minutes") != null;
+  static final boolean SOAK = System.getProperty("varve.soak.minutes") != null;
 
   private Samples() {}
+
+  /// Returns the seed that chooses a share of the cases: `varve.seed`, or else the [Share]'s
+  /// number.
+  public static long seed() {
+    Long chosen = Long.getLong("varve.seed");
+    return chosen != null ? chosen : Share.number();
+  }
 
   /// Returns `quick` in the default tests and `full` with `-Psoak`.
   public static int size(int quick, int full) {
