@@ -20,6 +20,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,6 +79,7 @@ class CloneTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"memory", "disk", "encrypted"})
+  @Tag("slow")
   void a_family_of_clones_changes_independently(String kind) {
     SplittableRandom random = new SplittableRandom(kind.hashCode() + Long.getLong("seed", 0));
     List<Member> family = new ArrayList<>();
@@ -111,6 +113,7 @@ class CloneTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"memory", "disk"})
+  @Tag("slow")
   void a_clone_beside_a_writer_has_whole_commits(String kind) {
     try (Store store = open(kind)) {
       Semaphore written = new Semaphore(0);

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
@@ -46,6 +47,7 @@ final class HazardsTest {
   }
 
   @Test
+  @Tag("slow")
   void every_test_that_guards_a_hazard_exists() throws Exception {
     Map<String, String> classes = classes(HazardsTest.class);
     List<String> missing = new ArrayList<>();

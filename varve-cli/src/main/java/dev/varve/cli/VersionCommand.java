@@ -20,7 +20,11 @@ final class VersionCommand implements Callable<Integer> {
   public Integer call() {
     if (root.console().isJson()) {
       root.console()
-          .json(new JsonLine().put("varve", VersionText.version()).put("java", VersionText.java()).put("commit", VersionText.commit()));
+          .json(
+              new JsonLine()
+                  .put("varve", VersionText.version())
+                  .put("java", VersionText.java())
+                  .put("commit", VersionText.commit()));
     } else {
       root.console().line(new VersionText().getVersion()[0]);
     }

@@ -13,9 +13,11 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks the direction of imports, and that picocli can reach the options.
+@Tag("slow")
 final class ArchitectureTest {
   private static final Path SOURCES = Path.of("src/main/java");
 

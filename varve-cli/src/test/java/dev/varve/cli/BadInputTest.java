@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -151,6 +152,7 @@ final class BadInputTest {
   }
 
   @Test
+  @Tag("slow")
   void a_store_that_another_process_has_open_is_locked_and_the_process_named() throws Exception {
     Process holder =
         new ProcessBuilder(
@@ -216,6 +218,7 @@ final class BadInputTest {
   }
 
   @Test
+  @Tag("slow")
   void a_damaged_segment_is_found_by_verify_and_by_inspect() throws IOException {
     Path segment;
     try (Stream<Path> files = Files.list(store)) {

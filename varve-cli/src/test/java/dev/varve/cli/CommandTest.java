@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -151,6 +152,7 @@ final class CommandTest {
   }
 
   @Test
+  @Tag("slow")
   void a_named_snapshot_is_made_read_and_dropped() {
     put("a", "old");
     assertCode(0, varve("snapshots", "create", "before"));
@@ -260,6 +262,7 @@ final class CommandTest {
   }
 
   @Test
+  @Tag("slow")
   void a_keyspace_gets_another_engine_with_its_options_and_keeps_its_entries() {
     put("a", "1");
     Ran switched = varve("switch", "-k", "k", "--engine", "btree", "--option", "compression=none");
@@ -436,6 +439,7 @@ final class CommandTest {
   }
 
   @Test
+  @Tag("slow")
   void bench_measures_every_workload() {
     Ran ran = Ran.varve("--json", "bench", "--entries", "500", "--threads", "2");
     assertCode(0, ran);

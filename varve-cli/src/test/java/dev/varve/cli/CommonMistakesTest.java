@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +68,7 @@ final class CommonMistakesTest {
   }
 
   @Test
+  @Tag("slow")
   void server_option_names_the_protocol_of_a_wrong_port() {
     ServerConfig config =
         ServerConfig.defaults().with("port", "0").with("http-port", "off").with("pg-port", "0");

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ final class EscapedNamesTest {
   }
 
   @Test
+  @Tag("slow")
   void results_and_errors_escape_names() {
     run("put -k NAME k v");
     run("sql", "CREATE TABLE \"NAME\" (\"NAME\" int)");

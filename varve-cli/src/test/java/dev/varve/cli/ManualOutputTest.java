@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks the outputs that the manual shows. `BridgeTest` does so for the robot tutorial.
 @Timeout(600)
+@Tag("slow")
 final class ManualOutputTest {
   @TempDir Path directory;
 

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ final class ReadmeTest {
   }
 
   @Test
+  @Tag("slow")
   void every_documented_command_and_option_exists() throws IOException {
     StringBuilder manual = new StringBuilder(Files.readString(Path.of("../README.md")));
     try (Stream<Path> files = Files.walk(Path.of("../docs"))) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +68,7 @@ final class SortedFilesTest {
   }
 
   @Test
+  @Tag("slow")
   void every_command_takes_a_keyspace_of_every_engine() {
     for (EngineKind kind : EngineKind.values()) {
       String k = name(kind);
@@ -116,6 +118,7 @@ final class SortedFilesTest {
   }
 
   @Test
+  @Tag("slow")
   void a_heap_and_its_map_are_described() throws IOException {
     for (String suffix : List.of(".heap", ".map")) {
       Ran described = varve("inspect", file(suffix).getFileName().toString());
@@ -129,6 +132,7 @@ final class SortedFilesTest {
   }
 
   @Test
+  @Tag("slow")
   void damage_is_told_with_its_place_and_salvage_leaves_it_behind() throws IOException {
     for (String suffix : List.of(".sst", ".manifest")) {
       Path file = file(suffix);
@@ -157,6 +161,7 @@ final class SortedFilesTest {
   }
 
   @Test
+  @Tag("slow")
   void files_beside_the_stores_are_noticed_and_are_no_damage() throws IOException {
     Files.writeString(store.resolve("notes.txt"), "mine");
     Path sstable = file(".sst");

@@ -15,9 +15,11 @@ import java.util.concurrent.Executor;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Holds the direction of imports, and where tasks run.
+@Tag("slow")
 final class ArchitectureTest {
   private static final String ROOT = "dev.varve.cluster";
   private static final List<String> ORDER =

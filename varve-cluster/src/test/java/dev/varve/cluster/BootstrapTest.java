@@ -61,6 +61,7 @@ final class BootstrapTest {
   }
 
   @Test
+  @Tag("slow")
   void nodes_with_different_lists_found_nothing() {
     try (DeclaredCluster cluster = new DeclaredCluster(root, 2)) {
       cluster.start(1);
@@ -76,6 +77,7 @@ final class BootstrapTest {
   }
 
   @Test
+  @Tag("slow")
   void a_member_starts_without_the_key_that_it_joined_with() throws IOException {
     try (DeclaredCluster cluster = new DeclaredCluster(root, 1)) {
       cluster.directory(0).init(cluster.places.getFirst());

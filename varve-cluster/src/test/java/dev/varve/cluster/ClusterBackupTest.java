@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Backups of the shards, and restores of whole clusters. Every node has its own `backup-dir`.
+@Tag("slow")
 final class ClusterBackupTest {
   @TempDir Path root;
 

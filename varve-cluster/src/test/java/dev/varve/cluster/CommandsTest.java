@@ -33,6 +33,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -100,6 +101,7 @@ final class CommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void follower_reads_the_logged_edits_of_a_hot_value() {
     call(leader, "SETRANGE hot 0 " + "@".repeat(40_000));
     for (int i = 1; i <= 30; i++) {
@@ -110,6 +112,7 @@ final class CommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void follower_reads_see_whole_transactions() {
     List<String> keys = IntStream.range(0, 200).mapToObj(key -> "t" + key).toList();
     call(learner, "READONLY");
@@ -173,6 +176,7 @@ final class CommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void writes_that_replicas_could_not_apply_are_rejected() {
     assertTrue(call(leader, "KV.CREATE " + "n".repeat(300)).startsWith("-ERR"));
     assertTrue(call(leader, "KV.CREATE packed engine=lsm compression=zstd").startsWith("-"));
@@ -227,6 +231,7 @@ final class CommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void peers_need_the_cluster_key() {
     Address peer = cluster.directory(0).settings().peerAddress();
     try (Network member = Nodes.joiningNetwork(ClusterKey.read(cluster.directory(0).keyFile()));

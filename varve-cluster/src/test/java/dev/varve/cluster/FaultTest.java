@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks clients' histories for linearizability while real processes suffer faults. The seed fixes
 /// the faults, but not the timing. A failed run keeps the nodes' files and logs.
@@ -48,12 +47,18 @@ final class FaultTest {
     run(directory, Faults.Kind.values().length, 1, false, _ -> {});
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
+  @Test
   @Tag("soak")
   @Timeout(value = 2, unit = TimeUnit.HOURS)
-  void history_is_linearizable_through_200_faults(boolean sharded) throws IOException {
-    run(directory, 200, Long.getLong("varve.seed", 2), sharded, _ -> {});
+  void history_is_linearizable_through_200_faults() throws IOException {
+    run(directory, 200, Long.getLong("varve.seed", 2), false, _ -> {});
+  }
+
+  @Test
+  @Tag("soak")
+  @Timeout(value = 2, unit = TimeUnit.HOURS)
+  void history_of_shards_is_linearizable_through_200_faults() throws IOException {
+    run(directory, 200, Long.getLong("varve.seed", 2), true, _ -> {});
   }
 
   private static void run(

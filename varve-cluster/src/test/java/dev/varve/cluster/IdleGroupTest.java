@@ -27,10 +27,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Groups that no client writes to.
+@Tag("slow")
 final class IdleGroupTest {
   private final AtomicBoolean delayed = new AtomicBoolean();
 

@@ -122,6 +122,7 @@ final class KeyRotationTest {
   }
 
   @Test
+  @Tag("slow")
   void nodes_at_neighboring_steps_connect() throws IOException {
     ClusterKey old = ClusterKey.generate();
     ClusterKey next = ClusterKey.generateAfter(old.newestSerial());

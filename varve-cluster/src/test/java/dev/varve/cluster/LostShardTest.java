@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Shards that lose their majority come back one at a time.
+@Tag("slow")
 final class LostShardTest {
   @TempDir Path root;
 

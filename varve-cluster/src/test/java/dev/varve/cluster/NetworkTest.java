@@ -27,6 +27,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Two networks with a proxy between them.
@@ -73,6 +74,7 @@ final class NetworkTest {
   }
 
   @Test
+  @Tag("slow")
   void a_slow_transfer_outlasts_its_limit_and_delays_no_heartbeat() {
     CompletableFuture<byte[]> dependent = new CompletableFuture<>();
     server.handle("wait", _ -> dependent);
@@ -97,6 +99,7 @@ final class NetworkTest {
   }
 
   @Test
+  @Tag("slow")
   void a_link_too_slow_for_one_part_within_the_limit_still_delivers() {
     echo(client, Lane.LOG);
     server.handle("drop", _ -> CompletableFuture.completedFuture(SMALL));

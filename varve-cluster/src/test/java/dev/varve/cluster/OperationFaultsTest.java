@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Faults of ordinary operation: missing nodes, crossed addresses, short disks and slow links.
+@Tag("slow")
 final class OperationFaultsTest {
   @TempDir Path root;
 

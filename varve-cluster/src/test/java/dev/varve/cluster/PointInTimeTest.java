@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Encrypted clusters that archive their logs to one shared directory.
+@Tag("slow")
 final class PointInTimeTest {
 
   @TempDir Path root;

@@ -23,10 +23,12 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Membership changes, and the ways back from lost or corrupt files.
+@Tag("slow")
 final class RecoveryTest {
   @TempDir Path root;
   private TestCluster cluster;

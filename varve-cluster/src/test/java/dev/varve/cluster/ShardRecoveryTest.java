@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The ways in which a sharded cluster gets over lost nodes.
+@Tag("slow")
 final class ShardRecoveryTest {
   private static final String KEYS = "a b c d e f";
 

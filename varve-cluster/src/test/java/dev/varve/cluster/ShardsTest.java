@@ -33,11 +33,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs commands on three shards of two nodes. Each has one voter, so load cannot cause an
 /// election. The keys `b`, `c` and `a` are in slots 3300, 7365 and 15495.
+@Tag("slow")
 final class ShardsTest {
   @AutoClose private static TestCluster cluster;
   private static Path root;

@@ -19,10 +19,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two sites of one node each, 50 ms apart.
+@Tag("slow")
 final class SitesTest {
   private final SlowLink link = new SlowLink();
   private final ClusterKey key = ClusterKey.generate();

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(900)
+@Tag("slow")
 final class SqlClusterTest {
   private static final List<Integer> ALL = List.of(0, 1, 2);
 

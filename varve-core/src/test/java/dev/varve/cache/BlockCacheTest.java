@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class BlockCacheTest {
@@ -213,6 +214,7 @@ final class BlockCacheTest {
   }
 
   @Test
+  @Tag("slow")
   void threads_find_what_others_put_and_nothing_else() throws InterruptedException {
     MemoryBudget budget = new MemoryBudget(2 * MIB);
     BlockCache cache = new BlockCache(budget, 2 * MIB);

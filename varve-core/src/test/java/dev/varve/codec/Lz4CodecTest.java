@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class Lz4CodecTest {
@@ -162,6 +163,7 @@ final class Lz4CodecTest {
   }
 
   @Test
+  @Tag("slow")
   void any_bytes_give_an_answer() {
     SplittableRandom random = new SplittableRandom(3);
     int sound = 0;

@@ -41,6 +41,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +57,7 @@ final class EncryptExistingTest {
   }
 
   @Test
+  @Tag("slow")
   void keeps_data_options_snapshots_prepared_transactions_and_consumers() throws IOException {
     StoreOptions options = StoreOptions.defaults().withLanes(2);
     Map<String, String> expected;
@@ -166,6 +168,7 @@ final class EncryptExistingTest {
   }
 
   @Test
+  @Tag("slow")
   void crash_during_encryption_leaves_the_plain_or_the_encrypted_store() throws IOException {
     MemoryFileSystem fs = new MemoryFileSystem();
     Map<String, String> expected = fillSmall(on(fs));

@@ -47,6 +47,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,6 +97,7 @@ final class EncryptedStoreTest {
   }
 
   @Test
+  @Tag("slow")
   void without_a_key_the_marker_is_in_every_kind_of_file() throws IOException {
     try (Store store = Varve.open(root.resolve("store"))) {
       fillAndCopy(store);
@@ -109,6 +111,7 @@ final class EncryptedStoreTest {
   }
 
   @Test
+  @Tag("slow")
   void with_a_key_the_marker_is_in_no_file_and_every_copy_opens() throws IOException {
     Map<String, String> expected = createEncrypted();
     assertTrue(backups(null).check(NONE).isSound());
@@ -131,6 +134,7 @@ final class EncryptedStoreTest {
   }
 
   @Test
+  @Tag("slow")
   void wrong_or_missing_key_is_rejected_and_changes_no_byte() throws IOException {
     createEncrypted();
     Path store = root.resolve("store");
@@ -240,6 +244,7 @@ final class EncryptedStoreTest {
   }
 
   @Test
+  @Tag("slow")
   void salvage_needs_one_copy_of_the_data_key_and_no_catalog_or_map() throws IOException {
     Map<String, String> expected = createEncrypted();
     Path store = root.resolve("store");

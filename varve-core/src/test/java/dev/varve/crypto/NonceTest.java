@@ -17,10 +17,12 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Checks every key and nonce that reaches the JDK, including those of writes that a kill lost.
+@Tag("slow")
 final class NonceTest {
   @TempDir Path root;
 

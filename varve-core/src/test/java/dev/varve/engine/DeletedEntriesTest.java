@@ -22,6 +22,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -69,6 +70,7 @@ class DeletedEntriesTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LSM", "BTREE", "RBTREE"})
+  @Tag("slow")
   void pops_at_both_ends_of_several_prefixes_take_constant_work(EngineKind kind)
       throws IOException {
     EngineFixture f = fixture(kind);
@@ -166,6 +168,7 @@ class DeletedEntriesTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LSM", "BTREE", "RBTREE"})
+  @Tag("slow")
   void scans_of_mostly_deleted_keys_match_a_model(EngineKind kind) throws IOException {
     SplittableRandom random = new SplittableRandom(19);
     EngineFixture f = fixture(kind);

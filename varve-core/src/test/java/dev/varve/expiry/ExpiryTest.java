@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -152,6 +153,7 @@ class ExpiryTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LSM", "BTREE"})
+  @Tag("slow")
   void space_returns_after_a_restart_without_any_call(EngineKind engine)
       throws InterruptedException {
     long full;
@@ -190,6 +192,7 @@ class ExpiryTest {
   }
 
   @Test
+  @Tag("slow")
   void import_keeps_deadlines_and_other_expiring_keyspaces() throws InterruptedException {
     ByteArrayOutputStream export = new ByteArrayOutputStream();
     try (Store store = open(Durability.NONE)) {

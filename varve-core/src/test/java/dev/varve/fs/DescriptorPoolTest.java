@@ -24,6 +24,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -168,6 +169,7 @@ class DescriptorPoolTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LSM", "BTREE", "HASH"})
+  @Tag("slow")
   void store_resumes_after_running_out_of_descriptors(EngineKind engine, @TempDir Path directory) {
     try (Store store = open(directory)) {
       Keyspace data = store.keyspace("data", KeyspaceOptions.of(engine));

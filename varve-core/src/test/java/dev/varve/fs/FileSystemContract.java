@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What every [FileSystem] does, whatever is behind it.
@@ -310,6 +311,7 @@ public abstract class FileSystemContract {
 
   /// RELIABILITY P17: a foreign interrupt must not close a file under another thread.
   @Test
+  @Tag("slow")
   void an_interrupt_neither_fails_a_call_nor_closes_the_file() throws Exception {
     try (StoreFile file = fs.create(dir.resolve("a"))) {
       file.preallocate(1 << 20);

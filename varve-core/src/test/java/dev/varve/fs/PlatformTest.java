@@ -25,6 +25,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -147,6 +148,7 @@ final class PlatformTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void a_nearly_full_copy_on_write_device_rejects_writes_until_space_returns(
       Durability durability) {
     MemoryFileSystem disk = new MemoryFileSystem();

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What counters do in every keyspace, whatever its engine: each call against arithmetic without
@@ -139,6 +140,7 @@ public abstract class CounterContract extends StoreContract {
   }
 
   @Test
+  @Tag("slow")
   void a_call_out_of_range_is_refused_and_changes_nothing() {
     Counter counter = keyspace.counter(b("k"));
     counter.increment(40);
@@ -151,6 +153,7 @@ public abstract class CounterContract extends StoreContract {
 
   /// Every call on numbers at and near the ends of the range, against numbers without ends.
   @Test
+  @Tag("slow")
   void every_call_is_exact_or_says_what_it_does_past_64_bits() {
     SplittableRandom random = new SplittableRandom(Long.getLong("varve.seed", 3));
     Counter counter = keyspace.counter(b("k"));
@@ -220,6 +223,7 @@ public abstract class CounterContract extends StoreContract {
   }
 
   @Test
+  @Tag("slow")
   void thirty_two_threads_lose_no_step_of_any_call() throws Exception {
     Counter shared = keyspace.counter(b("shared"));
     Counter down = keyspace.counter(b("down"));
@@ -255,6 +259,7 @@ public abstract class CounterContract extends StoreContract {
   }
 
   @Test
+  @Tag("slow")
   void counters_and_batches_of_several_threads_are_one_order() throws Exception {
     Counter a = keyspace.counter(b("a"));
     together(

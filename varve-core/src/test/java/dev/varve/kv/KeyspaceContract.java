@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What every keyspace does, whatever its engine: each call on present and absent keys, on empty
@@ -164,6 +165,7 @@ public abstract class KeyspaceContract extends StoreContract {
   }
 
   @Test
+  @Tag("slow")
   void a_checksum_tells_entries_apart_and_no_engine_or_order_from_another() {
     assertEquals(0, keyspace.checksum());
     Keyspace other = store.keyspace("other", KeyspaceOptions.of(EngineKind.RBTREE));
@@ -195,6 +197,7 @@ public abstract class KeyspaceContract extends StoreContract {
   }
 
   @Test
+  @Tag("slow")
   void keys_and_values_are_any_bytes_up_to_their_limits() {
     byte[] longest = new byte[Limits.KEY_BYTES_MAX];
     Arrays.fill(longest, (byte) 0xFF);
@@ -237,6 +240,7 @@ public abstract class KeyspaceContract extends StoreContract {
   }
 
   @Test
+  @Tag("slow")
   void a_range_that_is_deleted_may_begin_or_end_at_any_key() {
     if (!ordered) {
       return;
@@ -399,6 +403,7 @@ public abstract class KeyspaceContract extends StoreContract {
   }
 
   @Test
+  @Tag("slow")
   void what_was_flushed_and_what_was_not_come_back_together() {
     for (int i = 0; i < 300; i++) {
       keyspace.put(b("key " + i), b("first"));
@@ -422,6 +427,7 @@ public abstract class KeyspaceContract extends StoreContract {
 
   /// Random calls against a map, with reopening and flushing between.
   @Test
+  @Tag("slow")
   void any_sequence_of_calls_does_what_a_map_does() {
     long seed = Long.getLong("varve.seed", 11);
     SplittableRandom random = new SplittableRandom(seed);

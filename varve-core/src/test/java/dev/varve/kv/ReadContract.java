@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// How every keyspace is read, whatever its engine: cursors, ranges and snapshots, while others
@@ -184,6 +185,7 @@ public abstract class ReadContract extends StoreContract {
   }
 
   @Test
+  @Tag("slow")
   void readers_never_see_half_a_commit() throws Exception {
     int keys = 8;
     for (int i = 0; i < keys; i++) {

@@ -14,10 +14,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Cuts the power at every operation of random runs of the log: what is recovered is a prefix of
 /// what was appended, holds everything that was acknowledged, and is the same the second time.
+@Tag("slow")
 final class LogCrashTest {
   private static final int RUNS = Samples.size(2, 6);
 

@@ -17,6 +17,7 @@ import dev.varve.store.StoreFixture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -103,6 +104,7 @@ final class ModelTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void an_engine_answers_as_its_model_says(EngineKind engine) {
     for (long seed = SEED; seed < SEED + 2; seed++) {
       List<String> history = new ArrayList<>();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A list that fails is made short and plain, and still fails.
@@ -68,6 +69,7 @@ final class OperationReducerTest {
   }
 
   @Test
+  @Tag("slow")
   void no_more_lists_are_tried_than_allowed() {
     int[] tried = new int[1];
     List<Operation> drawn = OperationDraw.draw(5, 500, true).operations();

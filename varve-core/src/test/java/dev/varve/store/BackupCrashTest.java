@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -121,6 +122,7 @@ final class BackupCrashTest {
   }
 
   @Test
+  @Tag("slow")
   void a_cut_leaves_the_backups_before_and_a_whole_new_one_or_none() {
     try (Store store = open()) {
       BackupFixture.writeThrough(store, 60);
@@ -150,6 +152,7 @@ final class BackupCrashTest {
   }
 
   @Test
+  @Tag("slow")
   void a_cut_while_backups_are_removed_leaves_whole_ones() {
     List<BackupInfo> made = new ArrayList<>();
     try (Store store = open()) {
@@ -211,6 +214,7 @@ final class BackupCrashTest {
   @EnumSource(
       value = Fault.Errno.class,
       names = {"EIO", "ENOSPC"})
+  @Tag("slow")
   void a_device_that_refuses_leaves_nothing_behind(Fault.Errno error) {
     try (Store store = open()) {
       BackupFixture.writeThrough(store, TURNS);

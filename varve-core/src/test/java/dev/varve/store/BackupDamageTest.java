@@ -87,6 +87,7 @@ final class BackupDamageTest {
   }
 
   @Test
+  @Tag("slow")
   void a_file_that_is_cut_or_missing_or_anothers_is_noticed() throws IOException {
     byte[] other = null;
     for (String name : names()) {

@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -54,6 +55,7 @@ final class BackupTest {
   }
 
   @Test
+  @Tag("slow")
   void backups_under_load_restore_to_one_commit_on_all_engines() throws Exception {
     List<BackupInfo> made = new ArrayList<>();
     try (Store store = open(fs, STORE);
@@ -138,6 +140,7 @@ final class BackupTest {
   }
 
   @Test
+  @Tag("slow")
   void what_a_listener_stops_leaves_nothing() throws IOException {
     try (Store store = open(fs, STORE)) {
       BackupFixture.writeThrough(store, 300);

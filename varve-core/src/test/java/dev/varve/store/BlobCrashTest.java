@@ -26,6 +26,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Power cuts, kills and errors while blob files are written, collected and deleted.
@@ -53,6 +54,7 @@ final class BlobCrashTest {
   }
 
   @Test
+  @Tag("slow")
   void a_cut_at_any_operation_leaves_no_reference_without_its_value() throws IOException {
     long seed = SEED == null ? 3 : SEED;
     MemoryFileSystem memory = new MemoryFileSystem();

@@ -37,6 +37,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Stores with values so large that they stand in blob files.
@@ -190,6 +191,7 @@ final class BlobStoreTest {
   }
 
   @Test
+  @Tag("slow")
   void whatever_is_flushed_merged_and_collected_every_reader_finds_what_it_found_before()
       throws IOException {
     for (long seed = 0; seed < 4; seed++) {

@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +46,7 @@ final class BtreeMemoryTest {
 
   @ParameterizedTest
   @CsvSource({"8,1", "1,8"})
+  @Tag("slow")
   void no_write_is_refused_for_memory_that_a_flush_or_an_eviction_gives_back(int trees, int threads)
       throws Exception {
     FaultFileSystem fs = new FaultFileSystem(StoreFixture.memory(), BtreeMemoryTest::slowSyncs);
@@ -71,6 +73,7 @@ final class BtreeMemoryTest {
 
   /// So it is for a writer whose room others took between his wait for it and his turn.
   @Test
+  @Tag("slow")
   void a_write_may_borrow_a_little_of_what_a_flush_is_about_to_give_back() {
     HeapGate gate = new HeapGate();
     try (Store store = StoreFixture.openThreaded(gate.fs, LITTLE)) {

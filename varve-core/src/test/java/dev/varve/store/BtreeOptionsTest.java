@@ -26,6 +26,7 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -237,6 +238,7 @@ final class BtreeOptionsTest {
   }
 
   @Test
+  @Tag("slow")
   void data_several_times_larger_than_memory_stays_within_it() {
     try (Store store = open(8)) {
       Keyspace keyspace = store.keyspace("k", BTREE);

@@ -24,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A B+Tree that nobody writes gives back the room that its flushes needed.
@@ -64,6 +65,7 @@ final class BtreeRestTest {
   }
 
   @Test
+  @Tag("slow")
   void after_a_hundred_rounds_of_overwriting_all_in_one_epoch_files_shrink_and_then_rest() {
     FaultFileSystem fs = new FaultFileSystem(StoreFixture.memory());
     try (Store store = StoreFixture.openInline(fs, UNSYNCED, background)) {
@@ -85,6 +87,7 @@ final class BtreeRestTest {
 
   /// One batch asks for the next, which another thread may begin before the first has ended.
   @Test
+  @Tag("slow")
   void threads_of_the_background_go_on_until_the_file_is_short() throws InterruptedException {
     try (Store store = StoreFixture.openThreaded(StoreFixture.memory(), UNSYNCED)) {
       Keyspace tree = store.keyspace("k", PLAIN);
@@ -175,6 +178,7 @@ final class BtreeRestTest {
   }
 
   @Test
+  @Tag("slow")
   void a_device_that_fails_while_a_closing_store_shortens_its_heap_is_told_and_loses_nothing() {
     int failed = 0;
     for (int operation = 0; ; operation += 1 + operation / 2) {

@@ -25,10 +25,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.ObjIntConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A commit of a few bytes may be about more leaves than the JVM has memory for.
+@Tag("slow")
 final class BtreeSmallJvmTest {
   /// Has twice as much in a tree as its JVM has memory.
   static final class Child {

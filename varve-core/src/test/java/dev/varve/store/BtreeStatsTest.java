@@ -20,6 +20,7 @@ import java.util.SplittableRandom;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,7 @@ final class BtreeStatsTest {
   }
 
   @Test
+  @Tag("slow")
   void writers_that_are_ahead_of_flushes_are_held_up_a_little_and_counted() {
     try (Store store = open(4)) {
       Keyspace keyspace = store.keyspace("k", KeyspaceOptions.of(EngineKind.BTREE));
@@ -73,6 +75,7 @@ final class BtreeStatsTest {
   }
 
   @Test
+  @Tag("slow")
   void whoever_compacts_has_a_heap_that_is_as_short_as_its_fill_asks_for() {
     try (Store store = open(64)) {
       Keyspace keyspace = store.keyspace("k", KeyspaceOptions.of(EngineKind.BTREE));

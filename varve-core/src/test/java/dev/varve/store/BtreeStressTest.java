@@ -27,6 +27,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Each number stands at two keys far from each other, of which one commit writes both, and only
 /// grows; a quarter of them comes and goes, in blocks. `-Dvarve.stress.seconds=N` has each case run
 /// longer.
+@Tag("slow")
 final class BtreeStressTest {
   private static final int PAIRS = 4000;
   private static final int BLOCK = 32;

@@ -46,6 +46,7 @@ import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Bulk loads: all or nothing, in their place in the order of commits, whatever order they come in.
@@ -141,6 +142,7 @@ final class BulkLoadTest {
   }
 
   @Test
+  @Tag("slow")
   void any_order_gives_the_last_value_of_each_key() throws IOException {
     int[][] orders = new int[4][20_000];
     for (int i = 0; i < 20_000; i++) {
@@ -176,6 +178,7 @@ final class BulkLoadTest {
   }
 
   @Test
+  @Tag("slow")
   void a_btree_takes_a_load_that_exceeds_memory_and_then_one_among_its_keys() {
     try (Store store = open(fs)) {
       Keyspace keyspace = store.keyspace("k", KeyspaceOptions.of(EngineKind.BTREE));
@@ -199,6 +202,7 @@ final class BulkLoadTest {
   }
 
   @Test
+  @Tag("slow")
   void loads_and_writes_and_ranges_and_compactions_are_one_order() {
     try (Store store = open(fs)) {
       Keyspace keyspace = store.keyspace("k", SMALL);
@@ -282,6 +286,7 @@ final class BulkLoadTest {
   }
 
   @Test
+  @Tag("slow")
   void what_the_log_names_and_the_manifest_does_not_is_taken_in_when_the_store_is_opened()
       throws IOException {
     InlineBackground background = new InlineBackground();
@@ -469,6 +474,7 @@ final class BulkLoadTest {
   }
 
   @Test
+  @Tag("slow")
   void a_full_device_refuses_the_load_and_nothing_is_left() throws IOException {
     for (int at = 0; at < 60; at += Samples.size(5, 1)) {
       MemoryFileSystem where = new MemoryFileSystem();

@@ -24,9 +24,11 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Bulk loads while other threads write the same keyspace, read it and have it compacted.
+@Tag("slow")
 final class BulkLoadThreadsTest {
   private static final int WRITERS = 3;
   private static final int LOADS = 4;

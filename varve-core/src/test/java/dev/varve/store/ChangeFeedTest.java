@@ -42,6 +42,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -285,6 +286,7 @@ final class ChangeFeedTest {
   }
 
   @Test
+  @Tag("slow")
   void who_falls_too_far_behind_is_told_and_the_log_stays_bounded() throws Exception {
     StoreOptions options =
         small().withHistory(HistoryOptions.defaults().withHeldMax(ByteSize.ofKibibytes(32)));
@@ -421,6 +423,7 @@ final class ChangeFeedTest {
   /** What was told is never taken back, and what a consumer had acknowledged stays known. */
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
+  @Tag("slow")
   void after_a_power_cut_a_follower_goes_on(int lanes) {
     StoreOptions options =
         keeping(ByteSize.ofMebibytes(64)).withLanes(lanes).withDurability(Durability.NONE);

@@ -26,6 +26,7 @@ import dev.varve.testing.Samples;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +65,7 @@ final class CommitRestoreTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
+  @Tag("slow")
   void each_commit_between_two_backups_can_be_restored(int lanes) throws Exception {
     List<BackupInfo> made = new ArrayList<>();
     try (Store store =
@@ -93,6 +95,7 @@ final class CommitRestoreTest {
   }
 
   @Test
+  @Tag("slow")
   void the_store_was_closed_and_opened_in_between() {
     List<BackupInfo> made = new ArrayList<>();
     for (int life = 1; life <= 4; life++) {

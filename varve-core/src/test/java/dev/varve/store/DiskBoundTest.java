@@ -27,6 +27,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -103,6 +104,7 @@ final class DiskBoundTest {
 
   @ParameterizedTest
   @CsvSource({"LSM, 8000", "LSM, 50000", "BTREE, 3000", "BTREE, 50000", "HASH, 8000"})
+  @Tag("slow")
   void queue_that_writes_more_than_the_bound_is_never_rejected(EngineKind engine, int valueBytes) {
     int kept = (int) (BYTES / 4 / valueBytes);
     try (Store store = open(BOUNDED)) {
@@ -125,6 +127,7 @@ final class DiskBoundTest {
     "RBTREE, 2000, KEYS",
     "LSM, 2000, DROP"
   })
+  @Tag("slow")
   void full_volume_is_emptied_after_reopening_and_resumes(
       EngineKind engine, int valueBytes, Emptying how) {
     fs.limit(BYTES);
@@ -153,6 +156,7 @@ final class DiskBoundTest {
     "HASH, RANGE",
     "BTREE, DROP"
   })
+  @Tag("slow")
   void volume_without_a_free_byte_is_emptied_and_resumes(EngineKind engine, Emptying how) {
     int count = 400;
     MemoryFileSystem killed;
@@ -179,6 +183,7 @@ final class DiskBoundTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LSM", "BTREE"})
+  @Tag("slow")
   void snapshot_keeps_its_data_on_a_full_disk_until_it_closes(EngineKind engine) {
     try (Store store = open(BOUNDED)) {
       Keyspace keyspace = store.keyspace("k", KeyspaceOptions.of(engine));
@@ -210,6 +215,7 @@ final class DiskBoundTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LSM", "BTREE"})
+  @Tag("slow")
   void deleting_every_third_large_value_makes_room(EngineKind engine) {
     try (Store store = open(BOUNDED)) {
       Keyspace keyspace = store.keyspace("k", KeyspaceOptions.of(engine));
@@ -226,6 +232,7 @@ final class DiskBoundTest {
 
   @ParameterizedTest
   @CsvSource({"LSM, 12", "LSM, 25", "BTREE, 12", "BTREE, 20"})
+  @Tag("slow")
   void a_small_share_of_scattered_deletions_makes_room(EngineKind engine, int step)
       throws InterruptedException {
     try (Store store = open(DEFAULTS.withDisk(ByteSize.ofBytes(4 * BYTES)))) {
@@ -285,6 +292,7 @@ final class DiskBoundTest {
   }
 
   @Test
+  @Tag("slow")
   void random_overwrites_of_half_the_bound_are_never_rejected() {
     try (Store store = open(BOUNDED)) {
       Keyspace keyspace = store.keyspace("k");

@@ -17,6 +17,7 @@ import dev.varve.kv.StoreOptions;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,6 +54,7 @@ final class EdgeStoreTest {
   }
 
   @Test
+  @Tag("slow")
   void two_mebibytes_hold_an_index_of_ten_times_as_much_under_load_reads_and_scans() {
     StoreOptions options = StoreOptions.preset(StoreOptions.Preset.EDGE);
     assertEquals(2 << 20, options.memory().bytes());

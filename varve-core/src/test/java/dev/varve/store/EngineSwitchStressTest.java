@@ -26,6 +26,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -179,6 +180,7 @@ final class EngineSwitchStressTest {
   @EnumSource(
       value = EngineKind.class,
       names = {"BTREE", "LSM"})
+  @Tag("slow")
   void writers_are_not_refused_while_more_than_fits_into_memory_is_copied(EngineKind from)
       throws Exception {
     StoreOptions little =

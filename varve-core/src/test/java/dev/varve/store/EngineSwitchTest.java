@@ -42,6 +42,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +98,7 @@ final class EngineSwitchTest {
 
   @ParameterizedTest
   @MethodSource("pairs")
+  @Tag("slow")
   void every_entry_is_in_the_new_engine_and_stays_there(EngineKind from, EngineKind to)
       throws IOException {
     try (Store store = open()) {

@@ -40,6 +40,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -141,6 +142,7 @@ final class ExportTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
+  @Tag("slow")
   void any_store_comes_back_the_same_and_again_after_reopening(int round) {
     SplittableRandom random = new SplittableRandom(SEED * 1000 + round);
     byte[] export;

@@ -17,10 +17,12 @@ import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.WriteBatch;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Bloom filters leave memory before a write is rejected.
+@Tag("slow")
 class FilterMemoryTest {
   private static final int BUDGET = 2 << 20;
   private static final int KEYS = 200_000;

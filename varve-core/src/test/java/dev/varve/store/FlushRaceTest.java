@@ -39,6 +39,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -144,6 +145,7 @@ final class FlushRaceTest {
 
   @ParameterizedTest
   @MethodSource("works")
+  @Tag("slow")
   void a_keyspace_that_is_dropped_in_the_middle_harms_nothing(Work work, EngineKind engine)
       throws Exception {
     int drops = 0;

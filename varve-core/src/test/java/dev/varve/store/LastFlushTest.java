@@ -22,6 +22,7 @@ import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -158,6 +159,7 @@ final class LastFlushTest {
 
   @ParameterizedTest
   @EnumSource(names = {"BTREE", "LSM"})
+  @Tag("slow")
   void a_power_cut_at_any_step_of_it_loses_nothing(EngineKind engine) {
     int entries = 430;
     MemoryFileSystem memory = StoreFixture.memory();

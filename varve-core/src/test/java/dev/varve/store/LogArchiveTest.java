@@ -47,6 +47,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +131,7 @@ final class LogArchiveTest implements Clock {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
+  @Tag("slow")
   void any_time_is_restored_across_flushes_restarts_and_backups(int lanes) {
     options = options.withLanes(lanes);
     for (int life = 0; life < 3; life++) {

@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A process is killed between the write of an edit to a manifest and its sync. Its successor reads
@@ -110,6 +111,7 @@ final class LsmKillThenPowerCutTest {
   }
 
   @Test
+  @Tag("slow")
   void files_that_only_the_version_before_names_go_when_the_manifest_is_durable() {
     List<MemoryFileSystem> left = killed();
     for (int i = 0; i < left.size(); i++) {

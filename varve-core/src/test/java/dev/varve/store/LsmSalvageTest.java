@@ -213,6 +213,7 @@ final class LsmSalvageTest {
   }
 
   @Test
+  @Tag("slow")
   void damage_outside_data_and_range_tombstones_costs_nothing() throws IOException {
     makeStore();
     for (String name : sstables()) {
@@ -230,6 +231,7 @@ final class LsmSalvageTest {
   }
 
   @Test
+  @Tag("slow")
   void a_damaged_block_costs_its_entries_and_nothing_else() throws IOException {
     makeStore();
     for (String name : sstables()) {
@@ -275,6 +277,7 @@ final class LsmSalvageTest {
   }
 
   @Test
+  @Tag("slow")
   void without_a_sound_manifest_every_sstable_is_read() throws IOException {
     makeStore();
     byte[] whole = bytes(manifest());
@@ -412,6 +415,7 @@ final class LsmSalvageTest {
   }
 
   @Test
+  @Tag("slow")
   void files_of_a_bulk_load_keep_their_place_in_the_order() throws IOException {
     makeLoaded();
     requireWhole(salvage("users"), "sound");
@@ -496,6 +500,7 @@ final class LsmSalvageTest {
   }
 
   @Test
+  @Tag("slow")
   void what_is_lost_of_a_bulk_load_that_only_the_log_has_is_reported() throws IOException {
     String name = makeLoadedInLog();
     byte[] whole = bytes(name);

@@ -26,6 +26,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,6 +139,7 @@ final class LsmStatsTest {
   }
 
   @Test
+  @Tag("slow")
   void compactions_add_up_at_every_look_and_amplification_is_what_was_written() throws Exception {
     try (Store store = open(16)) {
       Keyspace keyspace = store.keyspace("all", OPTIONS.withMemtable(ByteSize.ofKibibytes(128)));
@@ -233,6 +235,7 @@ final class LsmStatsTest {
   }
 
   @Test
+  @Tag("slow")
   void what_was_deleted_leaves_the_device_at_the_age_that_the_option_says() throws Exception {
     LsmOptions patient = OPTIONS.lsm().withLevelZeroFiles(64);
     try (Store store = open(64)) {
@@ -265,6 +268,7 @@ final class LsmStatsTest {
   }
 
   @Test
+  @Tag("slow")
   void merges_read_no_more_in_a_second_than_the_option_says() {
     ByteSize rate = ByteSize.ofMebibytes(1);
     try (Store store = open(64)) {

@@ -40,6 +40,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Stores of the LSM engine whose memtables are so small that most entries are in files.
@@ -127,6 +128,7 @@ final class LsmStoreTest {
   }
 
   @Test
+  @Tag("slow")
   void reads_see_memtables_and_all_levels_and_snapshots_stay_as_they_were() throws IOException {
     TreeMap<String, byte[]> model = new TreeMap<>();
     try (Store store = open(fs)) {

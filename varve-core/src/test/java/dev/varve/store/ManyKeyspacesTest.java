@@ -23,6 +23,7 @@ import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,6 +39,7 @@ final class ManyKeyspacesTest {
 
   @ParameterizedTest
   @CsvSource({"LSM,false", "LSM,true", "BTREE,false", "BTREE,true"})
+  @Tag("slow")
   void evenly_spread_writes_are_never_rejected(EngineKind engine, boolean threads) {
     BudgetFixture budget = new BudgetFixture(4 * MIB, threads);
     try (Store store = budget.open(MemoryFileSystem.withoutCrashes())) {
@@ -100,6 +102,7 @@ final class ManyKeyspacesTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LSM", "BTREE", "HASH"})
+  @Tag("slow")
   void opening_does_work_in_proportion_to_the_keyspaces(EngineKind engine) {
     long few = bytesAllocatedToOpen(engine, 100);
     long many = bytesAllocatedToOpen(engine, 800);

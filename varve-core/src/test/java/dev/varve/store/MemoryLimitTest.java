@@ -18,6 +18,7 @@ import dev.varve.kv.StoreOptions;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -81,6 +82,7 @@ final class MemoryLimitTest {
 
   @ParameterizedTest
   @CsvSource({"RBTREE,100", "HASH,100", "HASH,9000", "HASH,40000"})
+  @Tag("slow")
   void what_was_deleted_makes_room_for_as_much_again(EngineKind engine, int valueBytes) {
     try (Store store = open(1)) {
       Keyspace keyspace = store.keyspace("k", KeyspaceOptions.of(engine));
@@ -116,6 +118,7 @@ final class MemoryLimitTest {
 
   @ParameterizedTest
   @CsvSource({"RBTREE", "HASH"})
+  @Tag("slow")
   void at_the_limit_entries_can_be_overwritten_after_some_were_deleted(EngineKind engine) {
     try (Store store = open(1)) {
       Keyspace keyspace = store.keyspace("k", KeyspaceOptions.of(engine));

@@ -24,10 +24,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A power cut or a kill at any operation of the file system leaves each named snapshot whole or
 /// absent, and nothing for good of one that was being made or dropped.
+@Tag("slow")
 final class NamedSnapshotCrashTest {
   private static final int KEYS = 40;
   private static final int TURNS = 2;

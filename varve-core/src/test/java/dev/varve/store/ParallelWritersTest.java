@@ -39,6 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -107,6 +108,7 @@ final class ParallelWritersTest {
 
   @ParameterizedTest
   @CsvSource({"5,1", "64,1", "64,3"})
+  @Tag("slow")
   void what_writers_made_beside_each_other_is_what_the_log_says(int order, int lanes)
       throws Exception {
     StoreOptions options =

@@ -30,11 +30,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A power cut or a kill at any operation of the file system finds each transaction prepared,
 /// resolved or not there, in every engine alike, and never less than was acknowledged.
+@Tag("slow")
 final class PreparedCrashTest {
   private static final int TRANSACTIONS = 3;
   private static final List<CrashImage.Mode> MODES = List.of(CrashImage.Mode.values());

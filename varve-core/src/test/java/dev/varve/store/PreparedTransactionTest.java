@@ -53,6 +53,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +92,7 @@ final class PreparedTransactionTest {
 
   @ParameterizedTest
   @EnumSource(EngineKind.class)
+  @Tag("slow")
   void what_is_prepared_is_not_seen_holds_its_keys_and_is_committed_by_the_next_process(
       EngineKind engine) {
     try (Store store = open()) {
@@ -196,6 +198,7 @@ final class PreparedTransactionTest {
   }
 
   @Test
+  @Tag("slow")
   void a_bulk_load_waits_too() {
     try (Store store = open()) {
       Keyspace keyspace = TransactionFixture.keyspace(store, EngineKind.LSM);

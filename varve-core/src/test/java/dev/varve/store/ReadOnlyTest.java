@@ -38,6 +38,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +77,7 @@ class ReadOnlyTest {
 
   @ParameterizedTest
   @EnumSource(EngineKind.class)
+  @Tag("slow")
   void killed_and_closed_stores_are_read_without_a_write(EngineKind engine) {
     for (MemoryFileSystem disk : images(engine)) {
       List<FileOperation> changes = new CopyOnWriteArrayList<>();
@@ -183,6 +185,7 @@ class ReadOnlyTest {
   }
 
   @Test
+  @Tag("slow")
   void log_larger_than_the_heap_is_rejected_until_a_writer_recovers_it(@TempDir Path root)
       throws Exception {
     try (Store store = Varve.open(root.resolve("store"), OPTIONS)) {

@@ -68,6 +68,7 @@ final class RecoveryMemoryTest {
     "BTREE,1,true",
     "BTREE,30,true"
   })
+  @Tag("slow")
   void replay_stays_within_the_budget_and_is_not_repeated(
       EngineKind engine, int keyspaces, boolean threads) {
     int each = 15_000 / keyspaces;
@@ -211,6 +212,7 @@ final class RecoveryMemoryTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LSM", "BTREE"})
+  @Tag("slow")
   void on_a_full_disk_replay_continues_in_memory(EngineKind engine) {
     MemoryFileSystem fs = killed(engine, 1200);
     fs.limit(0);
@@ -222,6 +224,7 @@ final class RecoveryMemoryTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LSM", "BTREE"})
+  @Tag("slow")
   void an_io_error_during_recovery_loses_nothing(EngineKind engine) {
     MemoryFileSystem killed = killed(engine, 1000);
     FaultFileSystem counted = new FaultFileSystem(killed.kill());

@@ -45,6 +45,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -215,6 +216,7 @@ final class SeedBtreeStoreDefectsTest {
 
   /// A8, at the other end: who is not asked flushes by itself.
   @Test
+  @Tag("slow")
   void a8_what_was_written_is_flushed_in_time_without_being_asked() throws InterruptedException {
     try (Store store = StoreFixture.openThreaded(memory, options(Durability.NONE))) {
       Keyspace keyspace = store.keyspace("k", BTREE);

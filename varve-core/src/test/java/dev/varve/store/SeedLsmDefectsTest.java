@@ -141,6 +141,7 @@ final class SeedLsmDefectsTest {
 
   @Test
   @Tag("C15")
+  @Tag("slow")
   void writers_that_are_ahead_of_a_slow_device_wait_and_are_not_refused() {
     FaultFileSystem slow =
         new FaultFileSystem(memory)

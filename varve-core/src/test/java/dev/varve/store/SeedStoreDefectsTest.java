@@ -271,6 +271,7 @@ final class SeedStoreDefectsTest {
   @ParameterizedTest
   @EnumSource(names = {"EIO", "ENOSPC"})
   @Tag("D10")
+  @Tag("slow")
   void an_error_at_any_one_operation_never_loses_what_was_acknowledged(Fault.Errno error) {
     for (int lanes : new int[] {1, 3}) {
       StoreOptions options = small().withLanes(lanes);
@@ -494,6 +495,7 @@ final class SeedStoreDefectsTest {
   @ParameterizedTest
   @EnumSource
   @Tag("C32")
+  @Tag("slow")
   void a_deleted_key_never_comes_back_whenever_a_flush_is_cut(EngineKind engine) {
     List<MemoryFileSystem> images = new ArrayList<>();
     boolean[] cutting = new boolean[1];

@@ -56,6 +56,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -211,6 +212,7 @@ final class SortedRunTest {
 
   @ParameterizedTest
   @EnumSource(names = {"BTREE", "LSM"})
+  @Tag("slow")
   void runs_and_other_writes_form_one_order_for_snapshots_and_recovery(EngineKind engine) {
     try (Store store = open(disk)) {
       Keyspace keyspace = create(store, engine);
@@ -255,6 +257,7 @@ final class SortedRunTest {
 
   @ParameterizedTest
   @EnumSource(names = {"BTREE", "LSM"})
+  @Tag("slow")
   void a_power_cut_at_every_file_operation_keeps_all_or_nothing(EngineKind engine) {
     record Cut(MemoryFileSystem image, int acknowledged) {}
     List<Map<Integer, String>> states = new ArrayList<>();
@@ -408,6 +411,7 @@ final class SortedRunTest {
 
   @ParameterizedTest
   @EnumSource(names = {"BTREE", "LSM"})
+  @Tag("slow")
   void a_run_that_is_not_adopted_releases_its_space(EngineKind engine) {
     MemoryFileSystem image;
     long before;

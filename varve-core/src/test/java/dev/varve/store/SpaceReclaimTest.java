@@ -24,12 +24,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Deleted data and small files go away without `compact()`.
+@Tag("slow")
 class SpaceReclaimTest {
   private static final Path DIRECTORY = Path.of("/store");
   private static final int ENTRIES = 4_000;

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -385,6 +386,7 @@ final class StoreLifeTest {
   // Many.
 
   @Test
+  @Tag("slow")
   void a_thousand_openings_leave_nothing_behind() throws Exception {
     int threads = Thread.activeCount();
     for (int i = 0; i < 1000; i++) {

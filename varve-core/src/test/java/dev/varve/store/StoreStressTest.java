@@ -29,6 +29,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 ///
 /// Each pair of keys always holds the same number, which only grows: so a torn value, half a batch
 /// and a step back are all seen. `-Dvarve.stress.seconds=N` has each case run longer.
+@Tag("slow")
 final class StoreStressTest {
   private static final int PAIRS = 40;
   private static final long SEED = Long.getLong("varve.stress.seed", 20_25L);

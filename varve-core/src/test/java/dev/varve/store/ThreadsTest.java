@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -229,6 +230,7 @@ final class ThreadsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
+  @Tag("slow")
   void what_threads_were_told_holds_after_a_reopen_on_files(int lanes, @TempDir Path directory)
       throws Exception {
     runAndReopen(OsFileSystem.INSTANCE, directory.resolve("store"), lanes);

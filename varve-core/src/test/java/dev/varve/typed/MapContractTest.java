@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Runs guava-testlib's suite for `ConcurrentNavigableMap`, with no test suppressed. The default
 /// run takes every seventh test.
+@Tag("slow")
 class MapContractTest {
   /** One test uses fewer maps at a time than this, so their keyspaces can be reused. */
   private static final int MAPS = 8;

@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.lucene.index.FloatVectorValues;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,6 +112,7 @@ final class CodesTest {
     "clusters, l2, <->",
     "lopsided, l2, <->"
   })
+  @Tag("slow")
   void recall_holds_before_and_after_encoding(String shape, String metric, String operator) {
     List<float[]> base = IntStream.range(0, 700).mapToObj(_ -> point(shape)).toList();
     try (Sql sql = new Sql()) {
@@ -161,6 +163,7 @@ final class CodesTest {
 
   /// This many rows are linked by several threads, if there are several processors.
   @Test
+  @Tag("slow")
   void a_parallel_build_reaches_every_vector_and_its_copies() {
     List<float[]> distinct =
         IntStream.range(0, 4200).mapToObj(_ -> Datasets.gaussian(random, 4)).toList();

@@ -23,6 +23,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -121,6 +122,7 @@ class ConsistencyTest {
   }
 
   @Test
+  @Tag("slow")
   void readers_and_builds_run_concurrently_with_a_writer() throws Exception {
     sql.run(Notes.TABLE);
     sql.run("SET lock_timeout = 0");

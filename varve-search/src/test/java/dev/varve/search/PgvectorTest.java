@@ -77,6 +77,7 @@ class PgvectorTest {
     "hnsw, (binary_quantize(v)::bit(32)), bit_hamming_ops, <~> binary_quantize(?::vector)",
     "hnsw, (binary_quantize(v)::bit(32)), bit_jaccard_ops, <%> binary_quantize(?::vector)"
   })
+  @Tag("slow")
   void operator_classes_rank_stored_and_changed_rows(
       String method, String key, String name, String distance) {
     load(
@@ -179,6 +180,7 @@ class PgvectorTest {
 
   @ParameterizedTest
   @CsvSource({"none, true", "int8, false"})
+  @Tag("slow")
   void repeated_vectors_cost_no_recall(String quantization, boolean all) {
     List<float[]> distinct =
         Stream.generate(() -> Datasets.gaussian(random, 16)).limit(2000).toList();

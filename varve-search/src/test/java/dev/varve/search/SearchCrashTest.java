@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /// The crash harness for text and vector indexes. It cuts the power during writes, builds, indexing
 /// and merges. Each image must hold every acknowledged commit, answer like a scan, and leak no
 /// blocks.
+@Tag("slow")
 class SearchCrashTest {
   private static final List<String> MAINTENANCE =
       List.of(

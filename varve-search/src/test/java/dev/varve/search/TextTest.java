@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -138,6 +139,7 @@ class TextTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"standard", "english", "ngram", "cjk"})
+  @Tag("slow")
   void ranked_searches_equal_a_full_sort(String analyzer) {
     Random random = new Random(1);
     List<String> words =

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +44,7 @@ class VectorTest {
     "cosine, <=>, int8",
     "dot, <#>, int8"
   })
+  @Tag("slow")
   void filters_leave_k_rows(String metric, String operator, String quantization) {
     create(
         1500, 8, "ef_construction = 40, metric = " + metric + ", quantization = " + quantization);
@@ -71,6 +73,7 @@ class VectorTest {
   }
 
   @Test
+  @Tag("slow")
   void deleted_neighbours_are_replaced_and_their_space_is_freed() {
     create(1200, 256, "ef_construction = 16, ef_search = 300");
     long blocks = sql.stored().count(sql.keys("i", 2));

@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Holds the direction of imports.
+@Tag("slow")
 final class ArchitectureTest {
   private static final String ROOT = "dev.varve.server";
 

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests that kills, power cuts and disk faults lose no acknowledged write and split no
 /// transaction.
 @Timeout(900)
+@Tag("slow")
 final class DurabilityTest {
   private static final int WRITERS = 4;
   private static final int COUNTERS = 20;

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +66,7 @@ final class EvictionTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"allkeys-lru", "allkeys-lfu", "volatile-lru", "volatile-lfu"})
+  @Tag("slow")
   void keys_in_use_survive(String policy) {
     client.expect("CONFIG SET maxmemory-policy " + policy, "OK");
     each(0, 20, "SET hot# " + VALUE + " EX 1000");
@@ -83,6 +85,7 @@ final class EvictionTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"volatile-lru", "volatile-random", "volatile-ttl"})
+  @Tag("slow")
   void volatile_policies_keep_keys_without_expiry(String policy) {
     client.call("CONFIG SET maxmemory-policy " + policy, "HSETEX fields EX 100 FIELDS 1 f v");
     each(0, 2000, "SET kept# v");
@@ -104,6 +107,7 @@ final class EvictionTest {
   }
 
   @Test
+  @Tag("slow")
   void large_collections_neither_outrun_eviction_nor_empty_the_server() {
     client.call("CONFIG SET maxmemory-policy allkeys-random");
     String members =

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Fills a server's volume, empties it, and requires that no acknowledged write is lost, no
 /// rejected one appears, and writes resume.
+@Tag("slow")
 class FullDiskTest {
   /// How to add an item, count the items and remove them. `#` is its number and `$` its value.
   private record Workload(String add, String count, String remove) {}

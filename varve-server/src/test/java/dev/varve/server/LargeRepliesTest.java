@@ -20,6 +20,7 @@ import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -60,6 +61,7 @@ final class LargeRepliesTest {
     "XADD k # f $, XRANGE k - +;XREVRANGE k 590 (3 COUNT 550",
     "SET $ v, KEYS *;KEYS [1-8]*"
   })
+  @Tag("slow")
   void streamed_reply_equals_the_whole_one(String write, String reads) {
     fill(client, write, COUNT);
     try (TestServer roomy = new TestServer("http-port=off")) {
@@ -75,6 +77,7 @@ final class LargeRepliesTest {
   }
 
   @Test
+  @Tag("slow")
   void replayed_change_log_counts_toward_the_total_buffer() {
     try (TestServer tight =
         new TestServer(
@@ -102,6 +105,7 @@ final class LargeRepliesTest {
   }
 
   @Test
+  @Tag("slow")
   void results_of_set_operations_stream() {
     fill(client, "SADD a $", 1000);
     fill(client, "SADD b $", 500);
@@ -119,6 +123,7 @@ final class LargeRepliesTest {
   }
 
   @Test
+  @Tag("slow")
   void reply_shows_one_instant_and_messages_follow_it() {
     fill(client, "RPUSH k $", 12_000);
     client.call("HELLO 3", "CLIENT TRACKING ON");
@@ -150,6 +155,7 @@ final class LargeRepliesTest {
   }
 
   @Test
+  @Tag("slow")
   void abandoned_reply_releases_its_snapshot() {
     fill(client, "RPUSH k $", 12_000);
     client.send("LRANGE k 0 -1");
@@ -159,6 +165,7 @@ final class LargeRepliesTest {
   }
 
   @Test
+  @Tag("slow")
   void pipeline_may_exceed_the_buffer_before_the_client_reads() {
     try (TestServer roomy =
         new TestServer("http-port=off", "max-request=1MiB", "max-client-buffer=2MiB")) {
@@ -174,6 +181,7 @@ final class LargeRepliesTest {
   }
 
   @Test
+  @Tag("slow")
   void disconnection_for_a_limit_is_logged() {
     Queue<String> lines = new ConcurrentLinkedQueue<>();
     Logger log = Logger.getLogger("dev.varve.server.session.Disconnections");

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -106,6 +107,7 @@ final class LimitsTest {
   }
 
   @Test
+  @Tag("slow")
   void subscriber_that_does_not_read_is_evicted() {
     client.call("SUBSCRIBE c");
     TestServer.await(() -> other.call("PUBLISH c " + LARGE).equals("0"));
@@ -121,6 +123,7 @@ final class LimitsTest {
   }
 
   @Test
+  @Tag("slow")
   void idle_and_anonymous_clients_time_out() {
     try (TestServer idle = new TestServer("idle-timeout=1ms");
         TestServer locked = new TestServer("login-timeout=1ms", "password=p")) {

@@ -13,6 +13,7 @@ import dev.varve.server.shard.LocalCommitter;
 import dev.varve.server.shard.Vitals;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -46,6 +47,7 @@ final class LostThreadTest {
   }
 
   @Test
+  @Tag("slow")
   void dead_shard_fails_the_server_and_its_callers() {
     AtomicBoolean armed = new AtomicBoolean();
     try (Store store = Varve.inMemory();
@@ -66,6 +68,7 @@ final class LostThreadTest {
   }
 
   @Test
+  @Tag("slow")
   void closing_does_not_wait_for_a_step_that_never_ends() {
     CompletableFuture<Boolean> release = new CompletableFuture<>();
     try (TestServer server = new TestServer()) {

@@ -35,6 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -150,6 +151,7 @@ final class OperationsTest {
   }
 
   @Test
+  @Tag("slow")
   void scheduled_verification_pauses_between_files_and_yields_to_a_request() {
     Set<Object> read = ConcurrentHashMap.newKeySet();
     FileSystem disk =

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Reads that an event loop answers while another thread evaluates commands.
@@ -211,6 +212,7 @@ class ParallelReadTest {
   }
 
   @Test
+  @Tag("slow")
   void readers_see_every_acknowledged_script_and_no_part_of_one() {
     try (TestServer server = new TestServer()) {
       TestClient writer = server.connect();

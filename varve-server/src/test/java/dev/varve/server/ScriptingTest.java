@@ -9,6 +9,7 @@ import dev.varve.kv.ByteSize;
 import dev.varve.kv.StoreOptions;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ final class ScriptingTest {
         "max-client-buffer=32MiB|local s, t = ('x'):rep(1e6), {} for i = 1, 99 do t[i] = s end"
             + " redis.pcall('del', unpack(t))|a command of the script exceeds",
       })
+  @Tag("slow")
   void a_script_that_exceeds_a_limit_leaves_no_trace(String setting, String body, String error) {
     try (TestServer server =
         new TestServer("http-port=off", "script-timeout=0", "max-request=1MiB", setting)) {
@@ -80,6 +82,7 @@ final class ScriptingTest {
 
   /// The overwritten values together exceed the heap.
   @Test
+  @Tag("slow")
   void a_script_holds_no_values_that_it_has_overwritten() {
     try (TestServer server = new TestServer("http-port=off", "script-timeout=0")) {
       TestClient client = server.connect();
@@ -137,6 +140,7 @@ final class ScriptingTest {
   }
 
   @Test
+  @Tag("slow")
   void the_read_category_includes_no_scripts() {
     try (TestServer server = new TestServer("http-port=off")) {
       TestClient client = server.connect();
@@ -212,6 +216,7 @@ final class ScriptingTest {
   }
 
   @Test
+  @Tag("slow")
   void functions_survive_a_restart_and_failed_changes(@TempDir Path directory) {
     StoreOptions options = StoreOptions.defaults().withMemory(ByteSize.ofMebibytes(64));
     try (TestServer server = new TestServer(Varve.open(directory, options), "http-port=off")) {

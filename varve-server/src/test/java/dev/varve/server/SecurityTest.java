@@ -40,6 +40,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -135,6 +136,7 @@ final class SecurityTest {
   }
 
   @Test
+  @Tag("slow")
   void users_survive_a_restart_and_no_file_holds_a_secret() throws IOException {
     String audit = "audit-file=" + directory.resolve("audit/log");
     String rules;
@@ -242,6 +244,7 @@ final class SecurityTest {
   }
 
   @Test
+  @Tag("slow")
   void audit_log_rotates() throws IOException {
     try (AuditLog log =
         new AuditLog(
@@ -261,6 +264,7 @@ final class SecurityTest {
   }
 
   @Test
+  @Tag("slow")
   void tls_needs_version_1_3_and_a_trusted_matching_certificate() throws Exception {
     createCertificate();
     Path certificate = directory.resolve("cert.pem");
@@ -308,6 +312,7 @@ final class SecurityTest {
   }
 
   @Test
+  @Tag("slow")
   void replicaof_checks_the_certificate_of_its_source() throws Exception {
     createCertificate();
     String trusted = "tls-ca-cert-file=" + directory.resolve("cert.pem");

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -91,6 +92,7 @@ final class SessionTest {
   }
 
   @Test
+  @Tag("slow")
   void random_arguments_never_cause_an_internal_error() {
     Random random = new Random(1);
     List<String> words =

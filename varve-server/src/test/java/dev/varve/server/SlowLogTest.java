@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests how commands that leave the shard's thread are recorded.
@@ -16,6 +17,7 @@ final class SlowLogTest {
   private final TestClient client = server.connect();
 
   @Test
+  @Tag("slow")
   void sql_is_logged_and_counted_with_the_time_of_its_worker_and_its_outcome() {
     TestClient holder = server.connect();
     holder.call("SQL RUN 'CREATE TABLE t AS SELECT 1 n; BEGIN; UPDATE t SET n = 2'");

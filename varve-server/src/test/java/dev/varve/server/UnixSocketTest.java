@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -123,6 +124,7 @@ public final class UnixSocketTest {
   }
 
   @Test
+  @Tag("slow")
   void both_protocols_work_without_tcp() throws Exception {
     try (TestServer server = serve("port=off");
         RespClient client = RespClient.connect(redis());
@@ -160,6 +162,7 @@ public final class UnixSocketTest {
   }
 
   @Test
+  @Tag("slow")
   void logins_are_required_and_limited() throws Exception {
     try (TestServer server = serve("password=secret", "login-attempts=2");
         RespClient client = RespClient.connect(redis());

@@ -11,9 +11,11 @@ import dev.varve.sql.session.Database;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Imports point one way, and reach only the core's public API.
+@Tag("slow")
 class ArchitectureTest {
   private static final String ROOT = "dev.varve.sql.";
   private static final List<String> ORDER =

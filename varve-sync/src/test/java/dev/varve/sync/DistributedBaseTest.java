@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import dev.varve.sql.storage.shard.TestShards;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A base whose tables are distributed by device has the same rows and answers as a single store.
+@Tag("slow")
 class DistributedBaseTest {
   private static final int DEVICES = 6;
 

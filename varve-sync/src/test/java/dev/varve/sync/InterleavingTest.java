@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.varve.sql.storage.outbox.Outbox;
 import java.sql.SQLException;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Mixes changes of a few rows with single batches, broken links and restarts, on one thread.
+@Tag("slow")
 class InterleavingTest {
   private static final String FILTER = "v % 3 <> 0";
 

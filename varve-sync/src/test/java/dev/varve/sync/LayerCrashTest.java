@@ -27,12 +27,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// The crash harness for the layers together. One transaction changes a column table, a time series
 /// with a roll-up and a table with search indexes, through a staged commit, while all three are
 /// synced. The power is cut at the device's file operations, and again during some recoveries.
+@Tag("slow")
 class LayerCrashTest {
   private static final CrashImage.Mode[] MODES = CrashImage.Mode.values();
   private static final int STEPS = Integer.getInteger("varve.steps", Samples.size(6, 24));

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,6 +52,7 @@ class MigrationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {KEYED, KEYLESS, SERIES})
+  @Tag("slow")
   void the_base_follows_random_schema_changes(String definition) {
     long seed = Long.getLong("varve.seed", 1);
     Random random = new Random(seed);

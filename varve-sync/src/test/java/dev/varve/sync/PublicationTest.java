@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -409,6 +410,7 @@ class PublicationTest {
 
   /// Every version of a row has a new number, which a trigger on the device logs.
   @Test
+  @Tag("slow")
   void each_change_applies_once_across_lost_replies_kills_and_restores() throws SQLException {
     Random random = new Random(Long.getLong("varve.seed", 1));
     base.run(
@@ -485,6 +487,7 @@ class PublicationTest {
   }
 
   @Test
+  @Tag("slow")
   void damaged_requests_and_replies_cause_ordinary_errors() {
     numbers(12);
     Random random = new Random(Long.getLong("varve.seed", 1));

@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -166,6 +167,7 @@ class RepairTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"max_size = '1MiB'", "ttl = '365 days'"})
+  @Tag("slow")
   void a_repair_keeps_the_rows_that_retention_has_removed(String setting) {
     record();
     device.syncTo(base, Node.builder("r1", "t"));
@@ -212,6 +214,7 @@ class RepairTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"max_size = '1MiB'", "ttl = '365 days'"})
+  @Tag("slow")
   void a_rejected_row_arrives_after_retention_has_removed_it(String setting) {
     record();
     base.run(

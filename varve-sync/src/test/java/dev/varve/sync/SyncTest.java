@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -85,6 +86,7 @@ class SyncTest {
 
   @ParameterizedTest
   @ValueSource(strings = {KEYED, SERIAL, KEYLESS, SERIES, COLUMNAR})
+  @Tag("slow")
   void rows_updates_deletes_and_schema_changes_follow(String definition) {
     device.run("CREATE TABLE t " + definition);
     insert(1, 300);

@@ -24,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,6 +54,7 @@ final class ZstdStoreTest {
   }
 
   @Test
+  @Tag("slow")
   void files_are_smaller_than_with_lz4_and_say_the_same() {
     try (Store store = Varve.open(directory)) {
       Keyspace zstd = store.keyspace("zstd", ZSTD);

@@ -37,6 +37,7 @@ import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.type.ByteArrayDataType;
 import org.h2.mvstore.type.StringDataType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lmdbjava.ByteArrayProxy;
@@ -57,6 +58,7 @@ import org.rocksdb.RocksDBException;
 
 /// A small store of each product comes in entry for entry and stays as it was; damaged, locked and
 /// foreign ones are told.
+@Tag("slow")
 final class FormatsTest {
   private static final int ENTRIES = 3000;
 

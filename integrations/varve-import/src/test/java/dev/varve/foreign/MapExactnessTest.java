@@ -18,6 +18,7 @@ import java.util.Map;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.type.StringDataType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lmdbjava.ByteArrayProxy;
@@ -31,6 +32,7 @@ import org.mapdb.serializer.SerializerCompressionWrapper;
 import org.mapdb.serializer.SerializerString;
 
 /// An LMDB, MapDB or MVStore import is exact, warns about what changes, or is rejected.
+@Tag("slow")
 final class MapExactnessTest {
   @TempDir Path path;
 

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -36,6 +37,7 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /// A RocksDB import is exact, warns about what changes, or is rejected.
+@Tag("slow")
 final class RocksExactnessTest {
   @TempDir Path path;
   private final Options options = new Options().setCreateIfMissing(true);

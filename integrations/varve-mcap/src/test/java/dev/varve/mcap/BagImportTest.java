@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,6 +64,7 @@ class BagImportTest {
   }
 
   @Test
+  @Tag("slow")
   void decodes_ros1_messages_without_padding() throws IOException {
     String definition =
         """
@@ -148,6 +150,7 @@ class BagImportTest {
   }
 
   @Test
+  @Tag("slow")
   void imports_a_split_and_compressed_ros2_bag() throws Exception {
     Path bag = Files.createDirectory(temporary.resolve("bag"));
     db3(bag.resolve("run_10.db3"), "a/msg/Own", "int32 data", List.of(Zstd.compress(cdr(3))));

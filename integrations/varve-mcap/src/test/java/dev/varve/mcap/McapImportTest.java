@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -153,6 +154,7 @@ class McapImportTest {
   }
 
   @Test
+  @Tag("slow")
   void repeating_an_import_adds_only_missing_rows() throws IOException {
     Path file = json("/t", Collections.nCopies(10_100, "{\"a\":1}").toArray(String[]::new));
     int[] ticks = {0};

@@ -16,6 +16,7 @@ import java.util.Properties;
 import java.util.StringJoiner;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +81,7 @@ class DuckDbExchangeTest {
   }
 
   @Test
+  @Tag("slow")
   void duckdb_filters_a_file_of_several_row_groups_by_its_statistics() throws Exception {
     String rows =
         "SELECT n, (n - 9)::numeric(20,2) AS d, 'k' || n AS s FROM generate_series(1, 270000) g(n)";
@@ -133,6 +135,7 @@ class DuckDbExchangeTest {
     "lz4,V1",
     "brotli,V2"
   })
+  @Tag("slow")
   void varve_reads_every_codec_and_encoding(String codec, String version) throws Exception {
     String rows =
         """
@@ -146,6 +149,7 @@ class DuckDbExchangeTest {
   }
 
   @Test
+  @Tag("slow")
   void a_reserved_word_becomes_a_name_that_needs_no_quotes() throws Exception {
     duck("COPY (SELECT 7 AS \"Order\") TO FILE (FORMAT parquet)");
     ParquetImport.of(file).key("Order").into(db.database, "t");

@@ -17,6 +17,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ class ParquetTablesTest {
   }
 
   @Test
+  @Tag("slow")
   void row_groups_and_columns_are_skipped_without_changing_results() throws SQLException {
     try (Connection duckdb = DriverManager.getConnection("jdbc:duckdb:");
         Connection varve = DriverManager.getConnection("jdbc:varve:" + directory.resolve("store"));

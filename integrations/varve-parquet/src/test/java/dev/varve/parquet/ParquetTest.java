@@ -24,6 +24,7 @@ import org.apache.parquet.io.api.Binary;
 import org.apache.parquet.io.api.RecordConsumer;
 import org.apache.parquet.schema.MessageTypeParser;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -176,6 +177,7 @@ class ParquetTest {
   }
 
   @Test
+  @Tag("slow")
   void a_damaged_file_never_loads_other_values() throws IOException {
     String query = "SELECT n, 'text ' || n AS s FROM generate_series(1, 200) g(n)";
     Path file = export(query);

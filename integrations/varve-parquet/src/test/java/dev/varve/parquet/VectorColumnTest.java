@@ -36,6 +36,7 @@ import org.apache.parquet.schema.MessageTypeParser;
 import org.apache.parquet.schema.Type;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -151,6 +152,7 @@ class VectorColumnTest {
     "PARQUET_2_0, 0, false",
     "PARQUET_2_0, 500, true"
   })
+  @Tag("slow")
   void types_nulls_and_encodings(WriterVersion version, int dictionaryBytes, boolean split)
       throws IOException {
     Random random = new Random(dictionaryBytes);
@@ -249,6 +251,7 @@ class VectorColumnTest {
 
   @ParameterizedTest
   @CsvSource({"PARQUET_1_0", "PARQUET_2_0"})
+  @Tag("slow")
   void a_damaged_page_gives_rows_or_an_error(WriterVersion version) throws IOException {
     Random random = new Random(Long.getLong("seed", 1));
     write(

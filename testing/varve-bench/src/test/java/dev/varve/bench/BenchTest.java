@@ -93,6 +93,7 @@ class BenchTest {
   }
 
   @Test
+  @Tag("slow")
   void theCommandRunsProcessesInJvmsOfTheirOwnAndWritesJson() throws Exception {
     Path json = directory.resolve("figures.json");
     StringWriter out = new StringWriter();

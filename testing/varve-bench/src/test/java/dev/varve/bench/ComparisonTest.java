@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ class ComparisonTest {
   }
 
   @TestFactory
+  @Tag("slow")
   Stream<DynamicTest> anEngineLosesNothingToAKill() {
     return Stream.of(EngineKind.values())
         .filter(engine -> engine != EngineKind.ARRAY)

@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// On a bare JDK, without a flag and with nothing but varve-core, a program that uses a store
 /// prints what it prints itself, and not one line more.
+@Tag("slow")
 final class BareJdkTest {
   private static final String PROGRAM =
       """

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Samples of the crash, error and damage harnesses on encrypted stores.
+@Tag("slow")
 final class EncryptedRigsTest {
   private static final long SEED = Long.getLong("varve.seed", 1);
 

@@ -4,14 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import picocli.CommandLine;
 
 /// Every rig at length: `mvn -Psoak verify`.
 @Tag("soak")
 final class LongRunTest {
   @Test
-  @EnabledIfSystemProperty(named = "varve.soak.minutes", matches = "\\d+")
   void every_rig_finds_nothing_for_as_long_as_it_is_told() {
     String minutes = System.getProperty("varve.soak.minutes", "1");
     assertEquals(0, new CommandLine(new AllCommand()).execute("--minutes", minutes));

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// The metamorphic rig finds its planted bugs, and what it writes of each is a short list that
 /// shows the bug, and nothing without it.
+@Tag("slow")
 final class MetamorphicBugsTest {
   private static final long SEED = Long.getLong("varve.seed", 1);
   private static final int STEPS = 3_000;

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -35,6 +36,7 @@ final class MetamorphicListsTest {
 
   @ParameterizedTest
   @MethodSource("lists")
+  @Tag("slow")
   void a_list_is_answered_as_its_model_says(Path file) throws IOException {
     OperationList list = OperationList.parse(Files.readString(file));
     assertTrue(!list.operations().isEmpty(), file + " is empty");

@@ -154,6 +154,7 @@ final class PlantedBugsTest {
   /// For the error rig, in the engine or around it.
   @ParameterizedTest
   @EnumSource(names = {"SYNC_ERROR_SWALLOWED", "READ_ERROR_GIVES_ZEROS"})
+  @Tag("slow")
   void the_error_rig_finds_a_lie_to_the_btree(Lie lie) {
     Findings findings = new Findings();
     ErrorRig.explore(
@@ -166,6 +167,7 @@ final class PlantedBugsTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LSM", "BTREE"})
+  @Tag("slow")
   void the_damage_rig_finds_damage_that_is_taken_for_the_end(EngineKind engine) {
     FilesBug bug = FilesBug.DAMAGE_TAKEN_FOR_THE_END;
     DamageRig.Sample sample = new DamageRig.Sample(1009, -1);

@@ -102,6 +102,7 @@ final class RigsTest {
   }
 
   @Test
+  @Tag("slow")
   void crashes_at_sampled_operations_lose_nothing_for_all_engines_levels_and_lanes() {
     CrashRig.Sample sample = new CrashRig.Sample(CRASH_STRIDE, 20, -1);
     Findings findings =
@@ -130,6 +131,7 @@ final class RigsTest {
   }
 
   @Test
+  @Tag("slow")
   void errors_at_sampled_operations_are_final_and_lose_nothing() {
     ErrorRig.Sample sample = new ErrorRig.Sample(ERROR_STRIDE, -1);
     Findings findings =
@@ -142,6 +144,7 @@ final class RigsTest {
   }
 
   @Test
+  @Tag("slow")
   void damage_gives_the_right_answer_or_a_typed_error() {
     DamageRig.Sample sample = new DamageRig.Sample(DAMAGE_STRIDE, -1);
     List<RigCase> cases =
@@ -163,6 +166,7 @@ final class RigsTest {
   }
 
   @Test
+  @Tag("slow")
   void files_changed_behind_their_checksums_give_an_answer_or_a_typed_error() {
     Findings findings = new Findings();
     RigCase.all(SEED, 60).stream()
@@ -188,6 +192,7 @@ final class RigsTest {
   }
 
   @Test
+  @Tag("slow")
   void one_list_is_answered_alike_with_all_options() {
     Findings findings = new Findings();
     MetamorphicRig rig = new MetamorphicRig(Path.of("target", "metamorphic"), findings);
@@ -248,6 +253,7 @@ final class RigsTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SNAPSHOT", "SERIALIZABLE"})
+  @Tag("slow")
   void transactions_that_are_killed_are_whole_and_isolated(Isolation level, @TempDir Path directory)
       throws Exception {
     Findings findings = new Findings();
@@ -272,6 +278,7 @@ final class RigsTest {
   }
 
   @Test
+  @Tag("slow")
   void interrupts_and_closing_disturb_nobody_else(@TempDir Path directory) {
     Findings findings = new Findings();
     new StormRig(directory, SEED, 6, StormRig.Bug.NONE, findings).run(EngineKind.values().length);

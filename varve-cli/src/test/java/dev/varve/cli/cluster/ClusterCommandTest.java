@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The `cluster` commands.
+@Tag("slow")
 final class ClusterCommandTest {
   @TempDir Path directory;
 

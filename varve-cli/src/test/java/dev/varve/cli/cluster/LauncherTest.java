@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -39,6 +40,7 @@ class LauncherTest {
     "--small serve, VARVE_OPTS, -XX:+UseSerialGC",
     "--small sql, VARVE_OPTS, -XX:TieredStopAtLevel=4"
   })
+  @Tag("slow")
   void jvm_starts_with_the_users_option(String command, String variable, String option)
       throws Exception {
     run(

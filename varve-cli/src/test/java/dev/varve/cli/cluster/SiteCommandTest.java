@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -65,6 +66,7 @@ final class SiteCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void follows_switches_over_and_fails_over_only_when_confirmed() {
     try (var _ = start("east");
         var _ = start("west")) {

@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -185,6 +186,7 @@ final class EncryptionTest {
   }
 
   @Test
+  @Tag("slow")
   void sql_tables_indexes_and_spills_hold_no_plaintext() throws IOException, SQLException {
     Path db = root.resolve("db");
     long spilled = 0;
@@ -219,6 +221,7 @@ final class EncryptionTest {
   }
 
   @Test
+  @Tag("slow")
   void without_a_key_the_same_sql_spills_the_marker() throws IOException {
     runSql(Varve.builder(root.resolve("db")), root.resolve("db"));
     assertTrue(filesWithMarker().stream().anyMatch(name -> name.contains("spill-")));

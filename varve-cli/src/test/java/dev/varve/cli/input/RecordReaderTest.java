@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests the readers on random and unbounded input.
@@ -41,6 +42,7 @@ final class RecordReaderTest {
   }
 
   @Test
+  @Tag("slow")
   void written_rows_read_back_exactly() throws IOException {
     for (int seed = 0; seed < 1000; seed++) {
       Random random = new Random(seed);
@@ -67,6 +69,7 @@ final class RecordReaderTest {
   }
 
   @Test
+  @Tag("slow")
   void arbitrary_text_gives_ordered_records_or_a_usage_error() throws IOException {
     for (int seed = 0; seed < 3000; seed++) {
       try {

@@ -38,6 +38,7 @@ final class QuickstartTest {
   }
 
   @Test
+  @Tag("slow")
   void it_holds_twice_in_a_store_that_stays_and_what_it_proposes_works() {
     String store = temporary.resolve("stays").toString();
     assertHolds(Ran.varve("-d", store, "quickstart"));
@@ -74,6 +75,7 @@ final class QuickstartTest {
   }
 
   @Test
+  @Tag("slow")
   void it_runs_on_a_users_file() throws IOException {
     assertLoads(Files.writeString(temporary.resolve("own.csv"), "name;city\nÉmile;Paris\n"), 1);
   }
@@ -95,6 +97,7 @@ final class QuickstartTest {
   }
 
   @Test
+  @Tag("slow")
   void it_is_json_when_asked() {
     Ran ran = Ran.varve("--json", "quickstart");
     assertEquals(0, ran.code(), ran.toString());

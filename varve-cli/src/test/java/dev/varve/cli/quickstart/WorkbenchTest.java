@@ -31,6 +31,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -78,6 +79,7 @@ final class WorkbenchTest {
   }
 
   @Test
+  @Tag("slow")
   void an_upload_is_previewed_and_loaded_with_the_options_of_the_page() throws IOException {
     ByteArrayOutputStream csv = new ByteArrayOutputStream();
     try (GZIPOutputStream out = new GZIPOutputStream(csv)) {

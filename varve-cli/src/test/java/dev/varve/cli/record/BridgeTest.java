@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +66,7 @@ final class BridgeTest {
   }
 
   @Test
+  @Tag("slow")
   void foxglove_messages_are_decoded_and_counted_across_a_reconnection() throws Exception {
     try (FakeBridge bridge = new FakeBridge("foxglove.sdk.v1");
         Running recorder = varve("record " + bridge.url() + " --topic /imu --topic arm/+")) {
@@ -134,6 +136,7 @@ final class BridgeTest {
   }
 
   @Test
+  @Tag("slow")
   void the_robot_tutorial_runs_from_the_recording_to_the_fleet_query() throws Exception {
     try (Transcript tutorial = new Transcript("tutorials/robot.md", "robot", directory)) {
       try (FakeBridge bridge = new FakeBridge("foxglove.websocket.v1");
@@ -182,6 +185,7 @@ final class BridgeTest {
   }
 
   @Test
+  @Tag("slow")
   void mutated_frames_throw_nothing() throws Exception {
     List<String> frames =
         List.of(

@@ -17,12 +17,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A broker that sends its backlog without waiting, as Mosquitto 2.0 does after a reconnection.
 @Timeout(600)
+@Tag("slow")
 final class MqttBacklogTest {
   private static final int MESSAGES = 60_000;
 

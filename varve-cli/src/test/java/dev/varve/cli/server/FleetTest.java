@@ -20,12 +20,14 @@ import java.util.TreeSet;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Ten devices sync over bad links while they and their base are killed. A kill here cuts the links
 /// and starts anew on a copy of the files; [FleetProcessesTest] kills real processes.
 @Timeout(600)
+@Tag("slow")
 final class FleetTest {
   private static final long SEED = Long.getLong("varve.seed", 1);
 

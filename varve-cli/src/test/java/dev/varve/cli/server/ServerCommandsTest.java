@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -144,6 +145,7 @@ final class ServerCommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void serve_applies_settings_in_order_and_stops_cleanly_on_sigterm() throws Exception {
     String path =
         System.getProperty("java.class.path")

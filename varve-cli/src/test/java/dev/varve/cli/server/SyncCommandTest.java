@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `varve sync`, `serve --sync-to` and the Java API against real servers.
 @Timeout(600)
+@Tag("slow")
 final class SyncCommandTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final Map<String, String> PASSWORD = Map.of("VARVE_SYNC_PASSWORD", "secret");

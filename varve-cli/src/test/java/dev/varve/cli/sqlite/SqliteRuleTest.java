@@ -13,9 +13,11 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Random declarations, compared with what SQLite makes of those that it accepts.
+@Tag("slow")
 final class SqliteRuleTest {
   private static final List<String> PIECES =
       List.of(

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The output of `sql --csv` loads back as it was.
@@ -69,6 +70,7 @@ final class CsvRoundTripTest {
   }
 
   @Test
+  @Tag("slow")
   void random_text_returns_to_a_new_table() {
     for (int seed = 0; seed < 16; seed++) {
       Random random = new Random(seed);

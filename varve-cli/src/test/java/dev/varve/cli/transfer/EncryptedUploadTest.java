@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -96,6 +97,7 @@ final class EncryptedUploadTest {
   }
 
   @Test
+  @Tag("slow")
   void text_archives_and_workbooks() throws IOException {
     byte[] csv = ("id,word\n" + ("1," + secret + "\n").repeat(ROWS)).getBytes(UTF_8);
     assertEquals(ROWS, load("plain.csv", csv));

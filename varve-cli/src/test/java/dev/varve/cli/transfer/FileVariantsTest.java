@@ -150,6 +150,7 @@ final class FileVariantsTest {
   }
 
   @Test
+  @Tag("slow")
   void strict_names_both_lines_of_a_duplicate_key() throws IOException {
     says(
         1,

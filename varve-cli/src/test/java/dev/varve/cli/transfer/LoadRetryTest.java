@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,6 +113,7 @@ final class LoadRetryTest {
   }
 
   @Test
+  @Tag("slow")
   void a_parquet_load_is_resumed() {
     String file = directory.resolve("in.parquet").toString();
     db.run("sql", "VALUES (1, 1.0), (2, 2.5), (3, 3.0)", "--parquet", file);

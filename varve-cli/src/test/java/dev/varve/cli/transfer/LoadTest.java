@@ -34,6 +34,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -353,6 +354,7 @@ final class LoadTest {
   }
 
   @Test
+  @Tag("slow")
   void a_load_that_was_killed_goes_on_and_loads_no_row_twice() throws Exception {
     Path file = file("rows.csv", rows(60_000));
     Process child =

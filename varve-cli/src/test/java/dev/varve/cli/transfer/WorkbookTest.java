@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -220,6 +221,7 @@ final class WorkbookTest {
   }
 
   @Test
+  @Tag("slow")
   void damaged_parts_are_read_or_rejected() throws IOException {
     parts.put(STRINGS, "<?xml version='1.0'?><sst><si><r><t>a_x000D_&lt;</t></r></si></sst>");
     parts.put(

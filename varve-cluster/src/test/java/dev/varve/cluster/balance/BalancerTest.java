@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class BalancerTest {
@@ -69,6 +70,7 @@ final class BalancerTest {
   }
 
   @Test
+  @Tag("slow")
   void planning_again_after_every_step_ends_with_full_shards_in_the_most_zones() {
     for (int seed = 0; seed < 60; seed++) {
       SimulatedCluster cluster = random(new Random(seed));
@@ -88,6 +90,7 @@ final class BalancerTest {
   }
 
   @Test
+  @Tag("slow")
   void the_nth_node_receives_about_one_nth_of_the_data_up_to_100_nodes() {
     SimulatedCluster cluster = even(90, 5, 300);
     for (int count = 91; count <= 100; count++) {

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Plans for nodes with limited space. A slot holds one unit of data.
@@ -65,6 +66,7 @@ final class DiskBoundsTest {
   }
 
   @Test
+  @Tag("slow")
   void plans_converge_and_never_add_to_a_node_beyond_its_bound() {
     for (int seed = 0; seed < 200; seed++) {
       Random random = new Random(seed);

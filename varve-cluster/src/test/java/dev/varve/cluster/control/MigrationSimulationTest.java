@@ -32,6 +32,7 @@ final class MigrationSimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void migrations_and_rebalancing_survive_faults() {
     Simulation.sweep(200, new MigrationScenario.Play());
   }
@@ -72,6 +73,7 @@ final class MigrationSimulationTest {
     "grants a lock twice, Locks, tryLock, conflicts, 0, not serializable|stray copy",
     "reads before it has all locks, Attempt, release, keep, 0, not serializable"
   })
+  @Tag("slow")
   void finds_an_injected_bug(
       String bug, String type, String method, String callee, int result, String symptom)
       throws ReflectiveOperationException {

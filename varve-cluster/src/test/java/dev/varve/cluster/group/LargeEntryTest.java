@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ final class LargeEntryTest {
   }
 
   @Test
+  @Tag("slow")
   void an_entry_with_too_many_leaves_is_split_unless_this_leader_evaluated_it(@TempDir Path root)
       throws IOException {
     Path log = root.resolve("log");

@@ -30,6 +30,7 @@ final class SiteSimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void changes_of_role_survive_faults() {
     Simulation.sweep(50, new SiteScenario.Play());
   }
@@ -53,6 +54,7 @@ final class SiteSimulationTest {
     "commits a cut that is not staged, Driver, round, allMatch, 1, lost|inconsistent",
     "never yields to the new primary, Contact, react, outranks, 0, no convergence"
   })
+  @Tag("slow")
   void finds_an_injected_bug(
       String bug, String type, String method, String callee, int result, String symptom)
       throws ReflectiveOperationException {

@@ -11,10 +11,12 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.WriteBatch;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Copies a shard to a second site while it loads sorted runs.
+@Tag("slow")
 final class SourceRunsTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})

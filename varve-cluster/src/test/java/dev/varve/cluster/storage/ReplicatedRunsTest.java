@@ -33,6 +33,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import net.jpountz.lz4.LZ4Exception;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ReplicatedRunsTest {
   @ParameterizedTest
   @ValueSource(strings = {"btree", "lsm"})
+  @Tag("slow")
   void a_follower_has_all_of_a_load_or_none_after_a_power_cut_at_any_step(String engine) {
     MemoryFileSystem disk = new MemoryFileSystem();
     List<MemoryFileSystem> images = new CopyOnWriteArrayList<>();

@@ -21,10 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Random commits, plans, pins, walks, flushes and evictions against a map for each moment.
+@Tag("slow")
 final class BtreeModelTest {
   private static final List<String> NO_PROBLEMS = List.of();
   private static final int SEEDS = Samples.size(3, 8);

@@ -15,9 +15,11 @@ import dev.varve.kv.WriteBatch;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class RisingKeysTest {
   /// Runs start anywhere, so they continue, overwrite and run into each other.
   @ParameterizedTest

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What cursors over several levels show, and what they read for it.
@@ -261,6 +262,7 @@ final class MergingCursorTest {
   }
 
   @Test
+  @Tag("slow")
   void walks_as_the_model_does_in_both_directions() throws IOException {
     long seed = Long.getLong("varve.seed", 20);
     for (int round = 0; round < 60; round++) {

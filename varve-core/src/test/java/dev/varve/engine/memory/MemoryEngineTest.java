@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -89,6 +90,7 @@ final class MemoryEngineTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"BTREE", "LSM"})
+  @Tag("slow")
   void every_pinned_moment_reads_as_it_was(EngineKind kind) {
     for (long seed = 1; seed <= 12; seed++) {
       SplittableRandom random = new SplittableRandom(seed);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,8 +25,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Replays the Redis scripts and random commands under each [Configuration]. See
 /// `docs/internals/harnesses.md`.
+@Tag("slow")
 class RedisReplayTest {
-  private static final long SEED = Long.getLong("varve.seed", 1);
+  private static final long SEED = Samples.seed();
   private static final String STRUCTURES = "structures.redis";
   private static final int PIPELINE_COMMANDS = 25;
 

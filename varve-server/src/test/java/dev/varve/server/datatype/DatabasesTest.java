@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +44,7 @@ class DatabasesTest {
 
   @ParameterizedTest
   @MethodSource("dev.varve.server.compat.CommandGenerator#sections")
+  @Tag("slow")
   void random_commands_change_only_declared_keys_and_leak_nothing(String section)
       throws IOException {
     CommandGenerator generator = new CommandGenerator(section, 1);
@@ -117,6 +119,7 @@ class DatabasesTest {
         + " g c count 1 streams k >;xack k g 1",
     "setbit k #00 1, getbit k 900000;setbit k 900001 1;append k x;strlen k"
   })
+  @Tag("slow")
   void large_values_need_few_accesses(String fill, String commands) {
     repeat(20_000, fill);
     for (String command : (commands + ";expire k 100;rename k other;del other").split(";", -1)) {
@@ -204,6 +207,7 @@ class DatabasesTest {
         "hrandfield hash -9223372036854770000",
         "lcs text text"
       })
+  @Tag("slow")
   void oversized_results_are_rejected(String command) {
     expect("0", "setbit sparse 4294967295 1");
     repeat(50, "rpush list " + "x".repeat(100_000));

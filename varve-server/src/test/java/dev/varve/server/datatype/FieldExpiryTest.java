@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -81,6 +82,7 @@ class FieldExpiryTest {
 
   @ParameterizedTest
   @CsvSource({"3, 1", "40, 1", "40, 200", "400, 1"})
+  @Tag("slow")
   void hash_follows_the_model_with_and_without_cleanup(int names, int nameLength) {
     Random random = new Random(names + nameLength);
     Evictor evictor = shard.databases().evictor();

@@ -15,6 +15,7 @@ import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -102,6 +103,7 @@ class JsonTreeTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 12, 80})
+  @Tag("slow")
   void random_commands_give_the_replies_of_text_and_leave_no_page(int textBytes) {
     random.setSeed(random.nextLong() + textBytes);
     MemoryShard text =
@@ -162,6 +164,7 @@ class JsonTreeTest {
         "arrtrim j $.list 1 -1",
         "merge j $ {\"map\":{\"m7\":null}}"
       })
+  @Tag("slow")
   void a_static_path_reads_and_writes_a_few_pages(String command) {
     MemoryShard shard = new MemoryShard();
     StringJoiner list = new StringJoiner(",");

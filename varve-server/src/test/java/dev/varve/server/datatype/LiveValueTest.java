@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +37,7 @@ class LiveValueTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"random", "rising", "equal", "long"})
+  @Tag("slow")
   void matches_a_list_through_rollbacks_replays_and_idle_periods(String shape) {
     Random random = new Random(shape.hashCode());
     Databases follower = new Databases(shard, shard, 4 << 20);
@@ -113,6 +115,7 @@ class LiveValueTest {
   }
 
   @Test
+  @Tag("slow")
   void change_to_a_large_set_writes_less_than_half_a_page() {
     Random random = new Random(2);
     for (int i = 0; i < 30_000; i++) {
@@ -190,6 +193,7 @@ class LiveValueTest {
     "pfadd z # #a #b #c #d #e, pfadd z #, expire z 1000, get z",
     "hsetex z ex # fields 1 f# v, hdel z f#, hpersist z fields 1 f#, dump z"
   })
+  @Tag("slow")
   void other_types_match_values_without_a_log(
       String grow, String shrink, String change, String read) {
     MemoryShard plain = new MemoryShard();
@@ -270,6 +274,7 @@ class LiveValueTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void journal_of_release_0_2_is_read_changed_and_removed(boolean upgraded) {
     Random random = new Random(8);
     shard.databases().useLatestFormatOnlyIf(() -> false);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.server.compat.ReplyText;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -87,6 +88,7 @@ class LongStringTest {
   }
 
   @Test
+  @Tag("slow")
   void random_writes_match_a_model_and_leave_no_parts() {
     Random random = new Random(1);
     StringBuilder model = new StringBuilder();

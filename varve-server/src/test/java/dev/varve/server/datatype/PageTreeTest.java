@@ -9,10 +9,12 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Compares the tree with a list, using items large enough for three levels and more.
+@Tag("slow")
 class PageTreeTest {
   @ParameterizedTest
   @CsvSource({"true, 0", "true, 400", "true, 3000", "false, 0", "false, 400"})

@@ -9,9 +9,11 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The metrics of a cluster.
+@Tag("slow")
 final class ClusterMetricsTest {
   @AutoClose private final ReportingCluster cluster = new ReportingCluster();
 

@@ -126,6 +126,7 @@ class HttpTest {
   }
 
   @Test
+  @Tag("slow")
   void users_and_the_login_limit_apply() throws IOException {
     varve = new TestServer("password=se:cret", "login-attempts=2");
     expect(200, get("/livez", HOST));
@@ -146,6 +147,7 @@ class HttpTest {
   }
 
   @Test
+  @Tag("slow")
   void bad_requests_and_large_replies_are_bounded() throws IOException {
     varve = new TestServer();
     expect(404, get("/../http/index.html", HOST));

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The tokens that keep a browser logged in.
@@ -38,6 +39,7 @@ class LoginTest {
   }
 
   @Test
+  @Tag("slow")
   void a_token_acts_as_its_user_and_never_falls_back_to_the_default_user() {
     for (String change :
         List.of("acl setuser app off", "acl setuser app resetpass >new", "acl deluser app")) {

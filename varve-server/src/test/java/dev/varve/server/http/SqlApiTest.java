@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -98,6 +99,7 @@ class SqlApiTest {
   }
 
   @Test
+  @Tag("slow")
   void large_scripts_are_accepted_and_large_values_are_omitted() {
     assertEquals("500000", api.value("large", "SELECT length('" + "x".repeat(500_000) + "')"));
     JsonNode page = api.sql("large", "SELECT repeat('x', 18000000), 'next'");

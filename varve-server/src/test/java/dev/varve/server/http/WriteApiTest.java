@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -54,6 +55,7 @@ class WriteApiTest {
   }
 
   @Test
+  @Tag("slow")
   void both_versions_write_and_a_partial_write_keeps_the_valid_lines() {
     assertEquals(
         204, status(post(anonymous, "/write?db=other&precision=s", "heat,j=a deg=1.5 60")));
@@ -81,6 +83,7 @@ class WriteApiTest {
   }
 
   @Test
+  @Tag("slow")
   void a_write_needs_a_login_and_privileges() {
     admin.sql("s", "CREATE TABLE m (ts TIMESTAMPTZ, f FLOAT) TIMESERIES(ts)");
     TestClient users = varve.connect();
@@ -106,6 +109,7 @@ class WriteApiTest {
   }
 
   @Test
+  @Tag("slow")
   void malformed_and_oversized_requests_store_nothing() throws IOException {
     String full = "mm f=1i\n".repeat(LIMIT / 8);
     assertEquals(204, status(packed(full)));

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LineProtocolTest {
@@ -115,6 +116,7 @@ class LineProtocolTest {
   }
 
   @Test
+  @Tag("slow")
   void random_lines_read_back_and_their_mutations_throw_nothing() {
     Random random = new Random(1);
     String alphabet = "a1,= \\\"#é";

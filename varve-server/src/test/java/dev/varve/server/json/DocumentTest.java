@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.server.reply.CommandException;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -89,6 +90,7 @@ final class DocumentTest {
   }
 
   @Test
+  @Tag("slow")
   void corrupt_text_is_rejected_or_read_as_jackson_reads_it() {
     int accepted = 0;
     for (int i = 0; i < 5000; i++) {
@@ -107,6 +109,7 @@ final class DocumentTest {
   }
 
   @Test
+  @Tag("slow")
   void random_paths_are_rejected_or_select_values() {
     List<String> tokens =
         List.of(
@@ -129,6 +132,7 @@ final class DocumentTest {
   }
 
   @Test
+  @Tag("slow")
   void nesting_and_work_of_a_path_are_limited() {
     Node deep = parse("[".repeat(100) + '"' + "x".repeat(100_000) + '"' + "]".repeat(100));
     assertThrows(CommandException.class, () -> select(deep, "$" + "[?(@".repeat(9999)));

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,6 +103,7 @@ final class FollowingTest {
   }
 
   @Test
+  @Tag("slow")
   void the_password_is_sent_as_given_and_never_reported() throws IOException {
     try (TestServer server = new TestServer("http-port=off")) {
       String password = new String("gehéim".getBytes(UTF_8), ISO_8859_1);
@@ -215,6 +217,7 @@ final class FollowingTest {
   }
 
   @Test
+  @Tag("slow")
   void commands_larger_than_a_batch_have_the_same_effect_in_steps() throws IOException {
     String wide = "#" + "x".repeat(100);
     List<String> commands = new ArrayList<>();
@@ -262,6 +265,7 @@ final class FollowingTest {
   }
 
   @Test
+  @Tag("slow")
   void a_large_command_without_steps_leads_to_a_new_snapshot() throws IOException {
     try (TestServer server =
         new TestServer("http-port=off", "max-client-buffer=256KiB", "max-request=128KiB")) {

@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +40,7 @@ final class RdbTest {
     "redis-8, 99, VALKEY080",
     "valkey-9, 99, VALKEY080"
   })
+  @Tag("slow")
   void a_file_has_the_data_of_its_commands_and_survives_an_export(
       String name, int lines, String exportedAs) throws IOException {
     try (TestServer direct = new TestServer("http-port=off");
@@ -149,6 +151,7 @@ final class RdbTest {
   /// Without a checksum, damage reaches the decoders.
   @ParameterizedTest
   @ValueSource(strings = {"redis-6", "redis-8", "valkey-9"})
+  @Tag("slow")
   void a_damaged_file_is_read_or_rejected(String name) throws IOException {
     byte[] original = Rdb.resource(name + ".rdb");
     Arrays.fill(original, original.length - 8, original.length, (byte) 0);

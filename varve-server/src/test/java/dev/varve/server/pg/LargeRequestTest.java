@@ -16,6 +16,7 @@ import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -55,6 +56,7 @@ final class LargeRequestTest {
   }
 
   @Test
+  @Tag("slow")
   void change_whose_rows_cannot_be_sent_does_not_commit() throws SQLException {
     sql(
         "CREATE TABLE t (id int PRIMARY KEY, v text); INSERT INTO t SELECT i, 'old' FROM"
@@ -76,6 +78,7 @@ final class LargeRequestTest {
   }
 
   @Test
+  @Tag("slow")
   void large_statement_runs_or_is_refused_on_every_path() throws SQLException {
     String values = "SELECT count(*) FROM (VALUES " + "(1),".repeat(50_000) + "(1)) v";
     String chain = "SELECT 1 WHERE " + "1=2 OR ".repeat(60_000) + "true";

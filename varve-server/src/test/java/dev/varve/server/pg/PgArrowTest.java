@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 
@@ -92,6 +93,7 @@ class PgArrowTest {
   }
 
   @Test
+  @Tag("slow")
   void corrupt_data_is_rejected_or_loaded() throws Exception {
     run(db, "CREATE TABLE t AS " + ROWS + " LIMIT 0");
     byte[] valid = unload(ROWS + " LIMIT 3");

@@ -41,6 +41,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.postgresql.PGConnection;
@@ -477,6 +478,7 @@ final class PgJdbcTest {
 
   /// Only the simple protocol replaces literals with parameters.
   @Test
+  @Tag("slow")
   void a_shared_plan_gives_the_same_rows_types_and_errors() throws SQLException {
     try (Connection simple = connect(server, "preferQueryMode=simple");
         Connection extended = connect(server)) {

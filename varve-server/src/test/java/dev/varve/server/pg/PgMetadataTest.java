@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// pgJDBC reads its metadata from the system tables.
@@ -24,6 +25,7 @@ final class PgMetadataTest {
   @AutoClose private final TestServer server = new TestServer("pg-port=0");
 
   @Test
+  @Tag("slow")
   void every_query_of_the_metadata_runs() throws Exception {
     try (Connection connection = Jdbc.connect(server)) {
       Jdbc.run(connection, "CREATE TABLE t (id serial PRIMARY KEY, parent int REFERENCES t)");

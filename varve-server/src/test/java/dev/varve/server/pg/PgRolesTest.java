@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ class PgRolesTest {
   }
 
   @Test
+  @Tag("slow")
   void a_role_logs_in_to_sql_only_and_its_password_is_in_no_log() throws Exception {
     Path audit = directory.resolve("audit");
     try (TestServer server =

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,7 @@ final class PgSecurityTest {
   }
 
   @Test
+  @Tag("slow")
   void scram_accepts_each_current_password_and_limits_failures() throws SQLException {
     try (TestServer server =
         new TestServer(
@@ -123,6 +125,7 @@ final class PgSecurityTest {
   }
 
   @Test
+  @Tag("slow")
   void a_new_user_gets_nothing_from_deleted_users_of_the_same_name() throws SQLException {
     try (TestServer server = new TestServer("pg-port=0");
         Connection admin = connect(server)) {
@@ -155,6 +158,7 @@ final class PgSecurityTest {
   }
 
   @Test
+  @Tag("slow")
   void tls_is_required_and_scram_is_bound_to_it() throws Exception {
     createCertificate();
     try (TestServer server =

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -46,6 +47,7 @@ final class PgTimeoutsTest {
   }
 
   @Test
+  @Tag("slow")
   void a_slow_reader_is_not_idle() throws IOException {
     try (WireClient client = new WireClient(server)) {
       client.send('Q', IDLE + LARGE).until('D');
@@ -76,6 +78,7 @@ final class PgTimeoutsTest {
   }
 
   @Test
+  @Tag("slow")
   void statement_timeout_counts_the_wait_for_a_reader() throws IOException {
     try (WireClient client = new WireClient(server)) {
       client.send('Q', "SET LOCAL statement_timeout = 200; COPY (" + LARGE + ") TO STDOUT");

@@ -209,6 +209,7 @@ final class ProtocolTest {
   }
 
   @Test
+  @Tag("slow")
   void random_values_decode_or_fail_cleanly() {
     Random random = new Random(1);
     int decoded = 0;
@@ -247,6 +248,7 @@ final class ProtocolTest {
   }
 
   @Test
+  @Tag("slow")
   void mutated_conversations() throws IOException {
     fuzz(Integer.getInteger("varve.fuzz", 600));
   }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +67,7 @@ final class StreamedValuesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"binary", "arrow"})
+  @Tag("slow")
   void a_parameter_returns_as_text_and_through_copy(String format) throws Exception {
     try (Connection pg = Jdbc.connect(server);
         PreparedStatement insert =

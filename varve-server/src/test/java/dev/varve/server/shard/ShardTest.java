@@ -28,6 +28,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -86,6 +87,7 @@ final class ShardTest {
   }
 
   @Test
+  @Tag("slow")
   void view_matches_a_sorted_map_across_rollbacks_rejections_and_late_applies() {
     Random random = new Random(1);
     TreeMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);

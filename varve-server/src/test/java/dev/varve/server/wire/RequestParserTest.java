@@ -32,6 +32,7 @@ final class RequestParserTest {
   }
 
   @Test
+  @Tag("slow")
   void mutated_input_parses_the_same_however_it_is_split() {
     fuzz(20_000);
   }

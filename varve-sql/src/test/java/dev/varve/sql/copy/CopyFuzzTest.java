@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,6 +53,7 @@ class CopyFuzzTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"text", "csv", "binary"})
+  @Tag("slow")
   void random_rows_are_loaded_unchanged(String format) throws IOException {
     for (int round = 0; round < 40; round++) {
       // The first input is large enough for several threads.
@@ -62,6 +64,7 @@ class CopyFuzzTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"text", "csv", "binary"})
+  @Tag("slow")
   void corrupt_input_has_one_outcome_however_it_arrives(String format) throws IOException {
     int rejected = 0;
     for (int round = 0; round < 200; round++) {
@@ -86,6 +89,7 @@ class CopyFuzzTest {
   }
 
   @Test
+  @Tag("slow")
   void a_failing_stream_loads_nothing() {
     InputStream broken =
         new FilterInputStream(new ByteArrayInputStream("1\t\t\n".repeat(10_000).getBytes(UTF_8))) {

@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A shard calls the functions without [Trait#SESSION], so they may use only what it has.
+@Tag("slow")
 final class SessionTraitTest {
   private static final Set<String> ON_SHARDS =
       Set.of(

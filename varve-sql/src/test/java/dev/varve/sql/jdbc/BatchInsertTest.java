@@ -15,10 +15,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A batch of inserts must have the effect of a statement for each row.
+@Tag("slow")
 class BatchInsertTest {
   private static final String INSERT = "INSERT INTO t (a, b, c) VALUES (?, ?, 'constant')";
 

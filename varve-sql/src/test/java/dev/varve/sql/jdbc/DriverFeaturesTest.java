@@ -20,6 +20,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.util.PGInterval;
@@ -28,6 +29,7 @@ import org.postgresql.util.PGobject;
 /// Tests of escapes, scrolling, LOBs and pgJDBC's objects that the JDBC scripts cannot express.
 class DriverFeaturesTest {
   @Test
+  @Tag("slow")
   void scrollable_result_exceeds_memory_and_ends_with_its_connection(@TempDir Path directory)
       throws SQLException {
     String url = "jdbc:varve:" + directory + "?memory=16MiB";

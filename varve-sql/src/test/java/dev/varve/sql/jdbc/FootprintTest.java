@@ -21,6 +21,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.core.JsonParser;
@@ -50,6 +51,7 @@ final class FootprintTest {
 
   /// The container runs in its own JVM, whose heap no other test affects.
   @Test
+  @Tag("slow")
   void class_loader_of_an_undeployed_application_is_released(@TempDir Path directory)
       throws Exception {
     Path output = directory.resolve("output");

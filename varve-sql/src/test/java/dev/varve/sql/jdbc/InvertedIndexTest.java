@@ -15,10 +15,12 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Compares searches of inverted indexes with scans of a table that has none.
+@Tag("slow")
 class InvertedIndexTest {
   private final Random random = new Random(7);
 

@@ -43,6 +43,7 @@ import java.util.concurrent.Future;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -229,6 +230,7 @@ class JdbcTest {
   }
 
   @Test
+  @Tag("slow")
   void timeout_and_cancel_end_a_query() throws Exception {
     batch(connection.prepareStatement("INSERT INTO t (name) VALUES (?)"), new String[2000]);
     String endless = "SELECT sum(a.id + b.id + c.id + d.id) FROM t a, t b, t c, t d";

@@ -18,11 +18,13 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Random;
 import java.util.StringJoiner;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs a long `INSERT` and large values through JDBC in a JVM with a 128 MB heap, which exits at
 /// the first `OutOfMemoryError`.
+@Tag("slow")
 public final class SmallHeapTest {
   @Test
   void large_statements_and_values_succeed_or_are_refused(@TempDir Path directory)

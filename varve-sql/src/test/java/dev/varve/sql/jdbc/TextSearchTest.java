@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Properties of full-text search and trigrams on random input. The scripts hold fixed cases.
@@ -57,6 +58,7 @@ class TextSearchTest {
   }
 
   @Test
+  @Tag("slow")
   void indexes_find_the_rows_of_a_scan() {
     rows("CREATE TABLE plain (id INT PRIMARY KEY, body TEXT)");
     for (int i = 0; i < 100; i++) {

@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Retries add each row once, wherever the earlier attempts stopped.
@@ -109,6 +110,7 @@ final class ResumableRowsTest {
   }
 
   @Test
+  @Tag("slow")
   void rows_corrected_in_any_order_are_added_once() throws IOException {
     for (int seed = 0; seed < 60; seed++) {
       Random random = new Random(seed);

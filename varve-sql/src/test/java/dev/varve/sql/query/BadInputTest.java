@@ -21,11 +21,13 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Mutated and oversized statements must end in a result or an ordinary SQL error.
+@Tag("slow")
 final class BadInputTest {
   private static final int ROUNDS = Integer.getInteger("varve.fuzz", Samples.size(8_000, 20_000));
 

@@ -7,6 +7,7 @@ import dev.varve.sql.type.SqlType;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -82,6 +83,7 @@ final class BatchExpressionTest {
         "coalesce(s, 'none') LIKE '%n%'",
         "extract(month FROM d) = 2"
       })
+  @Tag("slow")
   void conditions_and_their_negations(String condition) {
     for (String test : List.of(condition, "NOT (" + condition + ")")) {
       List<String> expected = db.rows("SELECT id FROM r WHERE " + rowWise(test));
@@ -110,6 +112,7 @@ final class BatchExpressionTest {
         "date_bin('17 min', ts, TIMESTAMP '2001-01-01 00:00:07')",
         "time_bucket('1 hour', z, INTERVAL '5 min')"
       })
+  @Tag("slow")
   void values_and_their_groups(String value) {
     for (String query :
         List.of(

@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -68,6 +69,7 @@ final class DistributedQueriesTest {
   }
 
   @TestFactory
+  @Tag("slow")
   List<DynamicTest> scripts() throws IOException {
     return Stream.of(TestDatabase.resource("distributed.txt").split("\n# ", -1))
         .skip(1)
@@ -185,6 +187,7 @@ final class DistributedQueriesTest {
   }
 
   @Test
+  @Tag("slow")
   void random_statements_agree_while_slots_move() {
     for (long seed = 0; seed < Long.getLong("varve.seeds", 2); seed++) {
       try (Twins db = Twins.open(seed)) {

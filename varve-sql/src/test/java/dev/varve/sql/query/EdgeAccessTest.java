@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Indexes, partitions, segment headers and join keys find the rows for which a comparison holds,
 /// also if the operand has another type than the key and does not convert to it exactly.
+@Tag("slow")
 final class EdgeAccessTest {
   private static final List<String> TABLES =
       List.of("heap", "ascending", "descending", "segments", "ranges", "hashes");

@@ -13,11 +13,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// The loops over unboxed values give the result or the error of the general functions at each edge
 /// value. One extreme value makes a loop decline its batch, so each row is also tried alone.
+@Tag("slow")
 final class EdgeExpressionTest {
   private static final Map<Family, String> UNARY =
       Map.of(

@@ -97,11 +97,10 @@ enum EdgeValues {
         .toList();
   }
 
-  /// Returns all cases with `-Psoak`, and otherwise a choice that depends on `varve.seed`.
+  /// Returns all cases with `-Psoak`, and otherwise a choice that depends on the seed.
   static <T> List<T> sample(List<T> cases, int count, Object salt) {
     List<T> shuffled = new ArrayList<>(cases);
-    Collections.shuffle(
-        shuffled, new Random(Long.getLong("varve.seed", 1) + salt.toString().hashCode()));
+    Collections.shuffle(shuffled, new Random(Samples.seed() + salt.toString().hashCode()));
     return shuffled.subList(0, Samples.size(Math.min(count, cases.size()), cases.size()));
   }
 }

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -70,6 +71,7 @@ final class IndexedConditionsTest {
   }
 
   @Test
+  @Tag("slow")
   void a_condition_that_rejects_nulls_narrows_an_outer_join() {
     fill();
     for (String type : List.of("LEFT", "RIGHT", "FULL")) {
@@ -101,6 +103,7 @@ final class IndexedConditionsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"text", "char(5)", "citext", "text COLLATE \"en-x-icu\""})
+  @Tag("slow")
   void no_prefix_excludes_a_match(String type) {
     Random random = new Random(5);
     String[] letters = "a a a b A _ % \\ . 😀 ｱ".split(" ", -1);

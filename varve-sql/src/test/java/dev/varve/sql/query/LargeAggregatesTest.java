@@ -9,6 +9,7 @@ import dev.varve.sql.tuning.Tuning;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +36,7 @@ final class LargeAggregatesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {Integer.MAX_VALUE, 40_000})
+  @Tag("slow")
   void selected_ranks_equal_sorted_ones_also_after_memory_runs_out(int bytes) {
     Tuning tuning = new Tuning(Map.of(Threshold.SPILL_BYTES, bytes), Set.of());
     try (TestDatabase selecting = filled(tuning);
@@ -72,6 +74,7 @@ final class LargeAggregatesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void merged_runs_keep_the_order_of_equal_rows(boolean streaks) {
     Tuning tuning =
         new Tuning(

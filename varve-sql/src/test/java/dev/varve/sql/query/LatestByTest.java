@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.sql.session.Database;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The first row of each group, without reading the others.
@@ -74,6 +75,7 @@ class LatestByTest {
   }
 
   @Test
+  @Tag("slow")
   void a_time_series_remembers_its_newest_rows_through_changes() {
     String latest = "SELECT d, ts FROM r LATEST BY d ORDER BY 1";
     Random random = new Random(37);

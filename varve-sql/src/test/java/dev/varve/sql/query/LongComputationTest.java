@@ -13,12 +13,14 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A built-in function takes linear time, or it notices a cancellation while it runs.
 @NullMarked
+@Tag("slow")
 final class LongComputationTest {
   private final TestDatabase db = new TestDatabase();
 

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,6 +65,7 @@ class NestedRollUpTest {
   /// A late row of an expired bucket forms a group of its own, so only then are some columns left
   /// out.
   @Test
+  @Tag("slow")
   void they_follow_changes_retention_and_restarts(@TempDir Path directory) {
     Random random = new Random(Long.getLong("varve.seed", 1));
     for (String type : List.of("timestamptz", "bigint")) {
@@ -128,6 +130,7 @@ class NestedRollUpTest {
   }
 
   @Test
+  @Tag("slow")
   void a_size_cap_deletes_whole_buckets() {
     try (TestDatabase db = new TestDatabase()) {
       db.run(

@@ -24,6 +24,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,6 +94,7 @@ final class ParallelTest {
         "SELECT count(CASE WHEN k < 0 THEN (SELECT id FROM t) END) FROM t",
         "SELECT (SELECT sum(n) FROM t WHERE k > x AND length(s) > x) FROM generate_series(1, 5) x"
       })
+  @Tag("slow")
   void rows_and_their_order_equal_those_of_one_thread(String sql) {
     assertTrue(isDivided(sql));
     assertAsOnOneThread(sql);
@@ -131,6 +133,7 @@ final class ParallelTest {
   }
 
   @Test
+  @Tag("slow")
   void groups_beyond_the_memory_budget_are_spilled() {
     String sql =
         "SELECT count(*), sum(c), sum(d) FROM (SELECT count(*) c, count(DISTINCT k) d FROM t"

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Queries whose work must not grow with the table, or with its square.
@@ -214,6 +215,7 @@ class PlanCostTest {
 
   /// `OFFSET 0` hides the order of the indexes.
   @Test
+  @Tag("slow")
   void streams_agree_with_their_plain_form() {
     Random random = new Random(52);
     db.run(
@@ -270,6 +272,7 @@ class PlanCostTest {
   }
 
   @Test
+  @Tag("slow")
   void a_condition_on_the_outer_row_is_not_tested_for_each_pair() {
     String inner = "FROM t b WHERE b.g = a.g AND NOT EXISTS (SELECT FROM t c WHERE c.id = a.id)";
     assertReads("0", 80_000, "SELECT count(*) FROM t a WHERE EXISTS (SELECT " + inner + ")");

@@ -11,11 +11,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Another session sees the row locks of a model, through savepoints and however often the locks
 /// leave memory.
+@Tag("slow")
 final class RandomLocksTest {
   private static final int TABLES = 3;
   private static final int ROWS = 12;

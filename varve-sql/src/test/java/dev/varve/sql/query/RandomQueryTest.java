@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs random queries and changes on differently stored copies of the same tables, and on DuckDB.
+@Tag("slow")
 final class RandomQueryTest {
   private static final int SEEDS = Integer.getInteger("varve.seeds", Samples.size(2, 4));
   private static final int FIRST_SEED = Integer.getInteger("varve.seed", 0);

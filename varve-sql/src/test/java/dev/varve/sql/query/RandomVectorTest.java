@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.TestInstance;
 /// values and one. `-Dvarve.seeds=N` sets their number.
 @NullMarked
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 final class RandomVectorTest {
   private static final int SEEDS = Integer.getInteger("varve.seeds", 200);
   private static final Pattern HOLE = Pattern.compile("#(\\w)");

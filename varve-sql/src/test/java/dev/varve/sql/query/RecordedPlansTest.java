@@ -8,12 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /// A rule that no longer applies, or a wrong estimate, changes no result. This test therefore
 /// compares whole plans, with their estimated and actual rows. After an intended change, run it
 /// with `-Dvarve.record=true` and read the diff.
+@Tag("slow")
 final class RecordedPlansTest {
   private static final Path FILE =
       Path.of("src/test/resources/dev/varve/sql/query/recorded-plans.txt");

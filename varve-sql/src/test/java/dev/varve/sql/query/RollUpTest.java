@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +59,7 @@ class RollUpTest {
   }
 
   @Test
+  @Tag("slow")
   void it_follows_changes_retention_and_restarts(@TempDir Path directory) {
     for (String bucket : List.of("'2 hours', ts", "'1 day', ts, 'Europe/Berlin'")) {
       Random random = new Random(bucket.length());
@@ -87,6 +89,7 @@ class RollUpTest {
   }
 
   @Test
+  @Tag("slow")
   void it_is_current_after_a_power_cut() {
     String bucket = "'2 hours', ts";
     MemoryFileSystem disk = new MemoryFileSystem();

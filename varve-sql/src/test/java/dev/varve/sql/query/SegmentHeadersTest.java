@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Compares the answers from the headers of segments with those from rows.
+@Tag("slow")
 class SegmentHeadersTest {
   private static final String TOTALS =
       "SELECT count(*), count(s), min(n), max(n), min(x), max(x), max(d), min(ts), max(ts),"

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +72,7 @@ final class SpillTest {
             + " 3000 PRECEDING) FROM t",
         "UPDATE t SET k = k WHERE id < 50 RETURNING repeat(s, 1000)"
       })
+  @Tag("slow")
   void spilling_does_not_change_the_result(String sql) {
     List<String> expected = rows(sql);
     try (MemoryReservation all = db.database.store().memoryReservation()) {

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A sample of sqllogictest by default, and the whole suite as a program.
+@Tag("slow")
 public final class SqlLogicTest {
   @Test
   void sample_passes() throws Exception {

@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Large statements run within a small budget or fail with 53200, and release what they took.
@@ -59,6 +60,7 @@ class StatementMemoryTest {
   }
 
   @Test
+  @Tag("slow")
   void every_large_shape_is_refused() {
     db.run(
         "CREATE TABLE t (a int, s text); INSERT INTO t SELECT i, 'x' FROM generate_series(1, 3000)"
@@ -92,6 +94,7 @@ class StatementMemoryTest {
   }
 
   @Test
+  @Tag("slow")
   void long_lists_need_little_memory() {
     db.run("CREATE TABLE t (a int PRIMARY KEY, d date, s text DEFAULT 'none')");
     assertEquals(
@@ -123,6 +126,7 @@ class StatementMemoryTest {
   }
 
   @Test
+  @Tag("slow")
   void long_in_list_compares_like_a_short_one() {
     db.run(
         """
@@ -173,6 +177,7 @@ class StatementMemoryTest {
   }
 
   @Test
+  @Tag("slow")
   void commands_that_are_kept_do_not_fill_the_budget() {
     List<Command> commands = new ArrayList<>();
     for (int n = 0; n < 40; n++) {

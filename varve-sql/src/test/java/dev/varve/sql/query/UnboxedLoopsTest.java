@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A loop that declines ordinary values still gives the right results, through boxed ones. The
 /// allocated bytes show that it ran.
+@Tag("slow")
 final class UnboxedLoopsTest {
   private static final int ROWS = 16_384;
 

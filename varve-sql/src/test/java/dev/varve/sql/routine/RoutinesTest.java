@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ class RoutinesTest {
   }
 
   @Test
+  @Tag("slow")
   void function_too_large_for_the_cache_is_not_charged_once_per_row(@TempDir Path directory) {
     try (Database database =
             Database.owning(Varve.open(directory, StoreOptions.defaults().with("memory", "3MiB")));
@@ -147,6 +149,7 @@ class RoutinesTest {
   }
 
   @Test
+  @Tag("slow")
   void variables_are_charged_and_sets_spill(@TempDir Path directory) {
     try (Database database =
             Database.owning(

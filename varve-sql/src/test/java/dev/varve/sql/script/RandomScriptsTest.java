@@ -18,13 +18,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Compares random scripts with PostgreSQL. `docs/internals/scripts.md` describes their templates.
-@EnabledIfSystemProperty(named = "varve.random", matches = "\\d+")
+@Tag("acceptance")
 class RandomScriptsTest {
   private static final Path TEMPLATES = Path.of("src/test/resources/dev/varve/sql/templates");
   private static final Pattern RULE = Pattern.compile("<[a-z]+>");
@@ -72,7 +72,7 @@ class RandomScriptsTest {
     Template template = Template.parse(Files.readString(TEMPLATES.resolve(name + ".txt")));
     int first = Integer.getInteger("varve.seed", 0);
     List<String> lines =
-        IntStream.range(first, first + Integer.getInteger("varve.random"))
+        IntStream.range(first, first + Integer.getInteger("varve.random", 2))
             .mapToObj(template::section)
             .flatMap(List::stream)
             .toList();

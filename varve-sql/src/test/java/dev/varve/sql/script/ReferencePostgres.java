@@ -35,7 +35,9 @@ public final class ReferencePostgres implements AutoCloseable {
               .lookupPrincipalByName("nobody"));
     }
     String version = run("pg_ctl", "--version");
-    assertTrue(version.contains(") 18."), "needs PostgreSQL 18 on the PATH, found " + version);
+    assertTrue(
+        version.contains(") 18."),
+        "needs PostgreSQL 18 in VARVE_PG_BIN or on the PATH, found " + version);
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = free.getLocalPort();
     }
@@ -67,9 +69,10 @@ public final class ReferencePostgres implements AutoCloseable {
     return "jdbc:postgresql://127.0.0.1:%d/%s?user=default".formatted(port, database);
   }
 
-  private String run(String... words) throws IOException {
+  private String run(String program, String... words) throws IOException {
     List<String> command =
         new ArrayList<>(ROOT ? List.of("runuser", "-u", "nobody", "--") : List.of());
+    command.add(Path.of(System.getenv().getOrDefault("VARVE_PG_BIN", ""), program).toString());
     command.addAll(List.of(words));
     Path output = directory.resolve("output");
     Process process =

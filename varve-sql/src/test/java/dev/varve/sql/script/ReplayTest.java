@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -58,6 +59,7 @@ class ReplayTest {
 
   @ParameterizedTest
   @MethodSource("cases")
+  @Tag("slow")
   void results_match_the_script(Configuration configuration, String name)
       throws IOException, SQLException {
     play(configuration, configuration.newTuning(), name);
@@ -65,6 +67,7 @@ class ReplayTest {
 
   @ParameterizedTest
   @MethodSource("configurations")
+  @Tag("slow")
   void a_configuration_reaches_the_paths_that_it_forces(Configuration configuration)
       throws IOException, SQLException {
     Tuning tuning = configuration.newTuning();

@@ -58,7 +58,7 @@ class SqlScriptsTest {
     if (System.getProperty("varve.script") != null) {
       return names;
     }
-    Collections.shuffle(names, new Random(Long.getLong("varve.seed", 1) + replay.hashCode()));
+    Collections.shuffle(names, new Random(Samples.seed() + replay.hashCode()));
     return names.subList(0, Samples.size(2, names.size()));
   }
 

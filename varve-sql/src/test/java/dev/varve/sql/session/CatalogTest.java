@@ -34,6 +34,7 @@ import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -324,6 +325,7 @@ class CatalogTest {
   }
 
   @Test
+  @Tag("slow")
   void a_schema_change_allocates_no_more_in_a_large_catalog() {
     try (Database database = Database.inMemory()) {
       run(database.session(), "GRANT CREATE ON SCHEMA public TO ann");

@@ -20,6 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -75,6 +76,7 @@ class ConcurrencyTest {
 
   @ParameterizedTest
   @EnumSource(names = {"READ_COMMITTED", "SNAPSHOT", "SERIALIZABLE"})
+  @Tag("slow")
   void no_update_is_lost(Isolation level) throws Exception {
     Scripts.check(
         database,
@@ -121,6 +123,7 @@ class ConcurrencyTest {
 
   @ParameterizedTest
   @EnumSource(names = {"READ_COMMITTED", "SNAPSHOT", "SERIALIZABLE"})
+  @Tag("slow")
   void every_snapshot_satisfies_the_constraints(Isolation level) throws Exception {
     Scripts.check(
         database,

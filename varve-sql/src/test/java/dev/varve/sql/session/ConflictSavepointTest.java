@@ -15,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -114,6 +115,7 @@ class ConflictSavepointTest {
   /// Each transaction adds to random rows, and goes on after a conflict or a deadlock.
   @ParameterizedTest
   @ValueSource(strings = {"READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"})
+  @Tag("slow")
   void exactly_the_steps_that_were_not_rolled_back_commit(String level) throws Exception {
     try (TestShards shards = new TestShards(3);
         ExecutorService threads = Executors.newCachedThreadPool()) {

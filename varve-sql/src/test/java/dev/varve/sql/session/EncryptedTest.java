@@ -18,9 +18,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class EncryptedTest {
   private static final Path STORE = Path.of("db").toAbsolutePath();
   private static final Path DELETED = Path.of("deleted").toAbsolutePath();

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.TestFactory;
 /// at the n-th check.
 @NullMarked
 class FaultInjectionTest {
-  private static final long SEED = Long.getLong("varve.seed", 0);
+  private static final long SEED = Samples.seed();
   private static final String CHOSEN = System.getProperty("varve.statement", "");
   private static final int STATEMENTS =
       CHOSEN.isEmpty() ? Samples.size(24, Integer.MAX_VALUE) : Integer.MAX_VALUE;

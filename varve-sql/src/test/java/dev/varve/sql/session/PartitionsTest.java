@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +46,7 @@ class PartitionsTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("slow")
   void random_statements_have_the_results_of_an_unpartitioned_table() throws SQLException {
     try (Connection db = tree();
         Statement sql = db.createStatement()) {

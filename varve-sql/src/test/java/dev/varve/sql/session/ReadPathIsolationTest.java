@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// However a statement learns something about a table, a snapshot must keep that, and a
 /// serializable transaction must not commit once it has changed.
+@Tag("slow")
 class ReadPathIsolationTest {
   private static final List<String> READS =
 """

@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Each file in `races` has a setup and, after an empty line, one transaction per line. At least
 /// one of a pair changes the schema.
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class SchemaRaceTest {
   /// Leaves out the states of roll-ups, which have random names and change in the background.
   private static final String OWN =
@@ -106,7 +108,7 @@ class SchemaRaceTest {
             pair.first.equals(pair.second)
                 || Stream.of(pair.first, pair.second)
                     .allMatch(sql -> sql.matches("(INSERT|UPDATE|DELETE) .*")));
-    Collections.shuffle(pairs, new Random(1));
+    Collections.shuffle(pairs, new Random(Samples.seed()));
     assertEquals(
         "",
         pairs.stream()

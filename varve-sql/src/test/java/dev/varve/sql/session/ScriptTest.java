@@ -7,9 +7,11 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// Runs each `# section` of the script resources on a new database.
+@Tag("slow")
 class ScriptTest {
   @TestFactory
   List<DynamicTest> scripts() throws IOException {

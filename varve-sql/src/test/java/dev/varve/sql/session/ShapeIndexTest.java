@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares searches for shapes in an indexed table with scans of an unindexed copy.
@@ -33,6 +34,7 @@ class ShapeIndexTest {
   }
 
   @Test
+  @Tag("slow")
   void shapes_of_all_sizes_equal_brute_force() {
     fill("geometry) ", () -> random.nextInt(5) == 0 ? point() : shape());
     search("g", true);

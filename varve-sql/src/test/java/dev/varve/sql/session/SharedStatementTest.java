@@ -15,10 +15,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A batch of inserts with expressions must do the same with and without a shared statement.
+@Tag("slow")
 class SharedStatementTest {
   @ParameterizedTest
   @CsvSource(

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares searches of an indexed table with scans of an unindexed copy.
@@ -22,6 +23,7 @@ class SpatialTest {
   private final Random random = new Random(Long.getLong("seed", 1));
 
   @Test
+  @Tag("slow")
   void cartesian_searches_equal_brute_force() {
     compare(
         "spatial (p)",
@@ -35,6 +37,7 @@ class SpatialTest {
   }
 
   @Test
+  @Tag("slow")
   void geographic_searches_equal_brute_force_at_the_poles_and_the_antimeridian() {
     compare("geographic (p)", () -> new Point(near(180), near(90), random.nextInt(500)));
   }

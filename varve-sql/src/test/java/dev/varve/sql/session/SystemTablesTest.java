@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,6 +54,7 @@ class SystemTablesTest {
       """;
 
   @Test
+  @Tag("slow")
   void every_relation_is_readable_and_lookups_agree_with_scans() {
     try (Database database = Database.inMemory();
         Session session = database.session()) {

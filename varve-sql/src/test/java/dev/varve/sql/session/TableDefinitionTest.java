@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -121,6 +122,7 @@ class TableDefinitionTest {
   }
 
   @Test
+  @Tag("slow")
   void partial_and_expression_indexes_change_no_result() {
     Random random = new Random(1);
     int used = 0;

@@ -56,6 +56,7 @@ class TimeSeriesTest {
   }
 
   @Test
+  @Tag("slow")
   void random_changes_and_queries_equal_an_ordinary_table() {
     compare(1, "btree");
   }
@@ -125,6 +126,7 @@ class TimeSeriesTest {
   }
 
   @Test
+  @Tag("slow")
   void rows_expire_without_further_writes() throws InterruptedException {
     try (Database database = Database.inMemory();
         Session session = database.session()) {

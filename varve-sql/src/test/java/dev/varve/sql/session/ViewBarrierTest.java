@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -147,6 +148,7 @@ class ViewBarrierTest {
   }
 
   @Test
+  @Tag("slow")
   void hidden_rows_change_no_result_and_no_error() {
     Random random = new Random(Long.getLong("varve.seed", 1));
     int rounds = Integer.getInteger("varve.seeds", 3);

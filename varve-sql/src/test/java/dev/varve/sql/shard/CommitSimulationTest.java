@@ -8,6 +8,7 @@ import dev.varve.simulation.Simulation;
 import dev.varve.testing.Samples;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ class CommitSimulationTest {
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
+  @Tag("slow")
   void transactions_are_strictly_serializable_under_faults() {
     Simulation.sweep(Samples.size(200, 100_000), new CommitScenario.Player());
   }
@@ -53,6 +55,7 @@ class CommitSimulationTest {
     "recovery keeps the horizon, Agenda, horizonAfter, hasCommitted, 0",
     "recovery aborts an undecided intent, Agenda, resolves, hasDropped, 1"
   })
+  @Tag("slow")
   void an_injected_bug_is_found(String bug, String type, String method, String callee, int result)
       throws ReflectiveOperationException {
     assertTrue(

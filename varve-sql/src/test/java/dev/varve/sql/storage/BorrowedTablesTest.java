@@ -45,6 +45,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -190,6 +191,7 @@ class BorrowedTablesTest {
   /// The reference has `rbtree` tables, whose rows are copied at once.
   @ParameterizedTest
   @ValueSource(strings = {"btree", "lsm", "columnar"})
+  @Tag("slow")
   void random_changes_of_copies_and_templates_stay_apart(String engine) {
     Random random = new Random(Long.getLong("varve.seed", 1) + engine.length());
     try (Database reference = Database.inMemory()) {
@@ -283,6 +285,7 @@ class BorrowedTablesTest {
   }
 
   @Test
+  @Tag("slow")
   void a_column_table_is_copied_without_an_unfinished_load() {
     String load = "INSERT INTO c SELECT repeat(md5(g::text), 500) FROM generate_series(1, 300) g";
     run(session, "CREATE TABLE c (s text) WITH (engine = columnar)");
@@ -329,6 +332,7 @@ class BorrowedTablesTest {
   }
 
   @Test
+  @Tag("slow")
   void a_power_cut_at_every_step_keeps_whole_databases_and_no_garbage() {
     create(session, "btree", 12);
     Function<Database, String> state =

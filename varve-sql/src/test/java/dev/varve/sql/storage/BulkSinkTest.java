@@ -50,6 +50,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -153,6 +154,7 @@ class BulkSinkTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"btree", "lsm"})
+  @Tag("slow")
   void loads_and_schema_changes_bypass_the_log(String engine) {
     create(session, engine);
     for (String sql :
@@ -176,6 +178,7 @@ class BulkSinkTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"btree", "lsm"})
+  @Tag("slow")
   void random_transactions_equal_those_without_a_sink(String engine) {
     Random random = new Random(Long.getLong("seed", 1) + engine.length());
     Tuning nodes = new Tuning(Map.of(Threshold.BULK_WRITES, Integer.MAX_VALUE), Set.of());
@@ -212,6 +215,7 @@ class BulkSinkTest {
   /// On a B+Tree, the second load adopts its rows and stages the entries of the indexes.
   @ParameterizedTest
   @ValueSource(strings = {"btree", "lsm"})
+  @Tag("slow")
   void a_power_cut_at_every_step_keeps_all_of_a_load_or_none(String engine) {
     record Cut(MemoryFileSystem image, int acknowledged) {}
     create(session, engine);
@@ -357,6 +361,7 @@ class BulkSinkTest {
   }
 
   @Test
+  @Tag("slow")
   void a_retained_log_gets_a_new_table_once_and_a_power_cut_leaves_all_of_it_or_no_key() {
     create(session, "btree");
     store.backup(

@@ -38,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -175,6 +176,7 @@ class ColumnStoreTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"WITH (engine = columnar)", "TIMESERIES(ts)"})
+  @Tag("slow")
   void random_transactions_equal_those_on_a_row_table(String layout) {
     Random random = new Random(Long.getLong("seed", 1) + layout.length());
     run(session, "CREATE TABLE t " + COLUMNS + " " + layout);

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +65,7 @@ class EncodingTest {
         "point|(1,2)|(1,2,-3)|(-1,0)",
         "uuid|00000000-0000-0000-8000-000000000000|00000000-0000-0000-0000-000000000001|ffffffff-0000-0000-0000-000000000000"
       })
+  @Tag("slow")
   void ranges_match_comparisons(String sample) {
     String[] parts = sample.split("\\|", -1);
     try (Store store = Varve.inMemory()) {

@@ -125,6 +125,7 @@ class FullDiskTest {
 
   @ParameterizedTest
   @CsvSource({"btree, 20000", "lsm, 50000"})
+  @Tag("slow")
   void full_volume_is_emptied_and_fills_again(String engine, int rowBytes) {
     rounds(8 << 20, engine, rowBytes, REMOVALS);
   }
@@ -166,6 +167,7 @@ class FullDiskTest {
   /// Release 0.1 kept no reserve, so its full stores have no room to log a delete for each row.
   @ParameterizedTest
   @ValueSource(strings = {"btree", "lsm"})
+  @Tag("slow")
   void rows_are_deleted_on_a_volume_without_a_free_byte(String engine) {
     try (Database database = open();
         Session session = database.session()) {
@@ -219,6 +221,7 @@ class FullDiskTest {
 
   @ParameterizedTest
   @CsvSource({"btree, 0", "lsm, 0", "btree, 16", "lsm, 16"})
+  @Tag("slow")
   void capped_table_stays_small_and_is_never_rejected(String engine, long volumeMebibytes) {
     volume = MemoryFileSystem.withoutCrashes();
     long limit = volumeMebibytes == 0 ? Long.MAX_VALUE : volumeMebibytes << 20;
@@ -239,6 +242,7 @@ class FullDiskTest {
   }
 
   @Test
+  @Tag("slow")
   void every_kind_of_data_is_removed_from_a_full_volume() {
     volume.limit(16 << 20);
     try (Database database = open()) {

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs transactions that spill in a small memory budget, and compares them with a database that
@@ -174,6 +175,7 @@ class LargeTransactionTest {
   }
 
   @Test
+  @Tag("slow")
   void random_transactions_equal_those_in_memory() {
     Random random = new Random(Long.getLong("seed", 1));
     for (int round = Samples.size(4, 150); round > 0; round--) {
@@ -199,6 +201,7 @@ class LargeTransactionTest {
   }
 
   @Test
+  @Tag("slow")
   void a_commit_is_whole_and_can_be_overwritten_before_it_is_applied() {
     Random random = new Random(Long.getLong("seed", 2));
     watched.steps.set(1);
@@ -355,6 +358,7 @@ class LargeTransactionTest {
   }
 
   @Test
+  @Tag("slow")
   void a_power_cut_after_any_batch_keeps_all_or_nothing() {
     List<MemoryFileSystem> images = new ArrayList<>();
     Random random = new Random(3);
@@ -399,6 +403,7 @@ class LargeTransactionTest {
   }
 
   @Test
+  @Tag("slow")
   void a_backup_after_any_batch_holds_all_or_nothing() throws IOException {
     Path backups = Path.of("backups");
     List<RestorePoint> points = new ArrayList<>();
@@ -442,6 +447,7 @@ class LargeTransactionTest {
   }
 
   @Test
+  @Tag("slow")
   void a_cancellation_undoes_a_statement_until_its_commit_is_decided() {
     String update = "UPDATE p SET n = n + 1, s = repeat('q', 600)";
     watched.afterCommit = session::cancel;
@@ -484,6 +490,7 @@ class LargeTransactionTest {
   }
 
   @Test
+  @Tag("slow")
   void a_failed_spill_fails_only_its_statement() {
     for (int batch : new int[] {2, 9, 17}) {
       both("BEGIN");

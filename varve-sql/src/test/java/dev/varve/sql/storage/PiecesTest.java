@@ -38,6 +38,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -151,6 +152,7 @@ class PiecesTest {
         "); CREATE CONSTRAINT TRIGGER k AFTER DELETE ON t INITIALLY DEFERRED FOR EACH ROW EXECUTE"
             + " FUNCTION keep()"
       })
+  @Tag("slow")
   void random_transactions_equal_those_without_pieces(String definition) {
     random.setSeed(random.nextLong() + definition.hashCode());
     Map<Threshold, Integer> forced =

@@ -17,10 +17,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Merges in the background, which meet later changes of the entries that they have read.
+@Tag("slow")
 class SegmentMergesTest {
   @ParameterizedTest
   @ValueSource(strings = {"btree", "lsm"})

@@ -22,6 +22,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -170,6 +171,7 @@ class TypeLawsTest {
 
   @ParameterizedTest
   @MethodSource("types")
+  @Tag("slow")
   void every_form_reads_back_and_keys_and_hashes_agree_with_the_order(SqlType type)
       throws IOException {
     Random random = new Random(type.toString().hashCode());

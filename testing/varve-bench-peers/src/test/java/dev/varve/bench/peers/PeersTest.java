@@ -22,12 +22,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The driver finds each peer; what is written there is read, also after it was opened again; and
 /// what it says about a kill is so.
+@Tag("slow")
 final class PeersTest {
   private static final Settings SETTINGS = new Settings(10_000, 16 << 20, 2 << 20, true, 10, false);
   private static final int VALUE_BYTES = 100;

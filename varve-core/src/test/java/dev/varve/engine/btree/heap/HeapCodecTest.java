@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Slots' headers and edits of maps as bytes: both ways, and what is made of any bytes.
@@ -149,6 +150,7 @@ final class HeapCodecTest {
   }
 
   @Test
+  @Tag("slow")
   void any_bytes_give_a_map_or_a_typed_error() {
     nextSlab = 0;
     StoredObject[] first = objects(20);

@@ -194,6 +194,7 @@ final class HeapDamageTest {
   }
 
   @Test
+  @Tag("slow")
   void zeroed_filled_and_exchanged_blocks_are_noticed() throws IOException {
     for (int at = 0; at < heapBytes.length; at += 64) {
       int end = Math.min(at + 512, heapBytes.length);
@@ -228,6 +229,7 @@ final class HeapDamageTest {
   }
 
   @Test
+  @Tag("slow")
   void files_of_another_length_are_noticed_where_something_is_missing() throws IOException {
     int needed = meant.length();
     for (int length = 0; length < heapBytes.length; length += 61) {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Files stay about as long as what is alive in them asks for.
@@ -100,6 +101,7 @@ final class HeapFragmentationTest {
   }
 
   @Test
+  @Tag("slow")
   void after_a_hundred_rounds_of_overwriting_everything_files_are_about_as_long_as_at_first()
       throws IOException {
     for (int batches : new int[] {1, 10, 100}) {

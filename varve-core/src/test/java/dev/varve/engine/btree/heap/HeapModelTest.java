@@ -7,9 +7,11 @@ import dev.varve.fs.MemoryFileSystem;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Scripts drawn from seeds, beside a map that says what must be in the heap.
+@Tag("slow")
 final class HeapModelTest {
   private static final int RUNS = 60;
   private static final int STEPS = 400;

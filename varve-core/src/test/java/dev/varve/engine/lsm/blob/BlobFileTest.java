@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Blob files by themselves: what was written is read, and what is damaged never is.
@@ -78,6 +79,7 @@ final class BlobFileTest {
   }
 
   @Test
+  @Tag("slow")
   void what_was_written_is_read_through_its_reference_and_by_a_walk() throws IOException {
     for (int codec : new int[] {BlockCodecs.NONE, BlockCodecs.LZ4}) {
       BlobInfo info = write(codec, 0, 1, 100, 5000, 300 << 10, 3 << 20, 17 << 20, 40);

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Random writes, deletes and snapshots, merged as they come, beside a model.
@@ -54,6 +55,7 @@ final class CompactionModelTest {
   }
 
   @Test
+  @Tag("slow")
   void whatever_is_merged_every_reader_finds_what_it_found_before() throws IOException {
     for (long seed = 0; seed < 12; seed++) {
       run(SEED == null ? seed : SEED);

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class CompactionPolicyTest {
@@ -250,6 +251,7 @@ final class CompactionPolicyTest {
   }
 
   @Test
+  @Tag("slow")
   void whatever_is_flushed_ends_within_the_limits_and_no_two_jobs_share_a_file() {
     for (long seed = 0; seed < 20; seed++) {
       new Simulation(seed).run();

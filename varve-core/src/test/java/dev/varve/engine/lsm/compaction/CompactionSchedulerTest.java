@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class CompactionSchedulerTest {
@@ -188,6 +189,7 @@ final class CompactionSchedulerTest {
   }
 
   @Test
+  @Tag("slow")
   void no_space_or_a_failing_device_anywhere_keeps_the_inputs() throws IOException {
     for (Fault.Errno error : List.of(Fault.Errno.ENOSPC, Fault.Errno.EIO)) {
       boolean struck = true;

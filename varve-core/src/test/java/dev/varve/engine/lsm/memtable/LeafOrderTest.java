@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.cache.MemoryBudget;
+import dev.varve.testing.Samples;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -23,7 +24,7 @@ final class LeafOrderTest {
 
   @Test
   void a_copied_order_is_always_whole_and_sorted() throws Exception {
-    long seed = Long.getLong("varve.seed", System.nanoTime());
+    long seed = Samples.seed();
     Thread[] readers = {new Thread(this::read), new Thread(this::read)};
     for (Thread reader : readers) {
       reader.start();

@@ -4,15 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.base.Bytes;
+import dev.varve.testing.Samples;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Readers beside a writer. Commit `s` puts or deletes the one key that `keyOf(s)` says, with `s`
 /// in the value, so that a reader at any moment knows what it must find.
+@Tag("slow")
 final class MemtableConcurrencyTest {
   private static final int COMMITS = 120_000;
   private static final int KEYS = 30_000;
@@ -28,7 +31,7 @@ final class MemtableConcurrencyTest {
   @ValueSource(ints = {0, 1, 2, 3})
   void readers_see_their_moment_whole_while_the_writer_inserts(int keyShape) throws Exception {
     shape = keyShape;
-    seed = Long.getLong("varve.seed", System.nanoTime());
+    seed = Samples.seed();
     run();
   }
 

@@ -21,6 +21,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -108,6 +109,7 @@ final class MemtableTest {
   /// directions, ranges, figures. Repeat one with the seed in the message.
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3})
+  @Tag("slow")
   void every_moment_reads_as_it_was(int shape) {
     for (long seed = 1; seed <= 10; seed++) {
       new ModelRun(shape, seed).run();
@@ -434,6 +436,7 @@ final class MemtableTest {
 
   /// What the account says is what the heap holds.
   @Test
+  @Tag("slow")
   void the_account_agrees_with_the_heap() {
     // What earlier tests left may be collected during a measurement, which makes it too low.
     double ratio = heapPerAccountedByte();

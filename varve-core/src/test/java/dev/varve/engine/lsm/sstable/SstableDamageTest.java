@@ -30,6 +30,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Whatever becomes of its bytes, an sstable gives the right answers or says what is wrong with it.
@@ -117,6 +118,7 @@ final class SstableDamageTest {
   }
 
   @Test
+  @Tag("slow")
   void every_flipped_bit_of_a_small_file_is_seen() throws IOException {
     for (int codec : new int[] {BlockCodecs.NONE, BlockCodecs.LZ4}) {
       for (int resident : new int[] {0, 1 << 20}) {
@@ -153,6 +155,7 @@ final class SstableDamageTest {
   }
 
   @Test
+  @Tag("slow")
   void flipped_bytes_of_a_large_file_are_seen() throws IOException {
     SplittableRandom random = new SplittableRandom(3);
     NavigableMap<Revision, Content> entries = newEntries();
@@ -280,6 +283,7 @@ final class SstableDamageTest {
 
   /// Blocks whose seal is right and whose content is not: what a defect of a writer would leave.
   @Test
+  @Tag("slow")
   void any_content_under_a_right_seal_gives_an_answer() throws IOException {
     anyContent(uniform(1, 0));
     NavigableMap<Revision, Content> entries = newEntries();

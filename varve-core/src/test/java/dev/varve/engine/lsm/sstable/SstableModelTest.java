@@ -28,6 +28,7 @@ import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// An sstable against a sorted map of its entries.
@@ -335,6 +336,7 @@ final class SstableModelTest {
   }
 
   @Test
+  @Tag("slow")
   void the_longest_keys_and_huge_values_have_their_place() throws IOException {
     SplittableRandom random = new SplittableRandom(4);
     for (int codec : new int[] {BlockCodecs.NONE, BlockCodecs.LZ4}) {

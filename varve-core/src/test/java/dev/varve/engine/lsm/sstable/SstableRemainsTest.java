@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What is read of damaged sstables, beside a model of what was written.
@@ -103,6 +104,7 @@ final class SstableRemainsTest {
   }
 
   @Test
+  @Tag("slow")
   void any_flipped_byte_costs_one_block_of_entries_at_most_and_is_told() throws IOException {
     for (SstableOptions options : everyShape()) {
       NavigableMap<Revision, Content> model = entries(300);
@@ -181,6 +183,7 @@ final class SstableRemainsTest {
   }
 
   @Test
+  @Tag("slow")
   void files_of_others_and_any_bytes_are_refused_or_give_nothing_wrong() throws IOException {
     NavigableMap<Revision, Content> model = entries(100);
     byte[] whole = written(everyShape().getFirst(), model);

@@ -11,10 +11,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Round trips and corrupt payloads. `DifferentialTest` exchanges payloads with Redis.
+@Tag("slow")
 class DumpTest {
   private final MemoryShard shard = new MemoryShard();
 

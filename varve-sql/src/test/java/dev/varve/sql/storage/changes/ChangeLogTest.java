@@ -31,6 +31,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -115,6 +116,7 @@ final class ChangeLogTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"btree", "lsm", "columnar"})
+  @Tag("slow")
   void a_copy_follows_random_transactions_across_power_cuts(String engine) {
     Random random = new Random(Long.getLong("varve.seed", 1) + engine.hashCode());
     MemoryFileSystem disk = new MemoryFileSystem();
@@ -152,6 +154,7 @@ final class ChangeLogTest {
         "(id int, v text)",
         "(id int, v text) WITH (engine = columnar)"
       })
+  @Tag("slow")
   void a_load_beyond_memory_arrives_whole_and_is_then_deleted(String definition) {
     try (Database database = open(new MemoryFileSystem());
         Session session = database.session()) {

@@ -10,6 +10,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -26,6 +27,7 @@ final class PacedEvictionTest {
 
   @Test
   @Timeout(300)
+  @Tag("slow")
   void a_large_table_exceeds_its_cap_by_a_sixteenth_at_most_until_the_timer_has_scanned_it()
       throws Exception {
     int cap = 5 << 20;

@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -66,6 +67,7 @@ class RetentionTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"reset", "overlap", "falling", "random"})
+  @Tag("slow")
   void size_limit_keeps_the_rows_that_arrived_last(String clock) {
     opened(
         session ->

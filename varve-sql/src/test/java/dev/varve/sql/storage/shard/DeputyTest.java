@@ -30,6 +30,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,6 +115,7 @@ final class DeputyTest {
 
   /// The node opens the database of its next role only when the sessions of this one have ended.
   @Test
+  @Tag("slow")
   void a_commit_that_waits_on_its_shard_ends_with_the_followers_role() {
     CompletableFuture<Boolean> successor = new CompletableFuture<>();
     try (TestFollower.Client client = follower.new Client()) {
@@ -189,6 +191,7 @@ final class DeputyTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void random_transactions_agree_with_one_store(boolean sharesPermits) {
     Tuning tuning =
         new Tuning(Map.of(), sharesPermits ? Set.of() : Set.of(Shortcut.SHARED_PERMITS));
@@ -278,6 +281,7 @@ final class DeputyTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("slow")
   void a_rewrite_waits_for_an_open_transaction_and_keeps_its_rows(boolean moves) {
     rows(leader, "DROP VIEW small");
     Client open = writing(a);

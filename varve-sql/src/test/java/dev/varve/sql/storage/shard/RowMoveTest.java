@@ -30,6 +30,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -85,6 +86,7 @@ class RowMoveTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "WITH (slot_index = false)", "TIMESERIES (at)"})
+  @Tag("slow")
   void a_step_takes_one_large_slot(String layout) {
     create(layout, ROWS, Tuning.STANDARD);
     Set<Long> arrived = new TreeSet<>();
@@ -132,6 +134,7 @@ class RowMoveTest {
   /// Between the passes, one segment gets a loose row, one is rewritten and one is added.
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void the_second_pass_finds_all_new_rows(boolean skips) {
     Tuning tuning = new Tuning(Map.of(), skips ? Set.of() : Set.of(Shortcut.TAKEN_SEGMENTS));
     create("TIMESERIES (at)", 0, tuning);
@@ -189,6 +192,7 @@ class RowMoveTest {
     "ALTER TABLE readings ALTER n TYPE bigint USING 2, 11, 122",
     "TRUNCATE readings, 0, 0"
   })
+  @Tag("slow")
   void the_move_is_the_victim_of_a_deadlock(String change, long moved, long sum) {
     create("TIMESERIES (at)", 10, Tuning.STANDARD);
     session.begin();

@@ -40,6 +40,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,6 +63,7 @@ class ShardFailureTest {
     "2, sql-decided, ok",
     "2, sql-resolving, ok"
   })
+  @Tag("slow")
   void rows_and_schema_change_on_all_shards_or_on_none(int victim, String step, String expected) {
     crashDuringCommit(victim, step, expected, true);
     restart(true);
@@ -155,6 +157,7 @@ class ShardFailureTest {
 
   @ParameterizedTest
   @CsvSource({"true, 10100", "id = 1, 10001"})
+  @Tag("slow")
   void the_commit_of_a_long_transaction_outlasts_a_moment_without_a_route(
       String condition, long expected) {
     Session session = shards.session();
@@ -270,6 +273,7 @@ class ShardFailureTest {
     "true, true, PENDING_BATCHES",
     "false, true,"
   })
+  @Tag("slow")
   void every_read_sees_the_same_total_while_rows_move(
       boolean upgraded, boolean pipelines, Shortcut off) throws Exception {
     shards.close();

@@ -30,6 +30,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -124,6 +125,7 @@ class ShardForeignKeyTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void random_changes_leave_the_same_rows_on_every_shard(int seed) {
     Random random = new Random(seed);
     List<String> setup = setup(SCHEMA, random);
@@ -169,6 +171,7 @@ class ShardForeignKeyTest {
 
   @ParameterizedTest
   @MethodSource("races")
+  @Tag("slow")
   void concurrent_changes_leave_equal_copies_and_no_orphan(int seed) {
     try (TestShards shards = shards(seed);
         ExecutorService threads = Executors.newCachedThreadPool()) {

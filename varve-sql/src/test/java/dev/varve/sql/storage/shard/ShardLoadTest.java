@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,6 +84,7 @@ class ShardLoadTest {
     "lsm, 1, sql-prepared, ok",
     "btree, 2, sql-resolving, ok"
   })
+  @Tag("slow")
   void a_load_is_whole_or_absent_after_a_change_of_leader(
       String engine, int victim, String step, String expected) {
     beginLoad(engine);
@@ -93,6 +95,7 @@ class ShardLoadTest {
 
   @ParameterizedTest
   @CsvSource({"btree, true", "btree, false", "lsm, true", "rbtree, true"})
+  @Tag("slow")
   void later_changes_and_open_results_survive_the_commit(String engine, boolean adoptsRuns) {
     shards.adoptsRuns = adoptsRuns;
     List<SortedRun> runs = new CopyOnWriteArrayList<>();
@@ -116,6 +119,7 @@ class ShardLoadTest {
   /// The commit copies the appended rows to the write set if many have changed.
   @ParameterizedTest
   @CsvSource({"0, false", "20000, false", "20000, true"})
+  @Tag("slow")
   void other_commits_go_on_while_a_shard_writes_its_runs(int appended, boolean changed) {
     ShardTransactionTest.createAccounts(session);
     run(session, "CREATE TABLE facts (id int) WITH (engine = columnar) DISTRIBUTE BY (id)");
