@@ -105,6 +105,7 @@ final class CommandTest {
   }
 
   @Test
+  @Tag("slow")
   void json_is_one_object_a_line_for_every_command() throws IOException {
     Path rows = Files.writeString(temporary.resolve("rows.csv"), "id,name\n1,a\n2,b\n");
     List<List<String>> commands =
@@ -346,6 +347,7 @@ final class CommandTest {
   }
 
   @Test
+  @Tag("slow")
   void help_and_version_are_results() {
     Ran help = Ran.varve("help");
     assertCode(0, help);

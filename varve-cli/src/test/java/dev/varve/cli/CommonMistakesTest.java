@@ -52,6 +52,7 @@ final class CommonMistakesTest {
   }
 
   @Test
+  @Tag("slow")
   void export_writes_a_table_as_csv_or_explains() throws IOException {
     run(
         "sql",

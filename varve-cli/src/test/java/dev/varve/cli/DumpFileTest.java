@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +59,7 @@ final class DumpFileTest {
   }
 
   @Test
+  @Tag("slow")
   void a_directory_and_a_server_load_the_same_rows() {
     try (Store store = Varve.inMemory();
         VarveServer server =

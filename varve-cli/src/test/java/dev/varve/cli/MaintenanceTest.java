@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -127,6 +128,7 @@ final class MaintenanceTest {
   }
 
   @Test
+  @Tag("slow")
   void help_and_completion_cover_all_commands() {
     assertEquals(ok("help"), ok("--help get"));
     assertTrue(ok("completion").contains("--delimiter"));

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,6 +100,7 @@ final class ServerOptionTest {
   }
 
   @Test
+  @Tag("slow")
   void a_refused_command_leaves_nothing() throws IOException {
     Path csv = Files.writeString(files.resolve("in.csv"), "a\n1\n");
     long commits = store.lastSequence();

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands on stores with keyspaces of each engine, and on the files of the LSM engine.
+@Tag("slow")
 final class SortedFilesTest {
   private static final int ENTRIES = 500;
 
@@ -68,7 +69,6 @@ final class SortedFilesTest {
   }
 
   @Test
-  @Tag("slow")
   void every_command_takes_a_keyspace_of_every_engine() {
     for (EngineKind kind : EngineKind.values()) {
       String k = name(kind);
@@ -118,7 +118,6 @@ final class SortedFilesTest {
   }
 
   @Test
-  @Tag("slow")
   void a_heap_and_its_map_are_described() throws IOException {
     for (String suffix : List.of(".heap", ".map")) {
       Ran described = varve("inspect", file(suffix).getFileName().toString());
@@ -132,7 +131,6 @@ final class SortedFilesTest {
   }
 
   @Test
-  @Tag("slow")
   void damage_is_told_with_its_place_and_salvage_leaves_it_behind() throws IOException {
     for (String suffix : List.of(".sst", ".manifest")) {
       Path file = file(suffix);
@@ -161,7 +159,6 @@ final class SortedFilesTest {
   }
 
   @Test
-  @Tag("slow")
   void files_beside_the_stores_are_noticed_and_are_no_damage() throws IOException {
     Files.writeString(store.resolve("notes.txt"), "mine");
     Path sstable = file(".sst");

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -168,6 +169,7 @@ final class SubscriptionTest {
   }
 
   @Test
+  @Tag("slow")
   void a_conflict_stops_at_its_transaction_until_that_is_skipped() {
     both("CREATE TABLE t (id int PRIMARY KEY)");
     subscribe();
@@ -239,6 +241,7 @@ final class SubscriptionTest {
   }
 
   @Test
+  @Tag("slow")
   void a_kill_keeps_the_copy_of_a_table_only_with_its_position() {
     both("CREATE TABLE t (n int)");
     run(source, "INSERT INTO t VALUES (1)");

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the server's features on a leader and a learner. With one voter, load cannot cause an
 /// election.
+@Tag("slow")
 final class CommandsTest {
   @AutoClose private static TestCluster cluster;
 
@@ -101,7 +102,6 @@ final class CommandsTest {
   }
 
   @Test
-  @Tag("slow")
   void follower_reads_the_logged_edits_of_a_hot_value() {
     call(leader, "SETRANGE hot 0 " + "@".repeat(40_000));
     for (int i = 1; i <= 30; i++) {
@@ -112,7 +112,6 @@ final class CommandsTest {
   }
 
   @Test
-  @Tag("slow")
   void follower_reads_see_whole_transactions() {
     List<String> keys = IntStream.range(0, 200).mapToObj(key -> "t" + key).toList();
     call(learner, "READONLY");
@@ -176,7 +175,6 @@ final class CommandsTest {
   }
 
   @Test
-  @Tag("slow")
   void writes_that_replicas_could_not_apply_are_rejected() {
     assertTrue(call(leader, "KV.CREATE " + "n".repeat(300)).startsWith("-ERR"));
     assertTrue(call(leader, "KV.CREATE packed engine=lsm compression=zstd").startsWith("-"));
@@ -231,7 +229,6 @@ final class CommandsTest {
   }
 
   @Test
-  @Tag("slow")
   void peers_need_the_cluster_key() {
     Address peer = cluster.directory(0).settings().peerAddress();
     try (Network member = Nodes.joiningNetwork(ClusterKey.read(cluster.directory(0).keyFile()));

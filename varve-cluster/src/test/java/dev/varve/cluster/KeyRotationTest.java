@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Rotation of the cluster key.
+@Tag("slow")
 final class KeyRotationTest {
   private static final List<KeyRotation.Step> STEPS =
       List.of(KeyRotation.Step.TRUST, KeyRotation.Step.SIGN, KeyRotation.Step.RETIRE);
@@ -122,7 +123,6 @@ final class KeyRotationTest {
   }
 
   @Test
-  @Tag("slow")
   void nodes_at_neighboring_steps_connect() throws IOException {
     ClusterKey old = ClusterKey.generate();
     ClusterKey next = ClusterKey.generateAfter(old.newestSerial());

@@ -7,9 +7,11 @@ import dev.varve.cluster.Linearizability.Operation;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares the checker with a search through all orders.
+@Tag("slow")
 final class LinearizabilityTest {
   @Test
   void agrees_with_exhaustive_search_on_random_histories() {

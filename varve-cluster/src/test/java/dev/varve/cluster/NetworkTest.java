@@ -129,6 +129,7 @@ final class NetworkTest {
   }
 
   @Test
+  @Tag("slow")
   void a_peer_that_is_still_joining_is_not_reported() {
     Address joining = new Address(Nodes.HOST, Nodes.freePort());
     TimeLimits limits = new TimeLimits(LIMIT);
@@ -143,6 +144,7 @@ final class NetworkTest {
   }
 
   @Test
+  @Tag("slow")
   void another_cluster_reaches_only_the_services_that_are_open_to_it() {
     server.handleOthers("open", CompletableFuture::completedFuture);
     try (Network foreign = network(new UUID(2, 2))) {

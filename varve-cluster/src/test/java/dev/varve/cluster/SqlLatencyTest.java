@@ -11,10 +11,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Migrations rest only while a shard has clients, so SQL must report its waits.
+@Tag("slow")
 final class SqlLatencyTest {
   @TempDir Path root;
 

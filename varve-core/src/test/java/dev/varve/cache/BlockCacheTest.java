@@ -56,6 +56,7 @@ final class BlockCacheTest {
 
   /// Against a map: what is found is what was put, and the bytes are those of what can be found.
   @Test
+  @Tag("slow")
   void its_bytes_are_those_of_its_blocks() {
     for (long seed = 0; seed < 30; seed++) {
       SplittableRandom random = new SplittableRandom(seed);

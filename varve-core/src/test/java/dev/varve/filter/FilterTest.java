@@ -9,6 +9,7 @@ import dev.varve.base.Bytes;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class FilterTest {
@@ -48,6 +49,7 @@ final class FilterTest {
   }
 
   @Test
+  @Tag("slow")
   void absent_keys_pass_as_seldom_as_was_asked() {
     for (double rate : new double[] {0.1, 0.01, 0.001}) {
       FilterShape shape = FilterShape.forRate(rate);

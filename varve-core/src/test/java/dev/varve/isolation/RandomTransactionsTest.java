@@ -73,6 +73,7 @@ final class RandomTransactionsTest {
 
   @ParameterizedTest
   @EnumSource(value = ListAppend.Bug.class, mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  @Tag("slow")
   void the_check_finds_planted_bugs(ListAppend.Bug bug) throws Exception {
     List<String> found = new ArrayList<>();
     Isolation level =

@@ -24,6 +24,7 @@ import dev.varve.store.TransactionFixture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -39,6 +40,7 @@ final class ScheduleTest {
 
   @ParameterizedTest
   @EnumSource(Schedule.class)
+  @Tag("slow")
   void each_level_forbids_exactly_what_it_names(Schedule schedule) {
     for (int lanes : List.of(1, 3)) {
       try (Store store = open(lanes)) {

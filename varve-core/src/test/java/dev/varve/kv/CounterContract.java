@@ -49,6 +49,7 @@ public abstract class CounterContract extends StoreContract {
   }
 
   @Test
+  @Tag("slow")
   void a_counter_is_eight_bytes_under_the_users_own_key() {
     byte[] k = b("visits");
     Counter counter = keyspace.counter(k);
@@ -82,6 +83,7 @@ public abstract class CounterContract extends StoreContract {
   }
 
   @Test
+  @Tag("slow")
   void a_call_that_changes_nothing_writes_nothing() {
     Counter counter = keyspace.counter(b("k"));
     long before = commits();

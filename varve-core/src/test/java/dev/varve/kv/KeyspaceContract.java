@@ -382,6 +382,7 @@ public abstract class KeyspaceContract extends StoreContract {
   }
 
   @Test
+  @Tag("slow")
   void statistics_include_the_payload() {
     KeyspaceStats empty = keyspace.stats();
     assertEquals(0, empty.entries());

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Power cuts, kills and errors while blob files are written, collected and deleted.
+@Tag("slow")
 final class BlobCrashTest {
   /** A seed to repeat: `-Dvarve.seed=…`. */
   private static final @Nullable Long SEED = Long.getLong("varve.seed");
@@ -54,7 +55,6 @@ final class BlobCrashTest {
   }
 
   @Test
-  @Tag("slow")
   void a_cut_at_any_operation_leaves_no_reference_without_its_value() throws IOException {
     long seed = SEED == null ? 3 : SEED;
     MemoryFileSystem memory = new MemoryFileSystem();

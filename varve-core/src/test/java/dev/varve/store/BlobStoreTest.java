@@ -239,6 +239,7 @@ final class BlobStoreTest {
   }
 
   @Test
+  @Tag("slow")
   void space_comes_back_when_everything_is_overwritten_again_and_again() throws IOException {
     long live = 0;
     long most = 0;
@@ -383,6 +384,7 @@ final class BlobStoreTest {
   }
 
   @Test
+  @Tag("slow")
   void large_values_are_written_fewer_times_than_without_blob_files() {
     long with = written(BLOBS);
     long without = written(BLOBS.withBlobThreshold(ByteSize.ofMebibytes(1)));

@@ -138,6 +138,7 @@ final class BtreeOptionsTest {
   }
 
   @Test
+  @Tag("slow")
   void warm_up_brings_in_nothing_what_is_recent_or_all() {
     Map<WarmUp, Long> loaded = new EnumMap<>(WarmUp.class);
     for (WarmUp kind : WarmUp.values()) {

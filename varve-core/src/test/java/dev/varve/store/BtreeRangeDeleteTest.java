@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A range delete of several times the store's memory keeps to that, and its leaves go.
@@ -98,6 +99,7 @@ final class BtreeRangeDeleteTest {
   }
 
   @Test
+  @Tag("slow")
   void a_snapshot_reads_what_was_there_before_and_behind_the_flush() {
     try (Snapshot before = store.snapshot()) {
       for (int round = 0; round < 2; round++) {

@@ -157,6 +157,7 @@ final class BtreeRestTest {
   }
 
   @Test
+  @Tag("slow")
   void a_store_that_closes_leaves_no_long_row_of_edits_for_the_next_opening_to_go_through() {
     MemoryFileSystem fs = StoreFixture.memory();
     long edited;

@@ -386,6 +386,7 @@ final class BulkLoadTest {
   }
 
   @Test
+  @Tag("slow")
   void without_a_commit_nothing_is_left() throws IOException {
     try (Store store = open(fs)) {
       Keyspace keyspace = store.keyspace("k", SMALL);

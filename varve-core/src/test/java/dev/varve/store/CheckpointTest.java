@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// A checkpoint is a store of its own, as of one commit.
 @ExtendWith(StoreGuard.class)
+@Tag("slow")
 final class CheckpointTest {
   private static final Path STORE = Path.of("/memory/store");
   private static final Path COPIES = Path.of("/memory/copies");

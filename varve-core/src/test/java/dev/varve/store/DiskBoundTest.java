@@ -198,6 +198,7 @@ final class DiskBoundTest {
   }
 
   @Test
+  @Tag("slow")
   void entries_kept_for_a_snapshot_are_reclaimed_after_reopening() {
     int count;
     try (Store store = open(BOUNDED)) {
@@ -304,6 +305,7 @@ final class DiskBoundTest {
   }
 
   @Test
+  @Tag("slow")
   void marked_batch_may_use_the_reserve() {
     try (Store store = open(BOUNDED)) {
       Keyspace keyspace = store.keyspace("k");
@@ -319,6 +321,7 @@ final class DiskBoundTest {
   }
 
   @Test
+  @Tag("slow")
   void directory_above_a_new_bound_can_be_emptied() {
     try (Store store = open(DEFAULTS)) {
       assertResumes(store, EngineKind.LSM, 50_000, 300);

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A store of the preset for little memory holds many times as much as that, and stays within it.
+@Tag("slow")
 final class EdgeStoreTest {
   private static final int ENTRIES = 200_000;
   private static final int VALUE_BYTES = 100;
@@ -54,7 +55,6 @@ final class EdgeStoreTest {
   }
 
   @Test
-  @Tag("slow")
   void two_mebibytes_hold_an_index_of_ten_times_as_much_under_load_reads_and_scans() {
     StoreOptions options = StoreOptions.preset(StoreOptions.Preset.EDGE);
     assertEquals(2 << 20, options.memory().bytes());

@@ -29,6 +29,7 @@ import dev.varve.store.state.StoreEnvironment;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -59,6 +60,7 @@ final class EngineSwitchBesideTest {
 
   @ParameterizedTest
   @MethodSource("pairs")
+  @Tag("slow")
   void a_named_snapshot_stays_as_it_was(EngineKind from, EngineKind to) {
     try (Store store = open()) {
       Keyspace keyspace = filled(store, from);

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// From each engine to each other one, while threads write, read, walk and transact.
 @ExtendWith(StoreGuard.class)
+@Tag("slow")
 final class EngineSwitchStressTest {
   private static final int WRITERS = 2;
   private static final int KEYS = 400;
@@ -180,7 +181,6 @@ final class EngineSwitchStressTest {
   @EnumSource(
       value = EngineKind.class,
       names = {"BTREE", "LSM"})
-  @Tag("slow")
   void writers_are_not_refused_while_more_than_fits_into_memory_is_copied(EngineKind from)
       throws Exception {
     StoreOptions little =

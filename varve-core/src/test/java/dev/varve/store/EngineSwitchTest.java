@@ -243,6 +243,7 @@ final class EngineSwitchTest {
 
   @ParameterizedTest
   @MethodSource("pairs")
+  @Tag("slow")
   void a_switch_that_is_stopped_leaves_the_old_engine(EngineKind from, EngineKind to)
       throws IOException {
     try (Store store = open()) {
@@ -301,6 +302,7 @@ final class EngineSwitchTest {
 
   @ParameterizedTest
   @MethodSource("pairs")
+  @Tag("slow")
   void a_keyspace_that_is_dropped_while_the_catalog_is_written_is_gone_with_both_engines(
       EngineKind from, EngineKind to) throws IOException {
     AtomicReference<@Nullable Store> opened = new AtomicReference<>();

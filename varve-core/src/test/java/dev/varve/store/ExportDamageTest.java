@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A small export, damaged at every byte: each damage is told, with the place where it shows, and a
@@ -187,6 +188,7 @@ final class ExportDamageTest {
 
   /// Bytes whose checksums are right, but whose content nobody writes.
   @Test
+  @Tag("slow")
   void no_content_however_sound_its_checksum_is_more_than_a_typed_error() {
     byte[] export = small();
     SplittableRandom random = new SplittableRandom(Long.getLong("varve.seed", 6));

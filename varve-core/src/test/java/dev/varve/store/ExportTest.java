@@ -455,6 +455,7 @@ final class ExportTest {
   }
 
   @Test
+  @Tag("slow")
   void a_large_import_goes_through_the_bulk_load_of_an_lsm() {
     byte[] export;
     long checksum;

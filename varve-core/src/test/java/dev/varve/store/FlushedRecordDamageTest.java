@@ -13,10 +13,12 @@ import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Damage to records that no recovery needs, because the engines' files hold their commits, is
 /// noticed all the same: by the opening or by a verification.
+@Tag("slow")
 final class FlushedRecordDamageTest {
   private static final StoreOptions OPTIONS =
       StoreOptions.defaults().withLanes(3).withSegment(ByteSize.ofKibibytes(4));

@@ -280,6 +280,7 @@ final class LogArchiveTest implements Clock {
   }
 
   @Test
+  @Tag("slow")
   void a_power_cut_at_any_step_keeps_the_archive_whole_and_it_continues() {
     List<MemoryFileSystem> cuts = new ArrayList<>();
     AtomicBoolean cutting = new AtomicBoolean();

@@ -28,6 +28,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -235,6 +236,7 @@ final class LogSpaceTest {
   @EnumSource(
       value = EngineKind.class,
       names = {"RBTREE", "LSM"})
+  @Tag("slow")
   void what_no_file_has_stays_in_the_log_whatever_other_engines_have_written(EngineKind engine)
       throws Exception {
     MemoryFileSystem fs = StoreFixture.memory();

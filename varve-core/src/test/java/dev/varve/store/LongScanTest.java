@@ -32,6 +32,7 @@ import java.util.Arrays;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -176,6 +177,7 @@ final class LongScanTest {
 
   @ParameterizedTest
   @EnumSource(names = {"BTREE", "LSM"})
+  @Tag("slow")
   void long_batches_apply_in_order(EngineKind engine) {
     try (Store store = builder(256).open()) {
       Keyspace keyspace = store.keyspace("k", KeyspaceOptions.of(engine));

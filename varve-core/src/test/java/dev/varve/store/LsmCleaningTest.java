@@ -27,6 +27,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Once a process an engine removes what a crash left behind. Whoever does so first must not take a
@@ -124,6 +125,7 @@ final class LsmCleaningTest {
   }
 
   @Test
+  @Tag("slow")
   void a_manifest_that_is_being_put_in_place_is_no_orphan() throws Exception {
     MemoryFileSystem left;
     try (Store store = open(fs)) {

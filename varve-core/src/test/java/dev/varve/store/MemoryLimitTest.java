@@ -100,6 +100,7 @@ final class MemoryLimitTest {
 
   @ParameterizedTest
   @CsvSource({"RBTREE", "HASH"})
+  @Tag("slow")
   void memory_goes_back_to_other_keyspaces_when_one_is_emptied(EngineKind engine) {
     try (Store store = open(1)) {
       Keyspace first = store.keyspace("first", KeyspaceOptions.of(engine));

@@ -31,6 +31,7 @@ import dev.varve.kv.UsageException;
 import dev.varve.store.state.OwnKeyspaces;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +77,7 @@ final class NamedSnapshotTest {
 
   @ParameterizedTest
   @EnumSource(EngineKind.class)
+  @Tag("slow")
   void it_stays_as_it_was_whatever_is_written_flushed_and_reopened(EngineKind engine) {
     try (Store store = open()) {
       Keyspace keyspace = TransactionFixture.keyspace(store, engine);

@@ -168,6 +168,7 @@ class ReadOnlyTest {
   }
 
   @Test
+  @Tag("slow")
   void readers_exclude_writers_of_any_process_until_the_last_closes(@TempDir Path directory)
       throws Exception {
     try (Store _ = Varve.open(directory)) {

@@ -94,6 +94,7 @@ final class RecoveryMemoryTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LSM", "BTREE"})
+  @Tag("slow")
   void a_power_loss_during_recovery_leaves_a_prefix_of_the_commits(EngineKind engine) {
     crashDuringRecovery(engine, 7);
   }

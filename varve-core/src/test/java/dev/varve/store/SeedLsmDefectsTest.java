@@ -201,6 +201,7 @@ final class SeedLsmDefectsTest {
   @Test
   @Tag("C20")
   @Tag("D9")
+  @Tag("slow")
   void filters_have_bits_for_each_key_that_there_is_after_a_compaction_too() {
     try (Store store = open(memory)) {
       long[] bytes = new long[2];

@@ -324,6 +324,7 @@ final class SortedRunTest {
 
   @ParameterizedTest
   @EnumSource(names = {"BTREE", "LSM"})
+  @Tag("slow")
   void checkpoints_and_backups_of_an_encrypted_store_have_the_adopted_runs(EngineKind engine) {
     EncryptionKey secret = EncryptionKey.generate();
     Path backups = Path.of("backups");
@@ -454,6 +455,7 @@ final class SortedRunTest {
   }
 
   @Test
+  @Tag("slow")
   void leaves_grow_when_they_would_fill_memory_and_split_when_they_change() {
     StoreOptions small = OPTIONS.withMemory(ByteSize.ofMebibytes(4));
     try (Store store = StoreFixture.openInline(disk, small, new InlineBackground())) {

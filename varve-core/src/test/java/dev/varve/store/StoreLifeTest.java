@@ -95,6 +95,7 @@ final class StoreLifeTest {
   }
 
   @Test
+  @Tag("slow")
   void closing_while_others_read_and_write_harms_neither() throws Exception {
     for (int round = 0; round < 20; round++) {
       Store store = open();

@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +91,7 @@ final class TransactionLocksTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 3, 4, 5})
+  @Tag("slow")
   void a_circle_is_opened_at_once_and_by_one(int count) throws Exception {
     List<Long> taken = new ArrayList<>();
     for (int turn = 0; turn < 20; turn++) {

@@ -40,6 +40,7 @@ class ConsistencyTest {
   }
 
   @Test
+  @Tag("slow")
   void transactions_see_their_own_writes_and_no_others() {
     Notes.create(sql);
     Random random = new Random(1);
@@ -99,6 +100,7 @@ class ConsistencyTest {
   }
 
   @Test
+  @Tag("slow")
   void schema_changes_keep_the_indexes() {
     sql.run("CREATE TABLE t (x INT, id SERIAL PRIMARY KEY, s TEXT, v VECTOR(2))");
     for (String statement :
@@ -149,6 +151,7 @@ class ConsistencyTest {
   }
 
   @Test
+  @Tag("slow")
   void a_large_commit_is_indexed_before_it_returns() {
     List.of(Notes.TABLE, Notes.TEXT).forEach(sql::run);
     Notes.insert(sql, 5000);
@@ -157,6 +160,7 @@ class ConsistencyTest {
   }
 
   @Test
+  @Tag("slow")
   void copies_of_a_template_use_its_files_and_its_tail() {
     Notes.create(sql);
     Notes.insert(sql, 100);

@@ -15,6 +15,7 @@ import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.IndexWriterConfig;
 import org.apache.lucene.index.SerialMergeScheduler;
 import org.apache.lucene.store.ByteBuffersDirectory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class ExpiringIndexTest {
@@ -48,6 +49,7 @@ final class ExpiringIndexTest {
   }
 
   @Test
+  @Tag("slow")
   void the_index_of_a_capped_series_follows_eviction_and_can_be_optimized() throws SQLException {
     try (Connection db = DriverManager.getConnection("jdbc:varve:mem:");
         Statement sql = db.createStatement()) {

@@ -106,6 +106,7 @@ class PgvectorTest {
 
   @ParameterizedTest
   @CsvSource({"l2, <->", "ip, <#>", "cosine, <=>", "l1, <+>"})
+  @Tag("slow")
   void long_sparse_vectors_are_indexed_by_their_elements(String metric, String operator) {
     sql.run("CREATE TABLE t (id INT PRIMARY KEY, v SPARSEVEC(1000000000))");
     sql.load(

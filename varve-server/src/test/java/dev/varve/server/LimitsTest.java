@@ -85,6 +85,7 @@ final class LimitsTest {
   }
 
   @Test
+  @Tag("slow")
   void slow_reader_is_throttled_and_loses_nothing() {
     client.call("SET k " + LARGE);
     client.send(Collections.nCopies(100, "GET k").toArray(String[]::new));
@@ -96,6 +97,7 @@ final class LimitsTest {
   }
 
   @Test
+  @Tag("slow")
   void client_may_write_a_long_pipeline_before_reading() {
     try (TestServer roomy = new TestServer("max-request=1MiB", "max-client-buffer=64MiB")) {
       TestClient writer = roomy.connect();

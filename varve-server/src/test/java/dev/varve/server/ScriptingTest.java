@@ -66,6 +66,7 @@ final class ScriptingTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"'publish', 'news', s", "'get', s", "'set', s, i"})
+  @Tag("slow")
   void messages_that_wait_for_the_end_of_a_script_are_limited(String command) {
     try (TestServer server =
         new TestServer(

@@ -52,6 +52,7 @@ final class SecurityTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("slow")
   void nothing_runs_before_a_login_and_a_login_may_be_pipelined() {
     try (TestServer server = new TestServer("password=secret")) {
       TestClient client = server.connect();

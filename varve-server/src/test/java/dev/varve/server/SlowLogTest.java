@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests how commands that leave the shard's thread are recorded.
+@Tag("slow")
 final class SlowLogTest {
   @AutoClose private final TestServer server = new TestServer("slowlog-log-slower-than=0");
   private final TestClient client = server.connect();
 
   @Test
-  @Tag("slow")
   void sql_is_logged_and_counted_with_the_time_of_its_worker_and_its_outcome() {
     TestClient holder = server.connect();
     holder.call("SQL RUN 'CREATE TABLE t AS SELECT 1 n; BEGIN; UPDATE t SET n = 2'");

@@ -183,6 +183,7 @@ class MigrationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {KEYED, KEYLESS, SERIES})
+  @Tag("slow")
   void a_check_counts_differences_and_a_repair_ends_them(String definition) {
     create(definition, 500);
     try (Sync sync = open()) {

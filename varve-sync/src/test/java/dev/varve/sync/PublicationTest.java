@@ -265,6 +265,7 @@ class PublicationTest {
   }
 
   @Test
+  @Tag("slow")
   void only_differences_travel() {
     numbers(21_000);
     publish("t", "id > 20500");
@@ -281,6 +282,7 @@ class PublicationTest {
   }
 
   @Test
+  @Tag("slow")
   void values_and_keys_of_each_kind_arrive_once() {
     base.run(
         "CREATE TYPE mood AS ENUM ('z', 'm', 'a')",
@@ -387,6 +389,7 @@ class PublicationTest {
   }
 
   @Test
+  @Tag("slow")
   void a_distributed_table_is_read_from_all_shards() throws SQLException {
     try (TestShards shards = new TestShards(3)) {
       Node cluster = new Node(shards.coordinator());

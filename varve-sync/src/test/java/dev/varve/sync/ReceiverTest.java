@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What a base accepts, and from whom.
@@ -211,6 +212,7 @@ class ReceiverTest {
   }
 
   @Test
+  @Tag("slow")
   void damaged_messages_get_an_error_and_leave_valid_tables() {
     device.run(
         "CREATE TABLE t (ts TIMESTAMP, f FLOAT, s TEXT, v VECTOR(2), p POINT, b BYTEA)"

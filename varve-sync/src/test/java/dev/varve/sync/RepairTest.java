@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks, repairs and rejected rows on a distributed base, after retention, and across kills.
 @NullMarked
+@Tag("slow")
 class RepairTest {
   private static final String KEYED = "(n INT PRIMARY KEY, ts TIMESTAMPTZ, v INT, b BYTEA)";
   private static final String KEYLESS = "(n INT, ts TIMESTAMPTZ, v INT, b BYTEA)";
@@ -167,7 +168,6 @@ class RepairTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"max_size = '1MiB'", "ttl = '365 days'"})
-  @Tag("slow")
   void a_repair_keeps_the_rows_that_retention_has_removed(String setting) {
     record();
     device.syncTo(base, Node.builder("r1", "t"));
@@ -214,7 +214,6 @@ class RepairTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"max_size = '1MiB'", "ttl = '365 days'"})
-  @Tag("slow")
   void a_rejected_row_arrives_after_retention_has_removed_it(String setting) {
     record();
     base.run(

@@ -14,6 +14,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -86,6 +87,7 @@ final class ZstdCodecTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
+  @Tag("slow")
   void what_it_writes_it_reads_and_the_reference_reads(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     for (int round = 0; round < 60; round++) {
@@ -104,6 +106,7 @@ final class ZstdCodecTest {
 
   @ParameterizedTest
   @ValueSource(ints = {-5, 1, 3, 7, 12, 19, 22})
+  @Tag("slow")
   void what_the_reference_writes_it_reads(int level) {
     SplittableRandom random = new SplittableRandom(level);
     for (int round = 0; round < 25; round++) {
@@ -147,6 +150,7 @@ final class ZstdCodecTest {
   /// Any bytes give an answer, and nothing outside the target's range is written.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  @Tag("slow")
   void damaged_frames_are_refused_or_read_within_their_range(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     for (int round = 0; round < 600; round++) {

@@ -107,6 +107,7 @@ final class ZstdStoreTest {
   }
 
   @Test
+  @Tag("slow")
   void without_the_module_a_store_names_it_and_is_left_as_it_was() throws Exception {
     try (Store store = Varve.open(directory)) {
       fill(store.keyspace("zstd", ZSTD));

@@ -179,6 +179,7 @@ class BagImportTest {
   }
 
   @Test
+  @Tag("slow")
   void keeps_messages_of_unknown_types_and_bad_compression_as_bytes() throws Exception {
     var unknown = load(db3(temporary.resolve("a"), "a/msg/Own", null, List.of(cdr(1))));
     assertTrue(unknown.topics().getFirst().reason().endsWith("definition of the type a/msg/Own"));
@@ -207,6 +208,7 @@ class BagImportTest {
   }
 
   @Test
+  @Tag("slow")
   void mutated_bags_fail_only_with_a_report() throws Exception {
     Random random = new Random(Long.getLong("seed", 1));
     int rounds = Integer.getInteger("rounds", 40);

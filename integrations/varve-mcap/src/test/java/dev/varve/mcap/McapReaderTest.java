@@ -24,6 +24,7 @@ import net.jpountz.lz4.LZ4FrameOutputStream;
 import net.jpountz.lz4.LZ4FrameOutputStream.BLOCKSIZE;
 import net.jpountz.lz4.LZ4FrameOutputStream.FLG.Bits;
 import net.jpountz.xxhash.XXHashFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -145,6 +146,7 @@ class McapReaderTest {
   }
 
   @Test
+  @Tag("slow")
   void a_changed_byte_is_reported_or_leaves_the_messages_intact() throws IOException {
     byte[] valid =
         Recordings.record(w -> w.message(w.channel(0, "t", "", Map.of()), 1, 2, 3, messages(5)));

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Exchanges files with DuckDB in both directions.
+@Tag("slow")
 class DuckDbExchangeTest {
   @TempDir Path directory;
   @AutoClose private final Tables db = new Tables();
@@ -81,7 +82,6 @@ class DuckDbExchangeTest {
   }
 
   @Test
-  @Tag("slow")
   void duckdb_filters_a_file_of_several_row_groups_by_its_statistics() throws Exception {
     String rows =
         "SELECT n, (n - 9)::numeric(20,2) AS d, 'k' || n AS s FROM generate_series(1, 270000) g(n)";
@@ -135,7 +135,6 @@ class DuckDbExchangeTest {
     "lz4,V1",
     "brotli,V2"
   })
-  @Tag("slow")
   void varve_reads_every_codec_and_encoding(String codec, String version) throws Exception {
     String rows =
         """
@@ -149,7 +148,6 @@ class DuckDbExchangeTest {
   }
 
   @Test
-  @Tag("slow")
   void a_reserved_word_becomes_a_name_that_needs_no_quotes() throws Exception {
     duck("COPY (SELECT 7 AS \"Order\") TO FILE (FORMAT parquet)");
     ParquetImport.of(file).key("Order").into(db.database, "t");

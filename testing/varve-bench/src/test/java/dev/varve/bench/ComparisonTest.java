@@ -65,6 +65,7 @@ class ComparisonTest {
   }
 
   @Test
+  @Tag("slow")
   void whatAProductDoesNotKeepIsSeenToBeLost() throws Exception {
     KillTrial.Killed killed = kill(Products.find(BufferedPeer.NAME));
     assertEquals(killed.acknowledged(), killed.lost());

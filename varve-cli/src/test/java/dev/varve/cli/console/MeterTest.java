@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class MeterTest {
@@ -27,6 +28,7 @@ final class MeterTest {
   }
 
   @Test
+  @Tag("slow")
   void a_bar_stays_on_one_line_of_the_terminal_and_is_wiped_away() throws Exception {
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     try (Meter meter = console(err, true).meter()) {

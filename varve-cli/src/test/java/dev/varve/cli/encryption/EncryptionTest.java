@@ -83,6 +83,7 @@ final class EncryptionTest {
   }
 
   @Test
+  @Tag("slow")
   void commands_encrypt_copy_check_and_rotate_a_store() throws IOException {
     ok("-d ~db put -k k a " + MARKER);
     assertFalse(filesWithMarker().isEmpty());

@@ -22,6 +22,7 @@ import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -145,6 +146,7 @@ final class PluginsTest {
   }
 
   @Test
+  @Tag("slow")
   void a_missing_plugin_is_named_and_nothing_is_lost() throws IOException {
     installExample("example.jar");
     expect(
@@ -226,6 +228,7 @@ final class PluginsTest {
   }
 
   @Test
+  @Tag("slow")
   void a_failing_function_or_analyzer_fails_only_its_statement() throws IOException {
     install("faulty.jar", Map.of(FUNCTIONS, "Faulty", ANALYZERS, "Faulty"));
     expect(2, "function boom of plugin faulty failed", "sql", "SELECT boom()");

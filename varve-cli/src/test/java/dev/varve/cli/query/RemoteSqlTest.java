@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,7 @@ final class RemoteSqlTest {
   }
 
   @Test
+  @Tag("slow")
   void a_server_gives_the_same_output_and_exit_code_as_a_directory() {
     for (List<String> arguments :
         List.of(

@@ -105,6 +105,7 @@ final class BridgeTest {
   }
 
   @Test
+  @Tag("slow")
   void rosbridge_is_asked_for_topics_inside_the_server() throws Exception {
     rows("CREATE TABLE log (ts TIMESTAMPTZ, level INT CHECK (level < 9)) TIMESERIES(ts)");
     try (FakeBridge bridge = new FakeBridge(null);

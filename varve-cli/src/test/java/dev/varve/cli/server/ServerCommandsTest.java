@@ -81,6 +81,7 @@ final class ServerCommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void reads_print_the_same_as_on_the_directory() throws IOException {
     try (Store store = Varve.open(directory.resolve("store"))) {
       WriteBatch batch = new WriteBatch();

@@ -130,6 +130,7 @@ final class EncryptedUploadTest {
   }
 
   @Test
+  @Tag("slow")
   void parquet_and_recordings() throws IOException {
     Path file = directory.resolve("a.parquet");
     try (Loads source = new Loads()) {

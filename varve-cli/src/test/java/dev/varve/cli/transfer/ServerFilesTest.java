@@ -35,6 +35,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,6 +101,7 @@ final class ServerFilesTest {
   }
 
   @Test
+  @Tag("slow")
   void parquet_goes_out_and_in_again_with_its_types() throws IOException {
     expect(0, "loaded 4,000 rows", remote("load", file("n.csv", numbers(4000)), "--table=n"));
     sql("CREATE TABLE t AS SELECT id::numeric(9, 2), md5(name), '[1,2]'::vector(2) AS v FROM n");

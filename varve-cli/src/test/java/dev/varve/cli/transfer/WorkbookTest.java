@@ -151,6 +151,7 @@ final class WorkbookTest {
   }
 
   @Test
+  @Tag("slow")
   void formulas_yield_their_saved_results() throws IOException {
     int rows = 20_000;
     String row =

@@ -39,6 +39,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -160,6 +161,7 @@ final class ArchiveTest {
   }
 
   @Test
+  @Tag("slow")
   void a_crash_while_appending_loses_only_the_unfinished_point() throws IOException {
     archive(3, 20);
     Files.write(root.resolve(log.file()), "VARVER".getBytes(UTF_8), StandardOpenOption.APPEND);

@@ -41,6 +41,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -101,6 +102,7 @@ final class RunsTest {
   }
 
   @Test
+  @Tag("slow")
   void every_backup_of_random_changes_loads_as_it_was_taken() {
     fill("base", 300);
     store.keyspace("large").put(bytes(3), bytes(300_000));
@@ -154,6 +156,7 @@ final class RunsTest {
   }
 
   @Test
+  @Tag("slow")
   void changed_and_truncated_runs_are_rejected() throws IOException {
     fill("users", 2);
     for (KeyProvider provider : Arrays.asList(null, EncryptionKey.generate())) {

@@ -56,6 +56,7 @@ final class BalancerTest {
   }
 
   @Test
+  @Tag("slow")
   void every_step_keeps_a_majority_and_the_next_plan_is_empty() {
     for (int seed = 0; seed < 400; seed++) {
       Random random = new Random(seed);
@@ -125,6 +126,7 @@ final class BalancerTest {
   }
 
   @Test
+  @Tag("slow")
   void the_nth_shard_receives_about_one_nth_of_the_slots_and_draining_returns_them() {
     SimulatedCluster cluster = even(5, 1, 1);
     for (int count = 2; count <= 20; count++) {

@@ -9,6 +9,7 @@ import dev.varve.kv.UsageException;
 import dev.varve.server.cluster.Addresses;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,6 +48,7 @@ final class AddressTest {
   }
 
   @Test
+  @Tag("slow")
   void random_text_is_rejected_or_survives_every_encoding() {
     Random random = new Random(1);
     List<String> parts =

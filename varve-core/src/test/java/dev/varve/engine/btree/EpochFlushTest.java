@@ -16,12 +16,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The writer goes on while an epoch is being flushed: between any two leaves of it commits are
 /// made, which change, replace, divide, join, empty and evict leaves that the flush has taken, or
 /// has not taken yet.
+@Tag("slow")
 final class EpochFlushTest {
   private static final int KEYS = 300;
 

@@ -33,6 +33,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The defects of the trees that this one learnt from, as far as they show without a store: each
@@ -148,6 +149,7 @@ final class SeedBtreeDefectsTest {
 
   /// A3, at work.
   @Test
+  @Tag("slow")
   void a3_reads_evictions_and_flushes_at_once_harm_nobody() throws Exception {
     EngineFixture f = BtreeFixture.engine(8, fs, budget);
     fill(f, 0);

@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Readers that the scheduler stops in the middle of a look, while the writer replaces the page
 /// that they look at and uses the records' memory again. More readers than processors see to the
 /// stops; `-Dvarve.stress.seconds=N` has it run longer.
+@Tag("slow")
 final class HashIndexRaceTest {
   private static final int READERS = 6;
   private static final int CHURNED = 64;

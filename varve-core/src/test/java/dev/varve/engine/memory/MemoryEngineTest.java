@@ -270,6 +270,7 @@ final class MemoryEngineTest {
 
   @ParameterizedTest
   @EnumSource(names = {"RBTREE", "HASH"})
+  @Tag("slow")
   void memory_is_given_back_when_entries_go_and_the_payload_is_in_the_figure(EngineKind kind) {
     EngineFixture f = new EngineFixture(kind, MemoryEngine::of);
     int entries = 50_000;

@@ -230,6 +230,7 @@ class LiveValueTest {
   }
 
   @Test
+  @Tag("slow")
   void most_discarded_commands_are_undone_without_a_replay() {
     Random random = new Random(9);
     for (int i = 0; i < 5000; i++) {

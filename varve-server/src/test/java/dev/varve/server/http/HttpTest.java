@@ -215,6 +215,7 @@ class HttpTest {
   }
 
   @Test
+  @Tag("slow")
   void dashboard_and_alerts_use_only_live_metrics() throws IOException {
     String metrics = scrapeAllEngines();
     assertTrue(metrics.contains("varve_commands_total{command=\"set\"} 2.0"));

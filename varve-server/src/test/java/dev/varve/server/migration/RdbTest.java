@@ -85,6 +85,7 @@ final class RdbTest {
   }
 
   @Test
+  @Tag("slow")
   void values_larger_than_a_command_go_out_and_in() throws IOException {
     try (TestServer server = new TestServer("http-port=off")) {
       server

@@ -62,6 +62,7 @@ class PgArrowTest {
 
   /// A result with an array is read by rows, and the other by vectors.
   @Test
+  @Tag("slow")
   void rows_survive_a_round_trip() throws Exception {
     for (String query : List.of(ROWS, "SELECT *, ARRAY[note, NULL] a FROM (" + ROWS + ") r")) {
       run(db, "DROP TABLE IF EXISTS t; CREATE TABLE t AS " + query + " LIMIT 0");

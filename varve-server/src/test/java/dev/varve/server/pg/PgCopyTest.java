@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyIn;
@@ -97,6 +98,7 @@ class PgCopyTest {
   }
 
   @Test
+  @Tag("slow")
   void messages_may_end_anywhere() throws Exception {
     Random random = new Random(1);
     String alphabet = "\\\t\",'N.\r\n \u00e9\u20b9";

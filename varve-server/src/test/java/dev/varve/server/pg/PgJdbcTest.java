@@ -211,6 +211,7 @@ final class PgJdbcTest {
   }
 
   @Test
+  @Tag("slow")
   void copy_round_trips_in_every_format() throws Exception {
     try (Connection connection = connect(server)) {
       run(connection, TYPES);
@@ -405,6 +406,7 @@ final class PgJdbcTest {
   }
 
   @Test
+  @Tag("slow")
   void metadata_describes_the_schema() throws SQLException {
     try (Connection connection = connect(server)) {
       run(

@@ -14,6 +14,7 @@ import java.sql.ResultSet;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.postgresql.PGConnection;
@@ -44,6 +45,7 @@ class PgLiveTest {
   }
 
   @Test
+  @Tag("slow")
   void a_session_is_seen_cancelled_and_terminated() throws Exception {
     try (TestServer server = new TestServer("pg-port=0");
         Connection admin = connect(server);
@@ -75,6 +77,7 @@ class PgLiveTest {
   }
 
   @Test
+  @Tag("slow")
   void the_driver_stores_and_reads_a_blob_through_function_calls() throws Exception {
     byte[] data = new byte[100_000];
     new Random(1).nextBytes(data);

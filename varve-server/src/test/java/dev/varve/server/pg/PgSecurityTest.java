@@ -84,6 +84,7 @@ final class PgSecurityTest {
   }
 
   @Test
+  @Tag("slow")
   void acl_rules_and_grants_decide_and_the_audit_log_records_it() throws Exception {
     Path audit = directory.resolve("audit");
     try (TestServer server = new TestServer("pg-port=0", "audit-file=" + audit);
@@ -232,6 +233,7 @@ final class PgSecurityTest {
   }
 
   @Test
+  @Tag("slow")
   void a_transaction_ends_with_its_connection_or_its_idle_timeout() throws Exception {
     try (TestServer server = new TestServer("pg-port=0");
         Connection idle = connect(server);

@@ -35,6 +35,7 @@ final class PgTimeoutsTest {
   }
 
   @Test
+  @Tag("slow")
   void a_paused_copy_is_not_idle() throws IOException {
     try (WireClient client = new WireClient(server)) {
       client.query("CREATE TABLE t (n int)");
@@ -57,6 +58,7 @@ final class PgTimeoutsTest {
   }
 
   @Test
+  @Tag("slow")
   void a_portal_that_is_read_without_a_sync_is_not_idle() throws IOException {
     try (WireClient client = new WireClient(server)) {
       client.parse("", "SET idle_in_transaction_session_timeout = 1").bind("", "", false);

@@ -10,6 +10,7 @@ import dev.varve.server.TestServer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Reads Redis data with the `redis_*` table functions.
@@ -77,6 +78,7 @@ final class RedisTablesTest {
   }
 
   @Test
+  @Tag("slow")
   void large_values_are_read_whole_from_the_snapshot() throws SQLException {
     redis.expect(
         "EVAL \"for i = 1, 1500 do redis.call('hset', 'h', i, i) redis.call('sadd', 's', i)"

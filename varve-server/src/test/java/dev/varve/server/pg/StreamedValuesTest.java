@@ -33,6 +33,7 @@ import org.postgresql.copy.CopyManager;
 
 /// Sends and reads values that exceed both the memory budget and the free client buffers.
 @Timeout(180)
+@Tag("slow")
 final class StreamedValuesTest {
   private static final int BYTES = 12 << 20;
   private static final byte[] FRAME = new byte[BYTES];
@@ -67,7 +68,6 @@ final class StreamedValuesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"binary", "arrow"})
-  @Tag("slow")
   void a_parameter_returns_as_text_and_through_copy(String format) throws Exception {
     try (Connection pg = Jdbc.connect(server);
         PreparedStatement insert =

@@ -9,10 +9,12 @@ import dev.varve.sql.tuning.Marks;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ReadCacheTest {
   @Test
+  @Tag("slow")
   void never_returns_an_outdated_value_and_keeps_its_limit() {
     ReadCache cache = new ReadCache(512 << 10, new Marks());
     Map<String, byte[]> model = new HashMap<>();

@@ -12,8 +12,10 @@ import dev.varve.sql.type.TypeContext;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class PlainTextTest {
   private static final List<SqlType> TYPES =
       List.of(

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.core.JsonParser;
 
 /// Tests what the driver leaves in the JVM of its application.
+@Tag("slow")
 final class FootprintTest {
   @Test
   void memory_databases_share_their_threads() throws SQLException {
@@ -51,7 +52,6 @@ final class FootprintTest {
 
   /// The container runs in its own JVM, whose heap no other test affects.
   @Test
-  @Tag("slow")
   void class_loader_of_an_undeployed_application_is_released(@TempDir Path directory)
       throws Exception {
     Path output = directory.resolve("output");

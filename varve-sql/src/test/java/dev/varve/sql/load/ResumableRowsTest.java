@@ -138,6 +138,7 @@ final class ResumableRowsTest {
   }
 
   @Test
+  @Tag("slow")
   void the_record_stays_small_if_many_rows_are_rejected() throws IOException {
     long[] values = LongStream.range(1, 9001).map(n -> n % 2 == 0 ? -n : n).toArray();
     load(false, values);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,7 @@ final class ColumnFiltersTest {
   private final Tuning tuning = new Tuning(Map.of(), Set.of());
 
   @Test
+  @Tag("slow")
   void two_bounds_select_the_rows_between_them() {
     Random random = new Random(5);
     List<Long> rows = new ArrayList<>();

@@ -166,6 +166,7 @@ final class DistributedQueriesTest {
   }
 
   @Test
+  @Tag("slow")
   void a_join_off_the_distribution_columns_fetches_each_input_once() {
     try (Twins db = Twins.open(1)) {
       db.agree("CREATE TABLE t (k int PRIMARY KEY, v int) DISTRIBUTE BY (k)");

@@ -97,6 +97,7 @@ class NestedRollUpTest {
   }
 
   @Test
+  @Tag("slow")
   void a_read_takes_stored_totals_and_each_level_expires_after_its_input() {
     try (TestDatabase db = new TestDatabase()) {
       create(db, "bigint");

@@ -394,6 +394,7 @@ class PlanCostTest {
 
   /// `OFFSET 0` keeps every rewrite out of the subquery, and `coalesce` hides a condition's shape.
   @Test
+  @Tag("slow")
   void rewritten_queries_agree_with_their_plain_form() {
     Random random = new Random(37);
     db.run(

@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.varve.sql.type.SqlException;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs scripts with one statement on each line. `=>` gives the exact result, `=~` a part of it and
 /// `!~` a part that it must lack. An error reads as its SQLSTATE and message.
+@Tag("slow")
 final class ScriptTest {
   @ParameterizedTest
   @ValueSource(strings = {"queries", "changes", "plans", "errors"})

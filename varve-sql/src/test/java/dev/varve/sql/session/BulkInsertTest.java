@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,6 +106,7 @@ class BulkInsertTest {
   /// The small budget makes the transactions spill.
   @ParameterizedTest
   @ValueSource(ints = {2, 64})
+  @Tag("slow")
   void random_transactions_agree_with_a_set(int mebibytes, @TempDir Path directory) {
     Random random = new Random(mebibytes);
     StoreOptions options = StoreOptions.defaults().withMemory(ByteSize.ofBytes(mebibytes << 20));

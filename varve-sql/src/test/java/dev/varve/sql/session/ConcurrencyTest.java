@@ -170,6 +170,7 @@ class ConcurrencyTest {
   }
 
   @Test
+  @Tag("slow")
   void indexes_are_built_while_the_table_is_written() throws Exception {
     run(main, "CREATE TABLE t (id SERIAL PRIMARY KEY, a INT, u UUID DEFAULT gen_random_uuid())");
     main.atomically(

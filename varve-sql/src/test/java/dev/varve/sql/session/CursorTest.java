@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,6 +64,7 @@ class CursorTest {
 
   /// [Scripts#outcome] fails on an internal error.
   @Test
+  @Tag("slow")
   void mutated_statements_cause_no_internal_error() {
     List<String> statements =
         """

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NotificationTest {
@@ -125,6 +126,7 @@ class NotificationTest {
   }
 
   @Test
+  @Tag("slow")
   void a_listener_that_does_not_read_is_ended_and_the_others_lose_nothing() {
     try (Database database = Database.inMemory()) {
       Session slow = database.session();

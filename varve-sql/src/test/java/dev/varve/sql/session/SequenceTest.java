@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -93,6 +94,7 @@ class SequenceTest {
   }
 
   @Test
+  @Tag("slow")
   void rows_keep_exact_positions_through_failovers_and_changes_of_their_tables() {
     List<String> changes =
         List.of(

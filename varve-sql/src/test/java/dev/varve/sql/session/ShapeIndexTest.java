@@ -47,6 +47,7 @@ class ShapeIndexTest {
   }
 
   @Test
+  @Tag("slow")
   void a_partial_index_on_an_expression_equals_brute_force() {
     fill("point)", this::point);
     run(session, "CREATE INDEX made ON indexed USING gist (st_point(st_y(g), id)) WHERE id > 9");
@@ -67,6 +68,7 @@ class ShapeIndexTest {
   }
 
   @Test
+  @Tag("slow")
   void geographies_near_poles_and_the_antimeridian_equal_brute_force() {
     fill("geography)", this::geography);
     String select = "SELECT id FROM # WHERE ";

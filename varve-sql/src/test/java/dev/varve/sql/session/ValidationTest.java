@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// `VALIDATE CONSTRAINT` overlaps the writers of its tables.
+@Tag("slow")
 class ValidationTest {
   @ParameterizedTest
   @CsvSource({

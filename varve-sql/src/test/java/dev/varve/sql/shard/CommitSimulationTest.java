@@ -16,12 +16,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Runs the commit protocol of distributed tables in the simulator.
 @NullMarked
+@Tag("slow")
 class CommitSimulationTest {
   private static final String PACKAGE = "dev.varve.sql.shard.";
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
-  @Tag("slow")
   void transactions_are_strictly_serializable_under_faults() {
     Simulation.sweep(Samples.size(200, 100_000), new CommitScenario.Player());
   }
@@ -55,7 +55,6 @@ class CommitSimulationTest {
     "recovery keeps the horizon, Agenda, horizonAfter, hasCommitted, 0",
     "recovery aborts an undecided intent, Agenda, resolves, hasDropped, 1"
   })
-  @Tag("slow")
   void an_injected_bug_is_found(String bug, String type, String method, String callee, int result)
       throws ReflectiveOperationException {
     assertTrue(

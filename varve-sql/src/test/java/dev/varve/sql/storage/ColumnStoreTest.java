@@ -246,6 +246,7 @@ class ColumnStoreTest {
   }
 
   @Test
+  @Tag("slow")
   void a_load_writes_segments_and_a_power_cut_keeps_all_of_it_or_nothing() {
     create();
     load(session, 300);
@@ -344,6 +345,7 @@ class ColumnStoreTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"WITH (engine = columnar)", "TIMESERIES(ts)"})
+  @Tag("slow")
   void concurrent_loads_and_small_commits_lose_nothing(String layout) {
     run(session, "CREATE TABLE t " + COLUMNS + " " + layout);
     try (Session second = database.session();
@@ -365,6 +367,7 @@ class ColumnStoreTest {
   }
 
   @Test
+  @Tag("slow")
   void small_segments_and_changes_are_merged_without_moving_large_values() {
     create();
     for (int i = 0; i < 80; i++) {

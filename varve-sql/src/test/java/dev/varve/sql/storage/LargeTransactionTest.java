@@ -235,6 +235,7 @@ class LargeTransactionTest {
   }
 
   @Test
+  @Tag("slow")
   void a_staged_commit_applies_an_earlier_one_itself() {
     commitWithoutSteps("DELETE FROM p WHERE id = 1");
     watched.onlyApplier = Thread.currentThread();
@@ -268,6 +269,7 @@ class LargeTransactionTest {
   }
 
   @Test
+  @Tag("slow")
   void rows_that_a_staged_commit_deletes_do_not_count_toward_max_size() {
     both("CREATE TABLE capped (ts TIMESTAMP, b BYTEA) TIMESERIES(ts) WITH (max_size = '1MiB')");
     Random random = new Random(4);
@@ -339,6 +341,7 @@ class LargeTransactionTest {
   }
 
   @Test
+  @Tag("slow")
   void the_triggers_of_a_bulk_load_wait_on_disk() {
     run(session, "CREATE TABLE t (n INT, s TEXT)");
     run(
@@ -514,6 +517,7 @@ class LargeTransactionTest {
   }
 
   @Test
+  @Tag("slow")
   void an_open_result_reads_staged_writes_after_the_commit() {
 
     run(session, "BEGIN");

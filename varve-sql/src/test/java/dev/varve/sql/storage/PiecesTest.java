@@ -331,6 +331,7 @@ class PiecesTest {
   }
 
   @Test
+  @Tag("slow")
   void a_power_cut_at_every_step_keeps_the_old_value_or_the_new() {
     List<MemoryFileSystem> cuts = new CopyOnWriteArrayList<>();
     List<String> states = new ArrayList<>();

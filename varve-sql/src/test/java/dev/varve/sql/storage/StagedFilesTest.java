@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs transactions whose writes are staged as sorted files, outside the log.
@@ -113,6 +114,7 @@ class StagedFilesTest {
   }
 
   @Test
+  @Tag("slow")
   void a_power_cut_at_any_file_operation_keeps_all_or_nothing() {
     List<MemoryFileSystem> images = new ArrayList<>();
     Random random = new Random(1);

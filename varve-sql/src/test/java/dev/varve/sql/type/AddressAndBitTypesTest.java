@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -45,6 +46,7 @@ class AddressAndBitTypesTest {
         "macaddr | 01:23:45:67:89:ab | 09f:-.",
         "money | -$1,234.50 | 019.,$-() "
       })
+  @Tag("slow")
   void mutated_text_is_rejected_or_survives_every_encoding(
       String name, String sample, String alphabet) {
     SqlType type = Types.find(name);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CancellationException;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Round trips and fuzzing of the parsers and formatters of dates, times and numbers.
@@ -56,6 +57,7 @@ class TimeAndNumberTextTest {
   }
 
   @Test
+  @Tag("slow")
   void random_text_is_rejected_or_survives_a_round_trip() {
     List<SqlType> types =
         List.of(

@@ -9,10 +9,12 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Readers that copy a leaf's order all the time, beside a writer that fills one leaf after
 /// another.
+@Tag("slow")
 final class LeafOrderTest {
   private static final int LEAVES = 40_000;
 

@@ -409,6 +409,7 @@ final class MemtableTest {
 
   /// The last chunk may be mostly empty; a whole one is allowed for.
   @Test
+  @Tag("slow")
   void leaves_are_well_filled_in_whatever_order_keys_come() {
     int count = 200_000;
     double chunk = RecordArena.CHUNK_BYTES_MAX / (double) count;

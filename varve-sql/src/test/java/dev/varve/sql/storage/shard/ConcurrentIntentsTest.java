@@ -125,6 +125,7 @@ class ConcurrentIntentsTest {
 
   @ParameterizedTest
   @CsvSource({"sql-prepared, 0", "sql-decided, 4"})
+  @Tag("slow")
   void a_new_coordinator_resolves_them(String step, int committed) {
     CompletableFuture<?> commits = stopAt(step);
     shards.depose(0);

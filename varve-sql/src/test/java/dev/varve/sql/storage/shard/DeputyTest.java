@@ -381,6 +381,7 @@ final class DeputyTest {
   }
 
   @Test
+  @Tag("slow")
   void no_commit_is_lost_to_moves_and_rewrites_and_snapshots_keep_their_order() {
     AtomicBoolean stopped = new AtomicBoolean();
     AtomicInteger written = new AtomicInteger();

@@ -44,6 +44,7 @@ class ParallelMovesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void a_step_keeps_the_change_of_one_that_overtakes_it(boolean numbered) {
     try (TestShards shards = new TestShards(4, Varve::inMemory, Tuning.STANDARD, numbered)) {
       Session session = withAccounts(shards);

@@ -222,6 +222,7 @@ class RowMoveTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "TIMESERIES (at)"})
+  @Tag("slow")
   void a_move_waits_for_a_commit_with_an_unknown_outcome(String layout) {
     create(layout, 0, Tuning.STANDARD);
     CompletableFuture<Boolean> replicated = new CompletableFuture<>();
@@ -279,6 +280,7 @@ class RowMoveTest {
   /// Each client has its own robot, and repeats its statements on an ordinary table.
   @ParameterizedTest
   @CsvSource({"TIMESERIES (at), 4096", "WITH (engine = columnar), 1000000"})
+  @Tag("slow")
   void no_write_fails_or_is_lost_while_slots_move(String layout, int stagedBytes) {
     create(
         layout,

@@ -183,6 +183,7 @@ class ShardFailureTest {
   }
 
   @Test
+  @Tag("slow")
   void a_transaction_larger_than_memory_commits_through_a_change_of_leader() {
     shards.close();
     shards =

@@ -147,6 +147,7 @@ class ShardLoadTest {
   }
 
   @Test
+  @Tag("slow")
   void column_segments_are_stored_before_the_vote() {
     run(
         session,

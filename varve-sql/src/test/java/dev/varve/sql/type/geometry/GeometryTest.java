@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The encodings of geometries, and what applications see of them.
@@ -122,6 +123,7 @@ class GeometryTest {
   }
 
   @Test
+  @Tag("slow")
   void points_need_no_jts() throws Exception {
     List<URL> path = new ArrayList<>();
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
