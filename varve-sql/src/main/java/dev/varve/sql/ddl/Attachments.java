@@ -10,7 +10,6 @@ import dev.varve.sql.catalog.PartitionMap;
 import dev.varve.sql.catalog.Partitions;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;
@@ -140,19 +139,20 @@ record Attachments(DdlContext ddl) {
           name,
           "is not a partition of relation " + Names.quote(parent.name()));
     }
+    for (Table above : partitions().lineage(parent)) {
+      for (Schema.Reference reference : ddl.schema().referencesTo(above)) {
+        if (reference.key().validity().enforced()) {
+          ddl.editor()
+              .requireUnreferenced(table, ddl.editor().lock(reference.child()), reference.key());
+        }
+      }
+    }
     TableDraft draft = new TableDraft(ddl, table);
     draft.bound = null;
     draft.columns.replaceAll(c -> c.isIdentity() ? Inheritance.withoutIdentity(c) : c);
     renewTree(draft.save());
     renew(parent);
     new PartitionTriggers(ddl).removeAll(parentId, table.id());
-    for (Table above : partitions().lineage(table(parentId))) {
-      for (Schema.Reference reference : ddl.schema().referencesTo(above)) {
-        if (reference.key().validity() == Validity.VALID) {
-          ddl.editor().validate(ddl.editor().lock(reference.child()), reference.key());
-        }
-      }
-    }
   }
 
   /// Prepares the removal of a partition whose parent stays.

@@ -36,10 +36,13 @@ import dev.varve.sql.storage.TableRows;
 import dev.varve.sql.storage.Violations;
 import dev.varve.sql.storage.remote.RemoteRows;
 import dev.varve.sql.storage.remote.RowOperation;
+import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.txn.LockMode;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -380,6 +383,21 @@ public final class SchemaEditor {
   public void validate(Table table, ForeignKey key) {
     schema().catalog().partitions().tree(schema().table(key.parentId())).forEach(this::lock);
     findOrphans(table, key);
+  }
+
+  /// Checks that no row of `child` has its parent in a partition. Rows without a parent pass.
+  public void requireUnreferenced(Table partition, Table child, ForeignKey key) {
+    Set<Integer> tree = new HashSet<>();
+    schema().catalog().partitions().tree(partition).forEach(each -> tree.add(lock(each).id()));
+    forEach(
+        child,
+        (_, row) -> {
+          if (!Keys.hasNull(row, key.columns())
+              && tree.contains(ParentKeys.routed(schema(), child, key, row).parentId())
+              && !ParentKeys.isOrphan(context, child, key, row)) {
+            throw new Violations(context, child).stillReferenced(key, row);
+          }
+        });
   }
 
   /// Like [#validate(Table, ForeignKey)], for a key that the writers of both tables enforce.
