@@ -163,8 +163,9 @@ public final class Prepared {
     readsFiles = binder.readsFiles();
     hasLockingClause = binder.hasLockingClause();
     locksRows = bound.change() instanceof Command.Lock;
-    if (binder.callsRoutines() && statement instanceof Query && bound.change() == null) {
-      // A routine runs statements, so it must end while its transaction is open.
+    if (statement instanceof Query
+        && bound.change() == null
+        && runsToItsEnd(bound, binder, context)) {
       bound =
           new Command(bound.source(), new Command.Lock(), bound.outputs(), bound.columns())
               .with(bound.source(), bound.nested());
@@ -226,6 +227,20 @@ public final class Prepared {
             ? null
             : new Variants(statement, binders, tests, new LinkedHashMap<>(4, 0.75f, true));
     reusable = explain == null && variants == null ? instantiate() : null;
+  }
+
+  /// A routine runs statements, so it must end while its transaction is open. Other effects must
+  /// not depend on how many rows a client reads; a session always computes the first. A query
+  /// within a routine stops where the routine does, as in PostgreSQL.
+  private static boolean runsToItsEnd(Command query, Binder binder, StatementContext context) {
+    return binder.callsRoutines()
+        || (binder.hasSideEffects() && !context.isNested() && !hasOneRow(query.source()));
+  }
+
+  private static boolean hasOneRow(Rel rel) {
+    return rel instanceof Rel.Compute compute
+        ? hasOneRow(compute.input())
+        : rel instanceof Rel.Rows rows && rows.rows().size() == 1;
   }
 
   /// Returns whether a plan reads only one row by its key, so that no other plan can be better.
@@ -382,7 +397,7 @@ public final class Prepared {
   }
 
   /// Returns whether the query runs to its end at once for the effects of a function such as
-  /// `set_config`, and has no locking clause.
+  /// `pg_notify`, and has no locking clause.
   public boolean runsForEffects() {
     return locksRows && !hasLockingClause;
   }

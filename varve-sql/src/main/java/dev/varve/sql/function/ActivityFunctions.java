@@ -1,6 +1,7 @@
 package dev.varve.sql.function;
 
 import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
+import static dev.varve.sql.function.ScalarFunction.Trait.SIDE_EFFECT;
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
 
@@ -36,9 +37,16 @@ public final class ActivityFunctions {
   static void addTo(Builtins table) {
     table.add("pg_backend_pid() integer", a -> (long) self(a).pid(), STABLE);
     table.add("pg_export_snapshot() text", a -> a.context().session().exportSnapshot(), VOLATILE);
-    table.add("pg_cancel_backend(integer) boolean", a -> signal(a, Activity::cancel), VOLATILE);
     table.add(
-        "pg_terminate_backend(integer, bigint?) boolean", ActivityFunctions::terminate, VOLATILE);
+        "pg_cancel_backend(integer) boolean",
+        a -> signal(a, Activity::cancel),
+        VOLATILE,
+        SIDE_EFFECT);
+    table.add(
+        "pg_terminate_backend(integer, bigint?) boolean",
+        ActivityFunctions::terminate,
+        VOLATILE,
+        SIDE_EFFECT);
     table.add(
         "pg_blocking_pids(integer) integer[]",
         a ->

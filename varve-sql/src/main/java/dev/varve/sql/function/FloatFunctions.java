@@ -1,6 +1,7 @@
 package dev.varve.sql.function;
 
 import static dev.varve.sql.function.ScalarFunction.Trait.SESSION;
+import static dev.varve.sql.function.ScalarFunction.Trait.SIDE_EFFECT;
 import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
 
 import dev.varve.sql.type.Arithmetic;
@@ -47,7 +48,7 @@ final class FloatFunctions {
     addAngles(f);
     f.add("pi() double", _ -> Math.PI);
     f.add("random rand() double", a -> a.context().settings().random().nextDouble(), VOLATILE);
-    f.add("setseed(double) text", FloatFunctions::seed, VOLATILE, SESSION);
+    f.add("setseed(double) text", FloatFunctions::seed, VOLATILE, SIDE_EFFECT, SESSION);
     f.add(
         "random_normal(double?, double?) double",
         a ->

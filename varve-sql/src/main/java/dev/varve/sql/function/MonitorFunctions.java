@@ -1,5 +1,6 @@
 package dev.varve.sql.function;
 
+import static dev.varve.sql.function.ScalarFunction.Trait.SIDE_EFFECT;
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
 
@@ -37,7 +38,8 @@ final class MonitorFunctions {
     table.add(
         "pg_stat_statements_reset(bigint?, bigint?, bigint?) timestamptz",
         MonitorFunctions::reset,
-        VOLATILE);
+        VOLATILE,
+        SIDE_EFFECT);
   }
 
   private static long changed(Arguments a, RowCounts.Kind kind) {

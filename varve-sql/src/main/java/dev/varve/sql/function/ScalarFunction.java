@@ -30,7 +30,11 @@ public record ScalarFunction(
     SESSION,
     /// The calls of a volatile function neither affect nor observe other calls, so their order does
     /// not matter and they can run in batches.
-    INDEPENDENT
+    INDEPENDENT,
+    /// A volatile function changes state, as `setval` does, so a query that calls it runs to its
+    /// end even if its rows are not read. An application's volatile functions are assumed to,
+    /// unless they are [#INDEPENDENT].
+    SIDE_EFFECT
   }
 
   /// Computes the result. It must be thread-safe and must not change its arguments.

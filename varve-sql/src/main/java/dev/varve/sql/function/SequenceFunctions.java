@@ -1,5 +1,6 @@
 package dev.varve.sql.function;
 
+import static dev.varve.sql.function.ScalarFunction.Trait.SIDE_EFFECT;
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
 
@@ -31,13 +32,17 @@ final class SequenceFunctions {
       table.add(
           "nextval(%s) bigint".formatted(type),
           a -> access(a).next(find(a, Privilege.USAGE, Privilege.UPDATE).id()),
-          VOLATILE);
+          VOLATILE,
+          SIDE_EFFECT);
       table.add(
           "currval(%s) bigint".formatted(type),
           a -> current(a, find(a, Privilege.USAGE, Privilege.SELECT)),
           VOLATILE);
       table.add(
-          "setval(%s, bigint, boolean?) bigint".formatted(type), SequenceFunctions::set, VOLATILE);
+          "setval(%s, bigint, boolean?) bigint".formatted(type),
+          SequenceFunctions::set,
+          VOLATILE,
+          SIDE_EFFECT);
       table.add(
           "pg_sequence_last_value(%s) bigint".formatted(type),
           SequenceFunctions::lastValue,

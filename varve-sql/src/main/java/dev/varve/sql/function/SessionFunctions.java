@@ -1,6 +1,7 @@
 package dev.varve.sql.function;
 
 import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
+import static dev.varve.sql.function.ScalarFunction.Trait.SIDE_EFFECT;
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
 
@@ -23,7 +24,11 @@ final class SessionFunctions {
   static void addTo(Builtins table) {
     table.add("current_setting(text, boolean?) text", SessionFunctions::read, STABLE);
     table.add(
-        "set_config(text, text, boolean) text", SessionFunctions::set, VOLATILE, ACCEPTS_NULL);
+        "set_config(text, text, boolean) text",
+        SessionFunctions::set,
+        VOLATILE,
+        SIDE_EFFECT,
+        ACCEPTS_NULL);
     table.add("hashtext(text) integer", a -> (long) PgHash.ofText(a.text(0)));
     for (String key : List.of("(bigint)", "(integer, integer)")) {
       addAdvisoryLocks(table, key, false);
@@ -35,7 +40,8 @@ final class SessionFunctions {
           a.context().advisoryLocks().unlockAll();
           return VOID;
         },
-        VOLATILE);
+        VOLATILE,
+        SIDE_EFFECT);
   }
 
   private static void addAdvisoryLocks(Builtins table, String suffix, boolean shared) {
@@ -47,13 +53,16 @@ final class SessionFunctions {
             var _ = a.context().advisoryLocks().lock(request(a, shared), forTransaction, true);
             return VOID;
           },
-          VOLATILE);
+          VOLATILE,
+          SIDE_EFFECT);
       table.add(
           "pg_try_" + name + suffix + " boolean",
           a -> a.context().advisoryLocks().lock(request(a, shared), forTransaction, false),
-          VOLATILE);
+          VOLATILE,
+          SIDE_EFFECT);
     }
-    table.add("pg_advisory_unlock" + suffix + " boolean", a -> unlock(a, shared), VOLATILE);
+    table.add(
+        "pg_advisory_unlock" + suffix + " boolean", a -> unlock(a, shared), VOLATILE, SIDE_EFFECT);
   }
 
   private static AdvisoryLocks.Request request(Arguments a, boolean shared) {

@@ -78,6 +78,8 @@ public final class Binder {
   /// Whether the statement calls a function that must run before the transaction ends.
   boolean needsTransaction;
 
+  boolean hasSideEffects;
+
   /// The changes in `WITH`, each after those that it reads.
   final List<Command.Nested> nested = new ArrayList<>();
 
@@ -216,6 +218,11 @@ public final class Binder {
   /// Returns whether the statement calls a user's routine.
   public boolean callsRoutines() {
     return callsRoutines;
+  }
+
+  /// Returns whether the statement calls a function that changes state, other than a routine.
+  public boolean hasSideEffects() {
+    return hasSideEffects;
   }
 
   /// Binds the default of a routine's parameter.

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.function.BoundFunction;
 import dev.varve.sql.function.ScalarFunction;
+import dev.varve.sql.plan.Effect;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
@@ -488,6 +489,9 @@ final class ExprBinder {
     BoundFunction function = binder.functions.resolve(name, types.argumentTypes(args));
     binder.needsTransaction |=
         function.overload().traits().contains(ScalarFunction.Trait.TRANSACTIONAL);
+    binder.hasSideEffects |=
+        function.overload().traits().contains(ScalarFunction.Trait.SIDE_EFFECT)
+            || (binder.functions.isAdded(name) && Effect.of(function) == Effect.CHANGES);
     for (int i = 0; i < args.size(); i++) {
       SqlType parameter = function.parameterTypes().get(i);
       boolean text = parameter.equals(SqlType.TEXT);
