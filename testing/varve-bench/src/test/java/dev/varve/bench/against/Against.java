@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Compares the cost of each [Workload] in two builds. Each build gets a JVM, and the two run their
-/// rounds in turn, so that a slow period of the machine affects both.
+/// Compares the cost of each [Workload] in two builds. Each build gets a JVM, and the two take
+/// short turns, so that a slow period of the machine affects both.
 public final class Against {
   private static final int WARMUPS = 4;
   private static final int ROUNDS = Integer.getInteger("rounds", 6);
@@ -48,9 +48,9 @@ public final class Against {
   }
 
   private static void compare(Workload workload, Side before, Side after) throws IOException {
-    for (int round = 0; round < WARMUPS + ROUNDS; round++) {
-      for (Side side : round % 2 == 0 ? List.of(before, after) : List.of(after, before)) {
-        side.runRound();
+    for (int turn = 0; turn < (WARMUPS + ROUNDS) * Worker.TURNS; turn++) {
+      for (Side side : turn % 2 == 0 ? List.of(before, after) : List.of(after, before)) {
+        side.runTurn();
       }
     }
 
@@ -90,20 +90,22 @@ public final class Against {
       List<String> command =
           new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
       command.addAll(List.of("-Xms512m", "-Xmx512m", "-XX:+UseSerialGC", "-XX:+AlwaysPreTouch"));
-      command.addAll(Usage.JVM_OPTIONS);
+      command.add(Usage.JVM_OPTION);
       command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
       command.addAll(List.of("-cp", classes + ":" + jars, Worker.class.getName()));
       command.addAll(List.of(workload.name(), directory.toString()));
       process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     }
 
-    void runRound() throws IOException {
+    void runTurn() throws IOException {
       process.outputWriter().append('\n').flush();
       String line = process.inputReader().readLine();
       if (line == null) {
         throw new IOException("the workload in " + directory + " has failed");
       }
-      totals.add(Usage.parse(line));
+      if (!line.isEmpty()) {
+        totals.add(Usage.parse(line));
+      }
     }
 
     /// Returns the mean for an operation, from one measured round up to but excluding another.

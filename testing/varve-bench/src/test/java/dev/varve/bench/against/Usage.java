@@ -1,33 +1,32 @@
 package dev.varve.bench.against;
 
 import com.sun.management.ThreadMXBean;
+import dev.varve.kv.Store;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 
 /// What this process has used since its start, on Linux.
 ///
 /// @param nanos the CPU time of all threads except the JIT compilers
 /// @param allocated the bytes of all heap allocations
-/// @param written the bytes of the file pages that it has made dirty
+/// @param written the store's write volume. The kernel's count depends on the size of its cache's
+///   pages.
 record Usage(long nanos, long allocated, long written) {
-  /// The compilers' threads must not end, and the JVM must write no file of its own.
-  static final List<String> JVM_OPTIONS =
-      List.of("-XX:-UseDynamicNumberOfCompilerThreads", "-XX:-UsePerfData");
+  /// The compilers' threads must not end.
+  static final String JVM_OPTION = "-XX:-UseDynamicNumberOfCompilerThreads";
 
   /// @param isClient whether to leave out the calling thread
-  static Usage measure(boolean isClient) throws IOException {
+  static Usage measure(Store store, boolean isClient) throws IOException {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long nanos = ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos();
-    String io = Files.readString(Path.of("/proc/self/io"));
     return new Usage(
         nanos - compilerNanos() - (isClient ? threads.getCurrentThreadCpuTime() : 0),
         threads.getTotalThreadAllocatedBytes()
             - (isClient ? threads.getCurrentThreadAllocatedBytes() : 0),
-        Long.parseLong(io.replaceFirst("(?s).*\nwrite_bytes: (\\d+).*", "$1")));
+        store.writeVolume().bytes());
   }
 
   private static long compilerNanos() throws IOException {

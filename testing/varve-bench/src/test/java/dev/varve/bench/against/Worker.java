@@ -4,8 +4,12 @@ import dev.varve.Varve;
 import dev.varve.kv.Store;
 import java.nio.file.Path;
 
-/// Runs a round of one workload for each byte of its input, and then prints its [Usage].
+/// Runs one turn of a workload for each byte of its input, and then prints a line. After the last
+/// turn of a round, that line is its [Usage].
 public final class Worker {
+  /// The turns of a round.
+  static final int TURNS = 10;
+
   private Worker() {}
 
   /// Takes a [Workload]'s name and a new directory.
@@ -25,12 +29,15 @@ public final class Worker {
     Operations.Operation operation = workload.prepare(new Operations(store));
     int next = 0;
     while (System.in.read() >= 0) {
-      for (int i = 0; i < workload.operations; i++) {
+      for (int i = 0; i < workload.operations / TURNS; i++) {
         operation.run(next++);
       }
-      // Each round pays for the data files of its own writes.
-      store.flush();
-      System.out.println(Usage.measure(workload.usesPort()).line());
+      if (next % workload.operations == 0) {
+        // Each round pays for the data files of its own writes.
+        store.flush();
+        System.out.print(Usage.measure(store, workload.usesPort()).line());
+      }
+      System.out.println();
     }
   }
 }

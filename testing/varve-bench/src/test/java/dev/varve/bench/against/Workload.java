@@ -20,7 +20,7 @@ enum Workload {
   PG_TRANSACTION(1_500),
   REDIS_COMMAND(100_000);
 
-  /// The operations of a round, which takes about a second.
+  /// The operations of a round, which takes about a second. They divide into [Worker#TURNS].
   final int operations;
 
   Workload(int operations) {
