@@ -20,7 +20,7 @@ final class LintTest {
   @ParameterizedTest
   @ValueSource(strings = {"main", "test"})
   void a_warning_is_a_finding(String set) throws IOException {
-    String findings = lint(set, "private int unused;");
+    String findings = lint(set, "private int count;");
     assertTrue(findings.contains("[UnusedVariable]"), findings);
   }
 
