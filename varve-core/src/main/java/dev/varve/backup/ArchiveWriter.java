@@ -12,6 +12,7 @@ import dev.varve.fs.StoreFile;
 import dev.varve.fs.SyncMode;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.CorruptionException;
+import dev.varve.kv.History;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
@@ -61,12 +62,12 @@ public final class ArchiveWriter {
     @Nullable BackupInfo run(ArchiveWriter writer) throws IOException;
   }
 
-  /// Locks a directory and runs a task on its newest backup. Returns null if that is not a backup
-  /// of `store`, or if its archive is corrupt.
+  /// Locks a directory and runs a task on the newest backup of a store's history. Returns null if
+  /// the store needs a new backup.
   ///
   /// @throws IOException if an I/O error occurs, or the directory is locked
   public static @Nullable BackupInfo onNewest(
-      FileSystem fs, Path path, StoreId store, ByteProgress progress, Task task)
+      FileSystem fs, Path path, BackupSource source, ByteProgress progress, Task task)
       throws IOException {
     BackupDirectory directory = new BackupDirectory(fs, path);
     if (!fs.exists(directory.path()) || directory.list().backups().isEmpty()) {
@@ -74,12 +75,23 @@ public final class ArchiveWriter {
     }
     try (DirectoryLock _ = directory.lock()) {
       BackupDirectory.Content content = directory.list();
-      long number = content.backups().last();
+      Histories.Place place = Histories.locate(directory, content, source);
+      if (place.own() == null) {
+        return null;
+      }
+      long number = place.own().number();
+      if (place.others().stream().anyMatch(other -> other.lineage().number() > number)) {
+        // A backup shows that this history goes on beside the new one, even without commits.
+        return null;
+      }
+      if (place.others().isEmpty() && number != content.backups().last()) {
+        return null; // The newest manifest is corrupt.
+      }
       ArchiveWriter writer =
           content.archives().contains(number)
               ? resume(directory, number, progress)
               : new ArchiveWriter(directory, directory.read(number), progress);
-      if (writer == null || !writer.last.envelope().store().equals(store)) {
+      if (writer == null || !writer.last.envelope().store().equals(source.id())) {
         return null;
       }
       new BackupPruning(directory).removeUnfinished(content);
@@ -206,19 +218,22 @@ public final class ArchiveWriter {
   /// @param millis the time at which the log was read
   /// @throws CorruptionException if the read-back fails
   /// @throws IOException if an I/O error occurs
-  public BackupInfo finish(long sequence, long millis) throws IOException {
+  public BackupInfo finish(long sequence, long millis, History history) throws IOException {
     StoreId store = last.envelope().store();
     try (PartReader reader = new PartReader(directory, store)) {
       for (BackupPart part : added) {
         MemorySegment _ = reader.read(part);
       }
     }
+    Lineage lineage = last.lineage().withSource(history);
     BackupManifest archive =
         new BackupManifest(
-            Envelope.of(FileKind.BACKUP, store, BackupManifest.ARCHIVE, last.number(), millis),
+            BackupManifest.newEnvelope(
+                store, BackupManifest.ARCHIVE, last.number(), millis, lineage),
             sequence,
             last.isArchive() ? last.historyFrom() : last.sequence(),
-            List.copyOf(files.values()));
+            List.copyOf(files.values()),
+            lineage);
     directory.publish(archive);
     return archive.info();
   }

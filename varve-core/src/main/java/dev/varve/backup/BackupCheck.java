@@ -1,6 +1,7 @@
 package dev.varve.backup;
 
 import dev.varve.fs.FileSystem;
+import dev.varve.kv.BackupHistory;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.FormatException;
 import dev.varve.kv.VarveException;
@@ -62,6 +63,15 @@ public final class BackupCheck {
       }
     }
     return all;
+  }
+
+  /// Returns the histories in a directory, oldest first.
+  ///
+  /// @throws IOException if an I/O error occurs
+  public static List<BackupHistory> histories(FileSystem fs, Path path) throws IOException {
+    BackupDirectory directory = new BackupDirectory(fs, path);
+    Histories histories = new Histories(directory, directory.list());
+    return histories.all().stream().map(histories::describe).toList();
   }
 
   /// Reads every byte that a backup needs.

@@ -3,6 +3,7 @@ package dev.varve.backup;
 import dev.varve.format.Envelope;
 import dev.varve.format.FileKind;
 import dev.varve.format.StoreFileName;
+import dev.varve.format.StoreId;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.CorruptionException;
 import java.nio.BufferUnderflowException;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// @param historyFrom its log has every commit behind this one, so that a store can be restored to
 ///   each; `sequence` where it has no more than it needs
 /// @param files all that a store as of that commit needs, and the log before it
-record BackupManifest(Envelope envelope, long sequence, long historyFrom, List<BackupFile> files) {
+record BackupManifest(
+    Envelope envelope, long sequence, long historyFrom, List<BackupFile> files, Lineage lineage) {
   /// The envelope's scope in the manifest of an archive, which lists only log segments.
   static final long ARCHIVE = 1;
 
@@ -33,6 +35,22 @@ record BackupManifest(Envelope envelope, long sequence, long historyFrom, List<B
 
   BackupManifest {
     files = List.copyOf(files);
+  }
+
+  BackupManifest(Envelope envelope, long sequence, long historyFrom, List<BackupFile> files) {
+    this(envelope, sequence, historyFrom, files, Lineage.first(envelope.store()));
+  }
+
+  /// Returns the envelope of a new manifest, with the lowest version that can hold its lineage.
+  static Envelope newEnvelope(
+      StoreId store, long scope, long number, long millis, Lineage lineage) {
+    return new Envelope(
+        FileKind.BACKUP,
+        lineage.equals(Lineage.first(store)) ? 1 : 2,
+        store,
+        scope,
+        number,
+        millis);
   }
 
   long number() {
@@ -76,7 +94,8 @@ record BackupManifest(Envelope envelope, long sequence, long historyFrom, List<B
   }
 
   byte[] encode() {
-    int size = Envelope.SIZE + 8 + 8 + 4 + Sha256.BYTES;
+    byte[] origin = envelope.version() == 1 ? new byte[0] : lineage.encode();
+    int size = Envelope.SIZE + 8 + 8 + 4 + origin.length + Sha256.BYTES;
     for (BackupFile file : files) {
       size += 4 + file.name().length() + 1 + 4 + file.parts().size() * PART_BYTES;
     }
@@ -92,6 +111,7 @@ record BackupManifest(Envelope envelope, long sequence, long historyFrom, List<B
         target.putInt(part.length()).put(part.digest());
       }
     }
+    target.put(origin);
     return target.put(new Sha256().of(target.array(), target.position())).array();
   }
 
@@ -163,7 +183,9 @@ record BackupManifest(Envelope envelope, long sequence, long historyFrom, List<B
     if (envelope.scope() != ARCHIVE && !names.contains(StoreFileName.CATALOG)) {
       throw new IllegalArgumentException("no catalog");
     }
-    return new BackupManifest(envelope, sequence, historyFrom, files);
+    return envelope.version() == 1
+        ? new BackupManifest(envelope, sequence, historyFrom, files)
+        : new BackupManifest(envelope, sequence, historyFrom, files, Lineage.read(source));
   }
 
   /** How many there are of what takes at least so many bytes. */

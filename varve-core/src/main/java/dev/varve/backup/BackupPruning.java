@@ -9,6 +9,7 @@ import dev.varve.fs.StoreFile;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.BackupRetention;
 import dev.varve.kv.PruneReport;
+import dev.varve.kv.UsageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 
 /// Removes backups, and data that none needs.
 ///
@@ -42,25 +44,56 @@ public final class BackupPruning {
   public static PruneReport prune(
       FileSystem fs, Path path, BackupRetention retention, long nowMillis, ByteProgress progress)
       throws IOException {
+    return prune(
+        fs,
+        path,
+        (histories, backup) ->
+            histories.isAmongLast(backup, retention.last())
+                || nowMillis - backup.envelope().createdMillis() < retention.newerThan().toMillis(),
+        progress);
+  }
+
+  /// Removes the backups of one history, unless it is the only one.
+  ///
+  /// @throws IOException if an I/O error occurs, or the directory is locked
+  public static PruneReport dropHistory(
+      FileSystem fs, Path path, long history, ByteProgress progress) throws IOException {
+    return prune(
+        fs,
+        path,
+        (histories, backup) -> {
+          boolean keeps = histories.named(history).number() != backup.lineage().number();
+          if (histories.all().size() == 1) {
+            throw new UsageException(
+                "history " + history + " is the only one in " + path + "; nothing was removed");
+          }
+          return keeps;
+        },
+        progress);
+  }
+
+  private static PruneReport prune(
+      FileSystem fs, Path path, BiPredicate<Histories, BackupManifest> keeps, ByteProgress progress)
+      throws IOException {
     BackupDirectory directory = new BackupDirectory(fs, path);
     BackupDirectory.Content _ = directory.list();
     try (DirectoryLock lock = directory.lock()) {
       assert lock != null;
-      return new BackupPruning(directory).prune(retention, nowMillis, progress);
+      return new BackupPruning(directory).prune(keeps, progress);
     }
   }
 
-  private PruneReport prune(BackupRetention retention, long nowMillis, ByteProgress progress)
+  private PruneReport prune(BiPredicate<Histories, BackupManifest> keeps, ByteProgress progress)
       throws IOException {
     BackupDirectory.Content content = directory.list();
     List<BackupInfo> removed = new ArrayList<>();
     Set<Data> needed = new HashSet<>();
     Set<Long> unneededArchives = new TreeSet<>(content.archives());
     int kept = 0;
+    Histories histories = new Histories(directory, content);
     for (long number : content.backups().descendingSet()) {
       BackupManifest manifest = directory.read(number);
-      long age = nowMillis - manifest.envelope().createdMillis();
-      if (kept < retention.last() || age < retention.newerThan().toMillis()) {
+      if (keeps.test(histories, manifest)) {
         kept++;
         noteData(manifest, needed);
         BackupManifest archive = directory.readArchive(number);

@@ -1,6 +1,7 @@
 package dev.varve.backup;
 
 import dev.varve.backup.BackupFile.Role;
+import dev.varve.format.HistoryFile;
 import dev.varve.format.NewDirectory;
 import dev.varve.format.StoreFileName;
 import dev.varve.fs.AtomicFile;
@@ -8,7 +9,9 @@ import dev.varve.fs.FileSystem;
 import dev.varve.fs.StoreFile;
 import dev.varve.fs.SyncMode;
 import dev.varve.kv.BackupReport;
+import dev.varve.kv.Bookmark;
 import dev.varve.kv.FormatException;
+import dev.varve.kv.History;
 import dev.varve.kv.KeyProvider;
 import dev.varve.kv.RestorePoint;
 import java.io.IOException;
@@ -16,8 +19,10 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Makes a store of a backup. Its catalog comes last: before that nothing opens.
@@ -29,9 +34,15 @@ public final class BackupRestore {
   private final NewDirectory to;
   private final @Nullable KeyProvider keys;
   private final ByteProgress progress;
+  private final LongFunction<History.Epoch> epochs;
 
   private BackupRestore(
-      BackupDirectory directory, Path to, @Nullable KeyProvider keys, ByteProgress progress) {
+      BackupDirectory directory,
+      Path to,
+      @Nullable KeyProvider keys,
+      LongFunction<History.Epoch> epochs,
+      ByteProgress progress) {
+    this.epochs = epochs;
     this.directory = directory;
     this.keys = keys;
     this.fs = directory.fileSystem();
@@ -41,6 +52,8 @@ public final class BackupRestore {
 
   /// Restores a store into a directory that is empty or missing.
   ///
+  /// @param history the number of a history, or null for the only one that the point can mean
+  /// @param epochs draws an epoch that starts after a commit
   /// @throws FormatException when there is no such backup
   /// @throws dev.varve.kv.UsageException when `to` is not empty
   /// @throws dev.varve.kv.CorruptionException when the backup is damaged or not whole
@@ -48,25 +61,53 @@ public final class BackupRestore {
   public static BackupReport restore(
       FileSystem fs,
       Path from,
+      @Nullable Long history,
       RestorePoint point,
       Path to,
       @Nullable KeyProvider keys,
+      LongFunction<History.Epoch> epochs,
       ByteProgress progress)
       throws IOException {
     BackupDirectory directory = new BackupDirectory(fs, from);
-    return new BackupRestore(directory, to, keys, progress).run(point);
+    return new BackupRestore(directory, to, keys, epochs, progress).run(history, point);
   }
 
-  private BackupReport run(RestorePoint point) throws IOException {
+  private BackupReport run(@Nullable Long history, RestorePoint point) throws IOException {
     BackupDirectory.Content content = directory.list();
     if (content.backups().isEmpty()) {
       throw new FormatException(directory.path(), "there are no backups in " + directory.path());
     }
+    if (history == null && point instanceof RestorePoint.Backup(long number)) {
+      return restore(directory.read(number));
+    }
+    Histories histories = new Histories(directory, content);
+    List<Histories.Branch> branches =
+        history == null ? histories.all() : List.of(histories.named(history));
     return switch (point) {
-      case RestorePoint.Newest _ -> newest(directory.read(content.backups().last()));
-      case RestorePoint.Backup(long number) -> restore(directory.read(number));
-      case RestorePoint.Commit(long sequence) -> restore(newestFirst(content), sequence);
-      case RestorePoint.Time(Instant time) -> asOf(newestFirst(content), time);
+      case RestorePoint.Newest _ -> {
+        List<Histories.Branch> current = Histories.current(branches);
+        histories.requireReadableAfter(current.isEmpty() ? 0 : current.getLast().end().number());
+        yield newest(histories.only(current).backups().getFirst());
+      }
+      case RestorePoint.Backup(long number) ->
+          restore(
+              branches.getFirst().backups().stream()
+                  .filter(each -> each.number() == number)
+                  .findAny()
+                  .orElseThrow(() -> none(number + " of history " + history)));
+      case RestorePoint.Commit(long sequence) -> restore(histories, branches, sequence);
+      case RestorePoint.Time(Instant time) -> {
+        histories.requireReadableAfter(0);
+        List<Histories.Branch> begun =
+            branches.stream()
+                .filter(
+                    each ->
+                        each.backups().stream()
+                            .anyMatch(backup -> !backup.info().made().isAfter(time)))
+                .toList();
+        yield asOf(
+            begun.isEmpty() ? List.of() : histories.only(Histories.current(begun)).backups(), time);
+      }
     };
   }
 
@@ -108,6 +149,7 @@ public final class BackupRestore {
     BackupKey key = BackupKey.unlock(directory, log.before(), keys);
     return write(
         log.before(),
+        log.after().lineage().source(),
         key.replaceIn(log.files()),
         () -> {
           CommitRestore chosen = until == null ? log : log.until(until, fs, to.path(), key.store());
@@ -115,30 +157,39 @@ public final class BackupRestore {
         });
   }
 
-  private List<BackupManifest> newestFirst(BackupDirectory.Content content) throws IOException {
-    List<BackupManifest> manifests = new ArrayList<>();
-    for (long number : content.backups().descendingSet()) {
-      manifests.add(directory.read(number));
+  private BackupReport restore(Histories histories, List<Histories.Branch> branches, long sequence)
+      throws IOException {
+    histories.requireReadableAfter(0);
+    Map<Bookmark, Histories.Branch> holders = new LinkedHashMap<>();
+    for (Histories.Branch branch : branches) {
+      CommitRestore found = find(branch.backups(), sequence);
+      if (found != null) {
+        holders.put(found.after().lineage().source().bookmark(sequence), branch);
+      }
     }
-    return manifests;
+    CommitRestore chosen =
+        holders.isEmpty()
+            ? null
+            : find(histories.only(List.copyOf(holders.values())).backups(), sequence);
+    if (chosen == null) {
+      throw none("of commit " + sequence + ", nor two with the log in between,");
+    }
+    return chosen.before().sequence() == sequence ? restore(chosen.before()) : replay(chosen, null);
   }
 
-  private BackupReport restore(List<BackupManifest> manifests, long sequence) throws IOException {
+  private @Nullable CommitRestore find(List<BackupManifest> manifests, long sequence)
+      throws IOException {
     for (BackupManifest manifest : manifests) {
       if (manifest.sequence() == sequence) {
-        return restore(manifest);
+        return new CommitRestore(manifest, manifest, sequence);
       }
       BackupManifest archive =
           manifest.sequence() < sequence ? directory.readArchive(manifest.number()) : null;
       if (archive != null && sequence <= archive.sequence()) {
-        return replay(new CommitRestore(manifest, archive, sequence), null);
+        return new CommitRestore(manifest, archive, sequence);
       }
     }
-    @Nullable CommitRestore between = CommitRestore.find(manifests, sequence);
-    if (between == null) {
-      throw none("of commit " + sequence + ", nor two with the log in between,");
-    }
-    return replay(between, null);
+    return CommitRestore.find(manifests, sequence);
   }
 
   private BackupReport restore(BackupManifest manifest) throws IOException {
@@ -148,7 +199,11 @@ public final class BackupRestore {
       // Restoring copies bytes and needs no key, but a given one must open the result.
       files = BackupKey.unlock(directory, manifest, keys).replaceIn(files);
     }
-    return write(manifest, files, () -> new End(manifest.sequence(), List.of()));
+    return write(
+        manifest,
+        manifest.lineage().source(),
+        files,
+        () -> new End(manifest.sequence(), List.of()));
   }
 
   /// The last restored commit, and the further files that the log needs.
@@ -169,7 +224,8 @@ public final class BackupRestore {
             + "; varve backups lists the available ones");
   }
 
-  private BackupReport write(BackupManifest manifest, List<BackupFile> files, Finish finish)
+  private BackupReport write(
+      BackupManifest manifest, History parent, List<BackupFile> files, Finish finish)
       throws IOException {
     to.begin();
     try (PartReader reader = new PartReader(directory, manifest.envelope().store())) {
@@ -186,6 +242,8 @@ public final class BackupRestore {
       for (BackupFile file : end.files()) {
         write(file, reader);
       }
+      to.add(HistoryFile.NAME);
+      HistoryFile.write(fs, to.path(), HistoryFile.fork(parent, epochs.apply(end.sequence())));
       to.sync();
       writeCatalog(catalog, reader);
       return new BackupReport(manifest.info(), end.sequence(), progress.elapsed());

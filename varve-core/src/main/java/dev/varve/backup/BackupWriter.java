@@ -15,11 +15,13 @@ import dev.varve.fs.StoreFile;
 import dev.varve.fs.SyncMode;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.CorruptionException;
+import dev.varve.kv.History;
 import dev.varve.kv.UsageException;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -41,6 +43,7 @@ public final class BackupWriter implements AutoCloseable {
   private final ByteProgress progress;
   private final DirectoryLock lock;
   private final StoreId store;
+  private final BackupSource source;
   private final long number;
 
   /** The files of the backup before, by name; empty for a full one. */
@@ -58,18 +61,20 @@ public final class BackupWriter implements AutoCloseable {
   private boolean finished;
   private long sequenceBefore;
   private long numberBefore;
+  private Histories.Place place = new Histories.Place(null, List.of());
 
   private BackupWriter(
       BackupDirectory directory,
       ByteProgress progress,
       DirectoryLock lock,
-      StoreId store,
+      BackupSource source,
       long number) {
     this.directory = directory;
     this.fs = directory.fileSystem();
     this.progress = progress;
     this.lock = lock;
-    this.store = store;
+    this.store = source.id();
+    this.source = source;
     this.number = number;
   }
 
@@ -83,7 +88,7 @@ public final class BackupWriter implements AutoCloseable {
   /// @throws dev.varve.fs.LockHeldException when somebody changes the directory now
   /// @throws IOException when the device refuses
   public static BackupWriter begin(
-      FileSystem fs, Path path, StoreId store, boolean full, ByteProgress progress)
+      FileSystem fs, Path path, BackupSource source, boolean full, ByteProgress progress)
       throws IOException {
     BackupDirectory directory = new BackupDirectory(fs, path);
     if (!fs.exists(directory.path())) {
@@ -94,8 +99,9 @@ public final class BackupWriter implements AutoCloseable {
     try {
       content = directory.list();
       BackupWriter writer =
-          new BackupWriter(directory, progress, lock, store, content.nextNumber());
+          new BackupWriter(directory, progress, lock, source, content.nextNumber());
       if (!content.backups().isEmpty()) {
+        writer.place = Histories.locate(directory, content, source);
         writer.goOn(content.backups().last(), full);
       }
       new BackupPruning(directory).removeUnfinished(content);
@@ -124,8 +130,12 @@ public final class BackupWriter implements AutoCloseable {
               + last.envelope().store()
               + "; each store needs a directory of its own");
     }
-    sequenceBefore = last.sequence();
-    numberBefore = newest;
+    BackupManifest own = place.own();
+    if (own != null) {
+      last = own.number() == newest ? last : directory.read(own.number());
+      sequenceBefore = last.sequence();
+      numberBefore = last.number();
+    }
     if (full) {
       return;
     }
@@ -277,11 +287,19 @@ public final class BackupWriter implements AutoCloseable {
   /// @param sequence the last commit in it
   /// @param historyFrom its log has every commit behind this one
   /// @param madeMillis the moment that it is of
+  /// @param history the store's history as of that commit
   /// @throws CorruptionException when the device does not have what was written
   /// @throws IOException when it refuses
-  public BackupInfo finish(long sequence, long historyFrom, long madeMillis) throws IOException {
-    Envelope envelope = Envelope.of(FileKind.BACKUP, store, 0, number, madeMillis);
-    BackupManifest manifest = new BackupManifest(envelope, sequence, historyFrom, files);
+  public BackupInfo finish(long sequence, long historyFrom, long madeMillis, History history)
+      throws IOException {
+    BackupManifest own = place.own();
+    Lineage lineage =
+        (own != null
+                ? own.lineage()
+                : source.fork(number, place.others(), Instant.ofEpochMilli(madeMillis)))
+            .withSource(history);
+    Envelope envelope = BackupManifest.newEnvelope(store, 0, number, madeMillis, lineage);
+    BackupManifest manifest = new BackupManifest(envelope, sequence, historyFrom, files, lineage);
     progress.begin("verify backup", manifest.addedBytes());
     try (PartReader reader = new PartReader(directory, store)) {
       for (BackupFile file : files) {

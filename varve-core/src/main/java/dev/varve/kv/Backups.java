@@ -31,11 +31,30 @@ public interface Backups {
   /// @throws FormatException if there is no such backup
   /// @throws CorruptionException if the backup is corrupt, incomplete or has another store's files;
   ///   what was written is removed
-  /// @throws UsageException if the directory is not empty
+  /// @throws UsageException if the directory is not empty, or the point could mean several
+  ///   [#histories]
   /// @throws DiskFullException if the disk is full; what was written is removed
   /// @throws java.util.concurrent.CancellationException if the listener cancels it; what was
   ///   written is removed
   BackupReport restore(RestorePoint point, Path to, ProgressListener listener);
+
+  /// Like [#restore(RestorePoint, Path, ProgressListener)], within one of the [#histories].
+  default BackupReport restore(
+      long history, RestorePoint point, Path to, ProgressListener listener) {
+    throw new UsageException("these backups have no histories");
+  }
+
+  /// Returns the histories of the readable backups, oldest first.
+  default List<BackupHistory> histories() {
+    return List.of();
+  }
+
+  /// Removes all backups of one of the [#histories], such as those of a restore drill.
+  ///
+  /// @throws UsageException if there is no such history, or no other
+  default PruneReport dropHistory(long history) {
+    throw new UsageException("these backups have no histories");
+  }
 
   /// Reads every byte that the backups need and reports problems.
   ///
@@ -43,6 +62,7 @@ public interface Backups {
   VerifyReport check(ProgressListener listener);
 
   /// Removes the backups that `retention` does not keep, and the data that only they used.
+  /// Histories that were written concurrently are counted separately.
   ///
   /// @throws CorruptionException if a manifest is corrupt; nothing is removed. Delete that manifest
   ///   to abandon its backup

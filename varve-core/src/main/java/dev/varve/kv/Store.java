@@ -293,6 +293,34 @@ public interface Store extends AutoCloseable {
   /// Like [#changes(long)], with options.
   ChangeFeed changes(FeedOptions options);
 
+  /// Like [#changes(long)], but detects that the store was restored or replaced by a copy.
+  ///
+  /// @throws HistoryGoneException as [#requireCommit], or if the log no longer holds the commits
+  default ChangeFeed changes(Bookmark after) {
+    requireCommit(after);
+    return changes(after.sequence());
+  }
+
+  /// Returns the origin of the commits so far.
+  default History history() {
+    throw new UsageException("this store does not record its history");
+  }
+
+  /// Checks that this store has the commit which a consumer has seen.
+  ///
+  /// @throws HistoryGoneException if the commit belongs to another history
+  default void requireCommit(Bookmark seen) {
+    long last = stats().visibleThrough();
+    if (!history().includes(seen, last)) {
+      throw new HistoryGoneException(
+          "commit "
+              + seen
+              + " belongs to another history: this store was restored, is a copy, or has lost that"
+              + " commit in a crash. Rebuild from a snapshot and the commits after it",
+          last);
+    }
+  }
+
   /// Returns the registered change-feed consumers, sorted by name.
   List<FeedConsumer> feedConsumers();
 

@@ -14,6 +14,7 @@ import dev.varve.kv.ExpiringKeyspace;
 import dev.varve.kv.ExportReport;
 import dev.varve.kv.FeedConsumer;
 import dev.varve.kv.FeedOptions;
+import dev.varve.kv.History;
 import dev.varve.kv.ImportMode;
 import dev.varve.kv.ImportSource;
 import dev.varve.kv.KeyProvider;
@@ -442,6 +443,12 @@ public final class OpenStore implements ImportJournal.Host {
   @Override
   public Resolution rollbackPrepared(String id) {
     return core.prepared().resolve(id, false);
+  }
+
+  @Override
+  public History history() {
+    core.pipeline().requireOpen();
+    return core.history().current();
   }
 
   @Override

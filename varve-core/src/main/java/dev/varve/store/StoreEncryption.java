@@ -2,6 +2,7 @@ package dev.varve.store;
 
 import dev.varve.format.DataKeyFile;
 import dev.varve.format.Envelope;
+import dev.varve.format.HistoryFile;
 import dev.varve.format.StoreFileName;
 import dev.varve.format.StoreId;
 import dev.varve.fs.DirectoryLock;
@@ -12,6 +13,7 @@ import dev.varve.kv.Cursor;
 import dev.varve.kv.EncryptionKey;
 import dev.varve.kv.FeedConsumer;
 import dev.varve.kv.FormatException;
+import dev.varve.kv.History;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.Progress;
 import dev.varve.kv.ProgressListener;
@@ -127,8 +129,10 @@ public final class StoreEncryption {
 
   private void stageOrDiscard() throws IOException {
     try {
-      stage();
+      History history = stage();
       verify();
+      // Without the file, the history would change with the store's identity.
+      HistoryFile.write(fs, directory, history);
     } catch (Throwable failure) {
       try {
         StagedFiles.settle(fs, directory);
@@ -143,7 +147,7 @@ public final class StoreEncryption {
     return (OpenStore) StoreOpener.openExisting(in, directory, listener);
   }
 
-  private void stage() throws IOException {
+  private History stage() throws IOException {
     StoreEnvironment locked =
         environment
             .withKeys(isEncrypted() ? environment.keys() : null)
@@ -168,6 +172,7 @@ public final class StoreEncryption {
               .toList();
       deleteStagedLog();
       writeCatalog(id, sequence, nextId, options, consumers(source, sequence), entries);
+      return source.history();
     }
   }
 

@@ -6,6 +6,7 @@ import dev.varve.events.Recording;
 import dev.varve.events.RecoveryEvent;
 import dev.varve.format.DataKeyFile;
 import dev.varve.format.FilesNumber;
+import dev.varve.format.HistoryFile;
 import dev.varve.format.NewDirectory;
 import dev.varve.format.StoreFileName;
 import dev.varve.fs.DirectoryLock;
@@ -34,6 +35,7 @@ import dev.varve.store.state.DataKeys;
 import dev.varve.store.state.KeyspaceState;
 import dev.varve.store.state.StagedFiles;
 import dev.varve.store.state.StoreEnvironment;
+import dev.varve.store.state.StoreHistory;
 import dev.varve.store.state.StoredOptions;
 import dev.varve.store.state.Strays;
 import dev.varve.store.state.ThrottledListener;
@@ -362,6 +364,14 @@ public final class StoreOpener {
     core.keyspaceTable().reserveIdsBelow(catalog.nextKeyspace());
     RecoveredLog recovered = LogReplay.run(core, catalog, listener, !core.isReadOnly());
     core.requireNoFailure();
+    StoreHistory history =
+        new StoreHistory(
+            environment,
+            directory,
+            catalog.store(),
+            recovered.lastSequence(),
+            names.contains(HistoryFile.NAME),
+            created);
     Log log =
         new Log(
             core.logEnvironment(),
@@ -373,7 +383,7 @@ public final class StoreOpener {
     core.foundStrays(strays(core, names));
     core.replayGate().lock();
     try {
-      core.start(log, catalog, recovered.bytes(), recovered.segments());
+      core.start(log, catalog, history, recovered.bytes(), recovered.segments());
     } finally {
       core.replayGate().unlock();
     }

@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.varve.Varve;
+import dev.varve.backup.BackupSource;
 import dev.varve.backup.BackupWriter;
 import dev.varve.backup.ByteProgress;
 import dev.varve.base.Clock;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.FileInspection;
+import dev.varve.kv.History;
 import dev.varve.kv.ProgressListener;
 import dev.varve.store.inspect.FileInspector;
 import java.io.IOException;
@@ -44,12 +46,18 @@ final class BackupPageTest {
 
   private static void backUp(MemoryFileSystem fs, String catalog, long sequence)
       throws IOException {
+    History history = HistoryFile.first(FormatPagesTest.STORE);
     ByteProgress progress = new ByteProgress(ProgressListener.NONE, Clock.SYSTEM);
     try (BackupWriter writer =
-        BackupWriter.begin(fs, BACKUPS, FormatPagesTest.STORE, false, progress)) {
+        BackupWriter.begin(
+            fs,
+            BACKUPS,
+            new BackupSource(FormatPagesTest.STORE, history, sequence),
+            false,
+            progress)) {
       writer.add(STORE, FileImage.finished(SSTABLE, 3));
       writer.add(STORE, FileImage.made("CATALOG", b(catalog)));
-      BackupInfo made = writer.finish(sequence, sequence - 1, MADE_MILLIS);
+      BackupInfo made = writer.finish(sequence, sequence - 1, MADE_MILLIS, history);
       assertEquals(8, made.bytes());
     }
   }

@@ -9,6 +9,7 @@ import dev.varve.cli.console.Table;
 import dev.varve.cli.diagnosis.VerifyCommand;
 import dev.varve.cli.text.Amounts;
 import dev.varve.cluster.backup.Series;
+import dev.varve.kv.BackupHistory;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.Backups;
 import dev.varve.kv.VerifyReport;
@@ -44,7 +45,7 @@ public final class BackupsCommand implements Callable<Integer> {
     Backups backups = Series.orStoreBackups(from);
     Console console = root.console();
     if (!check) {
-      return print(console, backups.list(), backups.archives());
+      return print(console, backups.list(), backups.archives(), backups.histories());
     }
     VerifyReport report;
     try (Meter meter = console.meter()) {
@@ -54,6 +55,15 @@ public final class BackupsCommand implements Callable<Integer> {
   }
 
   public static int print(Console console, List<BackupInfo> backups, List<BackupInfo> archives) {
+    return print(console, backups, archives, List.of());
+  }
+
+  private static int print(
+      Console console,
+      List<BackupInfo> backups,
+      List<BackupInfo> archives,
+      List<BackupHistory> histories) {
+    List<BackupHistory> shown = histories.size() > 1 ? histories : List.of();
     Map<Long, BackupInfo> logs = new HashMap<>();
     archives.forEach(log -> logs.put(log.number(), log));
     Table table =
@@ -62,6 +72,9 @@ public final class BackupsCommand implements Callable<Integer> {
       BackupInfo log = logs.get(backup.number());
       if (console.isJson()) {
         JsonLine line = BackupCommand.json(backup);
+        shown.stream()
+            .filter(each -> each.backups().contains(backup.number()))
+            .forEach(each -> line.put("history", each.number()));
         console.json(
             log == null
                 ? line
@@ -76,6 +89,13 @@ public final class BackupsCommand implements Callable<Integer> {
     }
     if (!console.isJson()) {
       console.table(table);
+      shown.forEach(
+          each ->
+              console.line(
+                  each.summary()
+                      + ", with the backups "
+                      + each.backups()
+                      + (each.superseded() ? "; superseded" : "")));
     }
     return ExitCode.DONE;
   }

@@ -8,10 +8,13 @@ import dev.varve.cli.text.Amounts;
 import dev.varve.cluster.backup.Series;
 import dev.varve.kv.BackupRetention;
 import dev.varve.kv.PruneReport;
+import dev.varve.kv.UsageException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Removes old backups.
@@ -26,6 +29,12 @@ public final class PruneCommand implements Callable<Integer> {
 
   @Mixin private RetentionChoice retention = new RetentionChoice();
 
+  @Option(
+      names = "--drop-history",
+      paramLabel = "N",
+      description = "Instead, remove all backups of this history, such as a restore drill's.")
+  private @Nullable Long history;
+
   @Parameters(paramLabel = "BACKUPS", description = "The backup directory.")
   private Path from = Path.of("");
 
@@ -35,6 +44,12 @@ public final class PruneCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    if (history != null) {
+      if (retention.isGiven()) {
+        throw new UsageException("--drop-history excludes --last and --newer-than");
+      }
+      return print(root.console(), Series.orStoreBackups(from).dropHistory(history));
+    }
     BackupRetention kept = retention.get();
     return print(root.console(), Series.orStoreBackups(from).prune(kept));
   }

@@ -8,6 +8,7 @@ import dev.varve.cli.console.Meter;
 import dev.varve.cli.text.Amounts;
 import dev.varve.cluster.backup.Directory;
 import dev.varve.fs.OsFileSystem;
+import dev.varve.kv.BackupHistory;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.BackupReport;
 import dev.varve.kv.Backups;
@@ -16,6 +17,7 @@ import dev.varve.kv.RestorePoint;
 import dev.varve.kv.UsageException;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,12 @@ final class RestoreCommand implements Callable<Integer> {
   private final VarveCommand root;
 
   @ArgGroup private Point point = new Point();
+
+  @Option(
+      names = "--history",
+      paramLabel = "N",
+      description = "Restore from this history, if copies of the store have written several.")
+  private @Nullable Long history;
 
   @Parameters(paramLabel = "BACKUPS", description = "The backup directory.")
   private Path from = Path.of("");
@@ -84,7 +92,10 @@ final class RestoreCommand implements Callable<Integer> {
     Backups backups = Varve.backups(OsFileSystem.INSTANCE, from, root.keys().provider());
     BackupReport report;
     try (Meter meter = console.meter()) {
-      report = backups.restore(point.chosen(), to, meter);
+      report =
+          history == null
+              ? backups.restore(point.chosen(), to, meter)
+              : backups.restore(history, point.chosen(), to, meter);
     }
     if (console.isJson()) {
       console.json(
@@ -99,6 +110,14 @@ final class RestoreCommand implements Callable<Integer> {
               + BackupCommand.summary(report)
               + ", in "
               + Amounts.time(report.elapsed()));
+      List<BackupHistory> histories = backups.histories();
+      if (histories.size() > 1) {
+        for (BackupHistory each : histories) {
+          console.note(
+              (each.backups().contains(report.backup().number()) ? "restored from: " : "not used: ")
+                  + each.summary());
+        }
+      }
       if (point.time != null) {
         try {
           noteEnd(backups, report);

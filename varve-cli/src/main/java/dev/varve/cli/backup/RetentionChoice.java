@@ -16,8 +16,12 @@ public final class RetentionChoice {
       description = "Keep backups newer than AGE, such as 12h or 30d.")
   private @Nullable String newerThan;
 
+  boolean isGiven() {
+    return last != null || newerThan != null;
+  }
+
   public BackupRetention get() {
-    if (last == null && newerThan == null) {
+    if (!isGiven()) {
       throw new UsageException(
           "specify the backups to keep with --last N, --newer-than AGE, or both");
     }

@@ -7,6 +7,7 @@ import dev.varve.cli.console.Console;
 import dev.varve.cli.console.JsonLine;
 import dev.varve.cli.text.ByteText;
 import dev.varve.cli.text.Escapes;
+import dev.varve.kv.Bookmark;
 import dev.varve.kv.Change;
 import dev.varve.kv.ChangeFeed;
 import dev.varve.kv.Commit;
@@ -45,6 +46,16 @@ final class ChangesCommand implements Callable<Integer> {
   private @Nullable Long after;
 
   @Option(
+      names = "--after-bookmark",
+      paramLabel = "BOOKMARK",
+      description =
+          "Like --after, but fail if the store was restored or copied before that commit.")
+  private @Nullable String bookmark;
+
+  @Option(names = "--bookmarks", description = "Print each commit's bookmark.")
+  private boolean bookmarks;
+
+  @Option(
       names = "--consumer",
       paramLabel = "NAME",
       description = "Resume from this consumer's position, and save the new one.")
@@ -73,8 +84,9 @@ final class ChangesCommand implements Callable<Integer> {
           commit != null && !console.isOutputGone();
           commit = shown < limit ? feed.poll() : null) {
         console.interruption().check();
+        Bookmark mark = bookmarks ? lease.store().history().bookmark(commit.sequence()) : null;
         for (Change change : commit.changes()) {
-          show(form, commit.sequence(), change);
+          show(form, commit.sequence(), mark, change);
         }
         if (consumer != null) {
           console.flush();
@@ -89,6 +101,14 @@ final class ChangesCommand implements Callable<Integer> {
   }
 
   private ChangeFeed open(Store store) {
+    if (bookmark != null) {
+      if (after != null) {
+        throw new UsageException("give either --after or --after-bookmark");
+      }
+      Bookmark seen = Bookmark.parse(bookmark);
+      store.requireCommit(seen);
+      after = seen.sequence();
+    }
     FeedOptions options =
         FeedOptions.after(after == null ? 0 : after)
             .withKeyspaces(keyspaces.toArray(String[]::new));
@@ -108,7 +128,7 @@ final class ChangesCommand implements Callable<Integer> {
     }
   }
 
-  private void show(ByteText form, long sequence, Change change) {
+  private void show(ByteText form, long sequence, @Nullable Bookmark mark, Change change) {
     Console console = root.console();
     String what =
         switch (change) {
@@ -125,10 +145,11 @@ final class ChangesCommand implements Callable<Integer> {
               .put("sequence", sequence)
               .put("change", what)
               .put("keyspace", change.keyspace());
-      console.json(detail(line, form, change));
+      console.json(
+          detail(mark == null ? line : line.put("bookmark", mark.toString()), form, change));
     } else {
       console.verbatim(
-          sequence
+          (mark == null ? Long.toString(sequence) : mark.toString())
               + "\t"
               + what
               + "\t"

@@ -153,6 +153,13 @@ public final class CatalogFile {
       if (begunNoted) {
         return;
       }
+      try {
+        store.history().begin(store.fileSystem());
+      } catch (NoSpaceException full) {
+        throw full;
+      } catch (IOException e) {
+        throw store.pipeline().fail(e);
+      }
       begunNoted = true;
       boolean written = false;
       try {

@@ -289,6 +289,7 @@ public final class CommitPipeline {
 
   private void beginLog() {
     requireWritable();
+    requireOpen();
     try {
       log.begin();
       catalog.noteBegin();

@@ -31,6 +31,7 @@ import dev.varve.store.state.OwnKeyspaces;
 import dev.varve.store.state.ResourcePool;
 import dev.varve.store.state.SnapshotLimits;
 import dev.varve.store.state.StoreEnvironment;
+import dev.varve.store.state.StoreHistory;
 import dev.varve.store.state.Strays;
 import dev.varve.store.state.WriteBuffers;
 import dev.varve.store.state.WriteHistory;
@@ -91,6 +92,7 @@ public final class StoreCore {
   private @Nullable Flusher flusher;
   private @Nullable CatalogFile catalogFile;
   private @Nullable FeedConsumers consumers;
+  private @Nullable StoreHistory history;
 
   private final CopiedFiles copiedFiles = new CopiedFiles();
 
@@ -137,12 +139,14 @@ public final class StoreCore {
   }
 
   /// Begins to take commits, with what recovery found.
-  public void start(Log newLog, Catalog catalog, long logBytes, int logSegments) {
+  public void start(
+      Log newLog, Catalog catalog, StoreHistory found, long logBytes, int logSegments) {
     moments.publish(newLog.lastSequence());
     FeedConsumers known = new FeedConsumers(newLog.history(), catalog.consumers());
     CatalogFile file = new CatalogFile(this, newLog, catalog, known);
     Flusher newFlusher = new Flusher(this, newLog, failure, file, logBytes, logSegments);
     consumers = known;
+    history = found;
     catalogFile = file;
     log = newLog;
     flusher = newFlusher;
@@ -211,6 +215,10 @@ public final class StoreCore {
 
   public CatalogFile catalogFile() {
     return started(catalogFile);
+  }
+
+  public StoreHistory history() {
+    return started(history);
   }
 
   public CopiedFiles copiedFiles() {

@@ -12,6 +12,7 @@ import dev.varve.engine.memory.SnapshotFileReader.Found;
 import dev.varve.format.DataKeyFile;
 import dev.varve.format.Envelope;
 import dev.varve.format.FileKind;
+import dev.varve.format.HistoryFile;
 import dev.varve.format.StoreFileName;
 import dev.varve.format.StoreId;
 import dev.varve.format.WrappedKey;
@@ -25,6 +26,7 @@ import dev.varve.kv.FeedConsumer;
 import dev.varve.kv.FileInspection;
 import dev.varve.kv.FileInspection.Item;
 import dev.varve.kv.FormatException;
+import dev.varve.kv.History;
 import dev.varve.kv.KeyProvider;
 import dev.varve.kv.StoreIoException;
 import dev.varve.log.SegmentInspection;
@@ -91,6 +93,18 @@ public final class FileInspector {
       return new FileInspection("lock", properties, items, problems);
     }
     String name = String.valueOf(file.getFileName());
+    if (name.equals(HistoryFile.NAME)) {
+      History history = HistoryFile.read(fs, file.resolveSibling(""));
+      if (history == null) {
+        problems.add(file + " is corrupt");
+      } else {
+        properties.put("id", Long.toHexString(history.id()));
+        properties.put("parent", Long.toHexString(history.parent()));
+        properties.put("forked after commit", "" + history.forkedAfter());
+        properties.put("epochs", "" + history.epochs().size());
+      }
+      return new FileInspection("history", properties, items, problems);
+    }
     boolean isLock = StoreFileName.parse(name) instanceof StoreFileName.Lock;
     if (isLock || name.equals(WriteHistory.NAME)) {
       new String(head, StandardCharsets.UTF_8)

@@ -7,10 +7,12 @@ import dev.varve.base.RandomSource;
 import dev.varve.base.SharedThreads;
 import dev.varve.engine.EngineRegistry;
 import dev.varve.fs.FileSystem;
+import dev.varve.kv.History;
 import dev.varve.kv.KeyProvider;
 import dev.varve.kv.StoreOptions;
 import dev.varve.store.state.ResourcePool.Work;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -134,5 +136,11 @@ public record StoreEnvironment(
         pools,
         true,
         keys);
+  }
+
+  /// Draws an epoch that starts now.
+  public History.Epoch newEpoch(long after) {
+    return new History.Epoch(
+        random.nextLong() | 1, after, Instant.ofEpochMilli(clock.wallMillis()));
   }
 }

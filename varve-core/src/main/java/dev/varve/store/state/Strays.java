@@ -1,5 +1,6 @@
 package dev.varve.store.state;
 
+import dev.varve.format.HistoryFile;
 import dev.varve.format.NewDirectory;
 import dev.varve.format.StoreFileName;
 import java.util.ArrayList;
@@ -37,6 +38,8 @@ public record Strays(
           if (!name.equals(NewDirectory.LOST_AND_FOUND)
               && !name.equals(AUDIT)
               && !name.equals(RUN)
+              && !name.equals(HistoryFile.NAME)
+              && !name.equals(HistoryFile.NAME + StoreFileName.TEMPORARY_SUFFIX)
               && !WriteHistory.isOwn(name)) {
             found.foreign.add(name);
           }

@@ -7,6 +7,7 @@ import dev.varve.backup.ByteProgress;
 import dev.varve.fs.LockHeldException;
 import dev.varve.fs.LockHolder;
 import dev.varve.fs.NoSpaceException;
+import dev.varve.kv.BackupHistory;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.BackupReport;
 import dev.varve.kv.BackupRetention;
@@ -91,15 +92,28 @@ public final class BackupLibrary implements Backups {
 
   @Override
   public BackupReport restore(RestorePoint point, Path to, ProgressListener listener) {
+    return restoreFrom(null, point, to, listener);
+  }
+
+  @Override
+  public BackupReport restore(
+      long history, RestorePoint point, Path to, ProgressListener listener) {
+    return restoreFrom(history, point, to, listener);
+  }
+
+  private BackupReport restoreFrom(
+      @Nullable Long history, RestorePoint point, Path to, ProgressListener listener) {
     return run(
         to,
         () ->
             BackupRestore.restore(
                 environment.fileSystem(),
                 directory,
+                history,
                 point,
                 to,
                 environment.keys(),
+                environment::newEpoch,
                 progress(listener)));
   }
 
@@ -121,5 +135,19 @@ public final class BackupLibrary implements Backups {
                 retention,
                 environment.clock().wallMillis(),
                 progress(ProgressListener.NONE)));
+  }
+
+  @Override
+  public List<BackupHistory> histories() {
+    return run(directory, () -> BackupCheck.histories(environment.fileSystem(), directory));
+  }
+
+  @Override
+  public PruneReport dropHistory(long history) {
+    return run(
+        directory,
+        () ->
+            BackupPruning.dropHistory(
+                environment.fileSystem(), directory, history, progress(ProgressListener.NONE)));
   }
 }

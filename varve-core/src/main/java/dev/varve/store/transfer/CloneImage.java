@@ -2,6 +2,7 @@ package dev.varve.store.transfer;
 
 import dev.varve.format.FileImage;
 import dev.varve.format.FileImageReader;
+import dev.varve.format.HistoryFile;
 import dev.varve.format.StoreFileName;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.OpenMode;
@@ -51,7 +52,9 @@ public final class CloneImage implements AutoCloseable {
       source.flusher().flush(ProgressListener.NONE);
     }
     files.createDirectories(directory);
-    source.flusher().whileStill(this::addFiles).write(files, directory);
+    Catalog catalog = source.flusher().whileStill(this::addFiles);
+    HistoryFile.write(files, directory, source.history().fork(catalog.catalogThrough()));
+    catalog.write(files, directory);
     return files;
   }
 

@@ -58,7 +58,7 @@ public final class LogArchiving {
           ArchiveWriter.onNewest(
               store.fileSystem(),
               to,
-              store.id(),
+              StoreBackup.source(store),
               progress,
               writer -> {
                 long bytes = writer.found().bytes();
@@ -141,7 +141,7 @@ public final class LogArchiving {
     if (hold.isCut()) {
       return null;
     }
-    BackupInfo archive = writer.finish(through, end.millis);
+    BackupInfo archive = writer.finish(through, end.millis, store.history().current());
     return through == end.sequence ? archive : null;
   }
 

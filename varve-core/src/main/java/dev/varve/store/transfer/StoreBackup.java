@@ -1,6 +1,7 @@
 package dev.varve.store.transfer;
 
 import dev.varve.backup.ArchiveWriter;
+import dev.varve.backup.BackupSource;
 import dev.varve.backup.BackupWriter;
 import dev.varve.backup.ByteProgress;
 import dev.varve.format.FileImage;
@@ -63,13 +64,22 @@ public final class StoreBackup implements StoreImage.Target {
     return writer;
   }
 
+  private BackupSource source() {
+    return options.replica() ? BackupSource.replica(store.id()) : source(store);
+  }
+
+  static BackupSource source(StoreCore store) {
+    long last = store.moments().visibleThrough();
+    return new BackupSource(store.id(), store.history().current(), last);
+  }
+
   public BackupReport run() {
     StoreImage.requireFiles(store);
     if (options.everyCommit()) {
       store.pipeline().requireWritable();
     }
     try (BackupWriter begun =
-        BackupWriter.begin(store.fileSystem(), to, store.id(), options.full(), progress)) {
+        BackupWriter.begin(store.fileSystem(), to, source(), options.full(), progress)) {
       writer = begun;
       Catalog catalog = StoreImage.copy(store, this);
       add(FileImage.made(StoreFileName.CATALOG, catalog.encode()));
@@ -81,7 +91,10 @@ public final class StoreBackup implements StoreImage.Target {
       }
       BackupInfo made =
           begun.finish(
-              sequence, hasHistory ? begun.sequenceBefore() : sequence, catalog.createdMillis());
+              sequence,
+              hasHistory ? begun.sequenceBefore() : sequence,
+              catalog.createdMillis(),
+              source().history());
       if (!store.isReadOnly()) {
         follow(sequence);
       }

@@ -3,6 +3,7 @@ package dev.varve.store.transfer;
 import dev.varve.format.FileImage;
 import dev.varve.format.FileImage.Change;
 import dev.varve.format.FileImageReader;
+import dev.varve.format.HistoryFile;
 import dev.varve.format.NewDirectory;
 import dev.varve.format.StoreFileName;
 import dev.varve.fs.FileSystem;
@@ -61,10 +62,12 @@ public final class StoreCheckpoint implements StoreImage.Target {
       to.begin();
       try {
         Catalog catalog = StoreImage.copy(store, this);
+        to.add(HistoryFile.NAME);
+        HistoryFile.write(fs, to.path(), store.history().fork(catalog.catalogThrough()));
         to.sync();
         to.add(StoreFileName.CATALOG);
         catalog.write(fs, to.path());
-        return new CheckpointReport(catalog.catalogThrough(), files + 1, total, linked, elapsed());
+        return new CheckpointReport(catalog.catalogThrough(), files + 2, total, linked, elapsed());
       } catch (Throwable failure) {
         to.undo(failure);
         throw failure;

@@ -7,6 +7,7 @@ import dev.varve.kv.ChangeFeed;
 import dev.varve.kv.Durability;
 import dev.varve.kv.FeedConsumer;
 import dev.varve.kv.FeedOptions;
+import dev.varve.kv.History;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.KeyspaceStats;
@@ -175,6 +176,10 @@ public final class RemoteStore {
     return Optional.of(requests.call("VARVE", "KEYID"))
         .filter(Reply.Bulk.class::isInstance)
         .map(Requests::text);
+  }
+
+  public History history() {
+    return requests.json(History.class, "VARVE", "HISTORY");
   }
 
   public List<FeedConsumer> feedConsumers() {

@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -71,6 +72,10 @@ public final class Maintenance implements Executor, AutoCloseable {
   private volatile @Nullable LogArchiver archiver;
   private volatile boolean closed;
   private long archived = -1;
+
+  /// A hash of the names in the backup directory before the last archiving.
+  private int archivedFiles;
+
   private @Nullable Function<Function<Store, BackupReport>, BackupReport> source;
   private @Nullable ShardBackups shards;
 
@@ -115,10 +120,12 @@ public final class Maintenance implements Executor, AutoCloseable {
     if (shards != null) {
       return !closed && shards.archiveLog(this);
     }
-    if (store.lastSequence() != archived) {
-      archived =
-          whileNotArchiving(() -> store.archiveLog(backupDirectory(config, SCHEDULED), hasTime))
-              .sequenceNumber();
+    Path directory = backupDirectory(config, SCHEDULED);
+    // Even an idle store must notice that a copy of it has begun to write there.
+    int files = Arrays.hashCode(directory.toFile().list());
+    if (store.lastSequence() != archived || files != archivedFiles) {
+      archived = whileNotArchiving(() -> store.archiveLog(directory, hasTime)).sequenceNumber();
+      archivedFiles = files;
     }
     return true;
   }
@@ -181,7 +188,10 @@ public final class Maintenance implements Executor, AutoCloseable {
     Function<Store, BackupReport> backup =
         from ->
             from.backup(
-                directory, from == store ? options : new BackupOptions(true, false), _ -> !closed);
+                directory,
+                (from == store ? options : new BackupOptions(true, false))
+                    .withReplica(source != null),
+                _ -> !closed);
     return source == null ? backup.apply(store) : source.apply(backup);
   }
 

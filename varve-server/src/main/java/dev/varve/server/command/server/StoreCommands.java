@@ -43,6 +43,7 @@ final class StoreCommands {
     report(table, "stats", "the store's statistics", Store::stats);
     report(table, "advice", "tuning advice", Store::advice);
     report(table, "recovery", "what recovery found at startup", Store::recovery);
+    report(table, "history", "the origin of the store's commits", Store::history);
     report(table, "consumers", "the change-feed consumers", Store::feedConsumers);
     report(table, "snapshots", "the named snapshots", Store::snapshots);
     report(
