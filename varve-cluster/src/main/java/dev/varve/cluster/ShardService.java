@@ -115,6 +115,13 @@ final class ShardService implements Sharding {
   }
 
   @Override
+  public long history() {
+    return status.replicas().first().data().restoration() == null
+        ? 0
+        : requireNonNull(status.formation().id()).getMostSignificantBits();
+  }
+
+  @Override
   public int version() {
     return status.formation().version();
   }

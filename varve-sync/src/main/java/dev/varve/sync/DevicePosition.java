@@ -11,8 +11,8 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The row of `varve_sync.positions_v1` or `sources_v1` for one device and table, as one statement
-/// reads it.
+/// The row of `varve_sync.positions_v1`, `sources_v1` or `writers_v1` for one device and table, as
+/// one statement reads it.
 final class DevicePosition {
   private final StatementContext context;
   private final Table table;
@@ -23,7 +23,7 @@ final class DevicePosition {
     this(context, shape, "positions_v1");
   }
 
-  private DevicePosition(StatementContext context, Shape shape, String name) {
+  DevicePosition(StatementContext context, Shape shape, String name) {
     this.context = context;
     table = Registry.table(context, name);
     int width = table.columns().size();
@@ -69,6 +69,10 @@ final class DevicePosition {
 
   long get(String column) {
     return (Long) requireNonNull(row[table.columnIndex(column)]);
+  }
+
+  byte[] bytes(String column) {
+    return (byte[]) requireNonNull(row[table.columnIndex(column)]);
   }
 
   void set(String column, @Nullable Object value) {

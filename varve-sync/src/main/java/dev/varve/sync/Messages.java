@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 /// kind, the length of its body, and the body in zlib format.
 final class Messages {
   static final int VERSION = 2;
+
+  /// The version of a greeting that names its [Outbox.Writer], and of the reply.
+  static final int WITH_WRITER = 3;
+
   static final int HELLO = 1;
   static final int BATCH = 2;
   static final int RETRY = 3;
@@ -130,13 +134,25 @@ final class Messages {
   /// A message whose body has been decompressed.
   record Opened(int version, int kind, Bytes.In body) {}
 
-  static byte[] hello(Shape shape, Table table, Claim claim) {
+  static byte[] hello(Shape shape, Table table, Claim claim, Outbox.@Nullable Writer writer) {
     Bytes.Out body = new Bytes.Out();
     shape.write(body);
     body.list(Shape.lookups(table), lookup -> Shape.write(body, lookup));
     SyncGeneration generation = claim.generation;
     body.number(claim.origin).number(generation.number()).number(generation.replaces() ? 1 : 0);
-    return seal(HELLO, body.number(generation.keptThrough()));
+    body.number(generation.keptThrough());
+    return writer == null ? seal(HELLO, body) : seal(WITH_WRITER, HELLO, writeWriter(body, writer));
+  }
+
+  static Bytes.Out writeWriter(Bytes.Out out, Outbox.Writer writer) {
+    return out.number(writer.history())
+        .number(writer.session())
+        .number(writer.batches())
+        .number(writer.token());
+  }
+
+  static Outbox.Writer readWriter(Bytes.In in) {
+    return new Outbox.Writer(in.number(), in.number(), in.upTo(COUNT_MAX), in.number());
   }
 
   static byte[] batch(Shape shape, long session, Outbox.Batch batch) {
@@ -172,7 +188,11 @@ final class Messages {
   }
 
   static byte[] seal(int kind, Bytes.Out body) {
-    Bytes.Out out = new Bytes.Out().number(VERSION).number(kind).number(body.size());
+    return seal(VERSION, kind, body);
+  }
+
+  private static byte[] seal(int version, int kind, Bytes.Out body) {
+    Bytes.Out out = new Bytes.Out().number(version).number(kind).number(body.size());
     try (Deflater deflater = new Deflater(3)) {
       deflater.setInput(body.contents());
       deflater.finish();
@@ -205,10 +225,14 @@ final class Messages {
   }
 
   private static int requireVersion(long version) {
-    if (version < 1 || version > VERSION) {
+    if (version < 1 || version > WITH_WRITER) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED,
-          "expected sync protocol " + VERSION + ", found " + version + "; upgrade the base first");
+          "expected sync protocol "
+              + WITH_WRITER
+              + ", found "
+              + version
+              + "; upgrade the base first");
     }
     return (int) version;
   }

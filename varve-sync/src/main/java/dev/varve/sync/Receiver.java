@@ -60,6 +60,7 @@ final class Receiver {
     List<Shape.Lookup> lookups =
         in.list(Shape.INDEXES_MAX, () -> Shape.readLookup(in, shape.fields().size()));
     Messages.Claim claim = version == 1 ? null : Messages.Claim.read(in);
+    Outbox.Writer writer = version < Messages.WITH_WRITER ? null : Messages.readWriter(in);
     in.requireEnd();
     boolean owns = base.isOwnedByCaller();
     Table table = base.find(statements.schema());
@@ -68,14 +69,18 @@ final class Receiver {
             && statements.runAs(
                 null, c -> new DevicePosition(c, shape).get("table_id") == table.id());
     var _ = statements.as(base.owner(), () -> base.follow(lookups, owns, known));
-    boolean sweep = statements.runAs(null, context -> startSession(context, claim));
+    boolean sweep = statements.runAs(null, context -> startSession(context, claim, writer));
     return statements.runAs(null, context -> welcome(context, sweep));
   }
 
   /// Returns whether the device has to remove the rows of an earlier generation first.
-  private boolean startSession(StatementContext context, Messages.@Nullable Claim claim) {
+  private boolean startSession(
+      StatementContext context, Messages.@Nullable Claim claim, Outbox.@Nullable Writer writer) {
     Table table = base.require(context.schema());
     DevicePosition position = new DevicePosition(context, shape);
+    if (writer != null && new Writers(context, shape).admit(writer, position)) {
+      position.set("stream", ThreadLocalRandom.current().nextLong() | 1);
+    }
     if (position.get("table_id") != table.id()) {
       position.set("table_id", (long) table.id());
       position.set("stream", ThreadLocalRandom.current().nextLong() | 1);

@@ -85,6 +85,13 @@ record Registry(Statements statements) {
           """,
           "GRANT SELECT ON varve_sync.deliveries TO pg_monitor");
 
+  /// What protocol 3 adds.
+  private static final String WRITERS =
+"""
+CREATE TABLE varve_sync.writers_v1 (device text, table_name text, history bigint NOT NULL,
+  stores bytea NOT NULL, PRIMARY KEY (device, table_name))\
+""";
+
   /// Returns one of the schema's tables.
   static Table table(StatementContext context, String name) {
     Schema schema = context.schema();
@@ -106,6 +113,10 @@ record Registry(Statements statements) {
     if (Statements.find(statements.schema(), SCHEMA, "sources_v1") == null) {
       var _ = statements.run(context -> table(context, "grants"));
       UPGRADE.forEach(statements::administer);
+    }
+    if (Statements.find(statements.schema(), SCHEMA, "writers_v1") == null) {
+      var _ = statements.run(context -> table(context, "grants"));
+      statements.administer(WRITERS);
     }
   }
 

@@ -104,13 +104,16 @@ final class TableSender extends Flow {
 
   private Greeting greet(Link link) throws SQLException {
     Outbox.Source source = locked(outbox::source);
-    Greeting fresh = Greeting.exchange(link, device, source, source.generation());
+    Greeting fresh =
+        Greeting.exchange(link, device, source, locked(outbox::writer), source.generation());
     if (fresh.welcome().sweep()) {
       var _ = compare(link, fresh, Comparison.Mode.SWEEP);
-      fresh = Greeting.exchange(link, device, source, source.generation().settled());
+      fresh =
+          Greeting.exchange(
+              link, device, source, locked(outbox::writer), source.generation().settled());
     }
     synchronized (this) {
-      outbox.connected(fresh.welcome().position());
+      outbox.connected(fresh.welcome().position(), fresh.welcome().session());
       outbox.rejected(fresh.welcome().rejected());
     }
     reported = System.nanoTime() - 2 * REPORT_NANOS;

@@ -61,7 +61,7 @@ class SyncPageTest {
         ByteBuffer.wrap(state).putLong(18, 9).putLong(42, 1000).putLong(66, 3);
         assertEquals(examples.get(1), HEX.formatHex(state));
         Messages.Claim claim = new Messages.Claim(3, new SyncGeneration(0, false, Long.MAX_VALUE));
-        assertEquals(examples.get(2), body(Messages.hello(shape, table, claim)));
+        assertEquals(examples.get(2), body(Messages.hello(shape, table, claim, null)));
         Outbox.Progress progress = new Outbox.Progress(0, 0, Duration.ofMillis(20));
         Outbox.Batch batch = new Outbox.Batch(table, 3, 9, taken.changes(), 0, progress, false);
         assertEquals(examples.get(3), body(Messages.batch(shape, 5, batch)));

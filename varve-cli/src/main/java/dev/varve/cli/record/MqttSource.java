@@ -1,6 +1,7 @@
 package dev.varve.cli.record;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import com.hivemq.client.mqtt.MqttClient;
@@ -8,14 +9,15 @@ import com.hivemq.client.mqtt.MqttClientBuilder;
 import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.datatypes.MqttTopic;
+import com.hivemq.client.mqtt.exceptions.ConnectionClosedException;
 import com.hivemq.client.mqtt.exceptions.MqttSessionExpiredException;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3AsyncClient;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3ClientBuilder;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5RetainHandling;
-import dev.varve.kv.Durability;
-import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
 import dev.varve.mcap.message.Decoder;
 import dev.varve.mcap.message.JsonDecoder;
@@ -27,12 +29,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.Optional;
-import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +42,11 @@ import org.jspecify.annotations.Nullable;
 /// Subscribes with QoS 1 in a persistent session, so that the broker keeps each message until the
 /// recorder acknowledges it.
 final class MqttSource implements Source {
-  private static final String KEYSPACE = "record:clients";
+  /// A broker need not say why it ends a connection. This many in a row that it has accepted and
+  /// soon ended count as takeovers.
+  private static final int RIVAL_TAKEOVERS = 10;
+
+  private static final long RIVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int KEEP_ALIVE_SECONDS = 30;
   private static final int DISCONNECT_SECONDS = 3;
   private static final long SESSION_SECONDS = TimeUnit.DAYS.toSeconds(7);
@@ -62,12 +64,22 @@ final class MqttSource implements Source {
   private final Inbox inbox;
   private final @Nullable Decoder decoder;
   private final MqttLoop loop;
-  private final Client client;
+  private final MqttClientBuilder builder;
+
+  /// Null if the user has named the session.
+  private final @Nullable MqttSession session;
+
+  private String name;
+  private Client client;
+  private int takeovers;
   private Disposable listening = Disposables.empty();
   private boolean hadSession;
   private volatile CompletableFuture<Void> lost = new CompletableFuture<>();
 
-  MqttSource(Subscription subscription, Store store, Inbox inbox) {
+  MqttSource(Subscription subscription, Store store, @Nullable Path directory, Inbox inbox) {
+    String given = subscription.clientId();
+    session = given == null ? new MqttSession(store, directory, subscription.topics()) : null;
+    name = given != null ? given : requireNonNull(session).open();
     this.subscription = subscription;
     this.inbox = inbox;
     decoder = subscription.binary() ? null : new JsonDecoder();
@@ -75,7 +87,6 @@ final class MqttSource implements Source {
     boolean tls = address.getScheme().equals("mqtts");
     MqttClientBuilder builder =
         MqttClient.builder()
-            .identifier(clientId(store))
             .serverHost(address.getHost())
             .serverPort(address.getPort() >= 0 ? address.getPort() : tls ? 8883 : 1883)
             .addDisconnectedListener(context -> lost.completeExceptionally(context.getCause()));
@@ -88,35 +99,45 @@ final class MqttSource implements Source {
               .applySslConfig();
     }
     loop = new MqttLoop();
-    builder =
+    this.builder =
         builder
             .executorConfig()
             .nettyExecutor(loop)
             .applicationScheduler(Schedulers.from(Runnable::run))
             .applyExecutorConfig();
-    client =
-        subscription.mqtt5()
-            ? version5(builder.useMqttVersion5())
-            : version3(builder.useMqttVersion3());
+    client = newClient();
   }
 
-  /// Each set of topics has its own session, because a session keeps its earlier subscriptions.
-  private String clientId(Store store) {
-    String given = subscription.clientId();
-    if (given != null) {
-      return given;
+  private Client newClient() {
+    MqttClientBuilder named = builder.identifier(name);
+    return subscription.mqtt5()
+        ? version5(named.useMqttVersion5())
+        : version3(named.useMqttVersion3());
+  }
+
+  /// Clones of a disk image cannot know that they are copies. They share a session, and the broker
+  /// ends each one's connection when the other connects.
+  private void noteLoss(@Nullable Throwable cause, long lastedNanos) {
+    boolean ended = cause instanceof ConnectionClosedException && lastedNanos < RIVAL_NANOS;
+    takeovers =
+        cause instanceof Mqtt5DisconnectException disconnect
+                && disconnect.getMqttMessage().getReasonCode()
+                    == Mqtt5DisconnectReasonCode.SESSION_TAKEN_OVER
+            ? RIVAL_TAKEOVERS
+            : ended ? takeovers + 1 : 0;
+    if (takeovers >= RIVAL_TAKEOVERS) {
+      takeovers = 0;
+      Tally.warn(
+          "another client uses the MQTT session "
+              + name
+              + ", and has taken some of its messages; "
+              + (session == null ? "give each its own client id" : "starting a new session"));
+      if (session != null) {
+        name = session.renew();
+        client = newClient();
+        hadSession = false;
+      }
     }
-    Keyspace ids = store.keyspace(KEYSPACE);
-    String topics = String.join("\n", new TreeSet<>(subscription.topics()));
-    byte[] key = ("1:" + UUID.nameUUIDFromBytes(topics.getBytes(UTF_8))).getBytes(UTF_8);
-    byte[] id = ids.get(key);
-    if (id == null) {
-      byte[] random = new byte[9];
-      new SecureRandom().nextBytes(random);
-      id = ("varve" + HexFormat.of().formatHex(random)).getBytes(UTF_8);
-      ids.put(key, id, Durability.SYNC);
-    }
-    return new String(id, UTF_8);
   }
 
   private byte[] password() {
@@ -212,6 +233,8 @@ final class MqttSource implements Source {
   @Override
   public void receive(Runnable connected) throws IOException, InterruptedException {
     lost = new CompletableFuture<>();
+    long began = System.nanoTime();
+    boolean accepted = false;
     try {
       listen();
       if (!client.connect().get().get()) {
@@ -221,6 +244,7 @@ final class MqttSource implements Source {
         }
       }
       hadSession = true;
+      accepted = true;
       for (String topic : subscription.topics()) {
         CompletableFuture<?> subscribed = client.subscribe().apply(topic);
         // In a persistent session, a subscription would wait for the next connection.
@@ -229,7 +253,9 @@ final class MqttSource implements Source {
       connected.run();
       lost.get();
     } catch (ExecutionException e) {
+      long lasted = System.nanoTime() - began;
       disconnect();
+      noteLoss(accepted ? e.getCause() : null, lasted);
       throw new IOException(e.getCause());
     }
   }

@@ -13,6 +13,7 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -54,7 +55,9 @@ public final class Recorder implements AutoCloseable {
   private volatile @Nullable Throwable failure;
 
   /// Creates the tables whose names are known, so that a sync can open them. Does not connect.
-  public Recorder(Store store, Subscription subscription) {
+  ///
+  /// @param directory the store's, or null if it is in memory
+  public Recorder(Store store, @Nullable Path directory, Subscription subscription) {
     this.subscription = subscription;
     inbox = new Inbox(Runtime.getRuntime().maxMemory(), store.options().memory().bytes(), tally);
     readings = new Readings(subscription.table(), subscription.timeField(), tally);
@@ -69,7 +72,7 @@ public final class Recorder implements AutoCloseable {
       }
       source =
           subscription.isMqtt()
-              ? new MqttSource(subscription, store, inbox)
+              ? new MqttSource(subscription, store, directory, inbox)
               : new BridgeSource(subscription, inbox, tally);
     } catch (RuntimeException e) {
       database.close();

@@ -76,7 +76,7 @@ final class ShippedNodeTest {
                 .toList(),
             probes);
     assertTrue(second.contains(" localhost:"), second);
-    String ids = "(cluster \\S+, version 3, key \\w{8})";
+    String ids = "(cluster \\S+, version 4, key \\w{8})";
     assertEquals(matches(first, ids).getFirst(), matches(second, ids).getFirst());
   }
 

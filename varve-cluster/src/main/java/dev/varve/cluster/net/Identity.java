@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @threads safe
 public final class Identity {
   /// The highest cluster version that this software supports.
-  public static final int SUPPORTED = 3;
+  public static final int SUPPORTED = 4;
 
   /// The first cluster version with an id.
   private static final int IDENTIFIED = 2;

@@ -1,5 +1,8 @@
 package dev.varve.cluster.site;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import org.jspecify.annotations.Nullable;
+
 /// One shard's part of the site's state. It is written in the same entry as the data it describes.
 ///
 /// @param token orders the driver's requests, so that a delayed one has no effect
@@ -27,6 +30,8 @@ record Marker(
   /// @param after the last key copied there, in Base64
   /// @param floor the copy is consistent once the log is applied up to this index
   /// @param copiedBytes the size of the copy so far
+  /// @param digest a checksum of the last log entries, which tells the source from a copy of it;
+  ///   null if it is unknown
   record Position(
       long source,
       long index,
@@ -34,15 +39,20 @@ record Marker(
       String keyspace,
       String after,
       long floor,
-      long copiedBytes) {
+      long copiedBytes,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long digest) {
     static final Position NONE = of(0, 0);
 
     static Position of(long source, long index) {
-      return new Position(source, index, false, "", "", 0, 0);
+      return new Position(source, index, false, "", "", 0, 0, null);
     }
 
     Position withIndex(long changed) {
-      return new Position(source, changed, copying, keyspace, after, floor, copiedBytes);
+      return new Position(source, changed, copying, keyspace, after, floor, copiedBytes, null);
+    }
+
+    Position withDigest(@Nullable Long value) {
+      return new Position(source, index, copying, keyspace, after, floor, copiedBytes, value);
     }
 
     /// Returns whether further log entries up to `cut` can lead to exactly that cut.

@@ -1,8 +1,11 @@
 package dev.varve.cluster.site;
 
 import dev.varve.cluster.site.Marker.Position;
+import dev.varve.cluster.storage.EntryCodec;
 import dev.varve.kv.Change;
 import dev.varve.kv.KeyRange;
+import dev.varve.kv.UsageException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,6 +14,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// Serves a shard's changes to the other site. It keeps no state, so any leader can continue.
@@ -23,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class Source {
   /// Roughly the heap bytes of a change besides its key and value.
   private static final int CHANGE_OVERHEAD = 64;
+
+  private static final int DIGEST_ENTRIES = 8;
+  private static final int DIGEST_BYTES = 16 << 10;
 
   /// Asks for the changes after `from`, with log entries up to `upTo`.
   ///
@@ -71,6 +78,17 @@ final class Source {
     if (data.applied() < Math.max(read.upTo, continues ? from.index() : 0)) {
       throw new IllegalStateException("the leader of shard " + replica.id() + " changed");
     }
+    if (continues
+        && from.digest() != null
+        && digest(from.index()) instanceof Long own
+        && !own.equals(from.digest())) {
+      throw new UsageException(
+          "the primary's shard "
+              + replica.id()
+              + " has another history than the standby has received: its directories were copied or"
+              + " rolled back. Fail over to the standby, or create it again from empty"
+              + " directories");
+    }
     Position next = continues ? addEntries(from) : null;
     if (next == null) {
       Position start = beginCopy();
@@ -79,7 +97,24 @@ final class Source {
     if (next.copying() && next.index() >= read.upTo && !travelsAlone(changes)) {
       next = addPages(next);
     }
-    return new Chunk(next, false, Wire.compress(changes));
+    return new Chunk(next.withDigest(digest(next.index())), false, Wire.compress(changes));
+  }
+
+  /// Returns a checksum of the last few entries up to an index, or null if the log lacks one. Terms
+  /// would not do, because copies of a cluster count them alike.
+  private @Nullable Long digest(long index) {
+    CRC32C sum = new CRC32C();
+    long size = 0;
+    for (long i = index; i > Math.max(1, index - DIGEST_ENTRIES) && size < DIGEST_BYTES; i--) {
+      List<Change> entry = replica.entry(i);
+      if (entry == null) {
+        return null;
+      }
+      ByteBuffer encoded = EntryCodec.encode(entry);
+      size += encoded.remaining();
+      sum.update(encoded);
+    }
+    return sum.getValue();
   }
 
   private boolean isFull() {
@@ -162,7 +197,7 @@ final class Source {
     if (replica.id() == Host.FIRST) {
       addLayout(data.layout().toBytes());
     }
-    return new Position(read.source, start, true, "", "", data.storedIndex(), 0);
+    return new Position(read.source, start, true, "", "", data.storedIndex(), 0, null);
   }
 
   private void addCreation(Shard.Table keyspace) {
@@ -189,7 +224,8 @@ final class Source {
         name,
         Base64.getEncoder().encodeToString(after),
         data.storedIndex(),
-        from.copiedBytes() + bytes - before);
+        from.copiedBytes() + bytes - before,
+        null);
   }
 
   /// Adds the lowest keys above `after` until the chunk is full, and returns the last. An unordered

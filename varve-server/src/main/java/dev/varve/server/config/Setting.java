@@ -17,6 +17,7 @@ public enum Setting {
   HTTP_PORT(Kind.OPTIONAL_PORT, "auto"),
   HTTP_HOSTS(Kind.TEXT, ""),
   PG_PORT(Kind.PORT_OR_OFF, "off"),
+  PG_VERSION(Kind.VERSION, "auto"),
   SOCKET(Kind.TEXT, ""),
   PG_SOCKET_DIR(Kind.TEXT, ""),
   SOCKET_MODE(Kind.MODE, "600"),
@@ -80,6 +81,7 @@ public enum Setting {
     MODE("permissions in octal, such as 600 or 660", 0, 0777),
     OPTIONAL_PORT("auto, auto:PORT, off or a port from 0 to 65535", 0, 65_535),
     PORT_OR_OFF("off or a port from 0 to 65535", 0, 65_535),
+    VERSION("auto or a version from 15 to 18", 15, 18),
     ITERATIONS("an integer from 0 to 9999999", 0, 9_999_999),
     COUNT("a positive integer", 1, Integer.MAX_VALUE),
     LENGTH("an integer from 0 to 10000", 0, 10_000),
@@ -171,6 +173,7 @@ public enum Setting {
       case BOOLEAN -> typed(text).getBoolean(key()) ? 1 : 0;
       case MODE -> Long.parseLong(text, 8);
       case COUNT, LENGTH, INTEGER, ITERATIONS, NATURAL -> Long.parseLong(text);
+      case VERSION -> text.equals("auto") ? kind.min : Long.parseLong(text);
       case PORT_OR_OFF -> text.equals("off") ? 0 : Long.parseLong(text);
       case OPTIONAL_PORT ->
           text.matches("auto|off") ? 0 : Long.parseLong(text.replaceFirst("^auto:", ""));

@@ -234,6 +234,11 @@ final class PgConnection {
           (InetSocketAddress) socket.getRemoteSocketAddress(),
           (InetSocketAddress) socket.getLocalSocketAddress());
       opened.activity().cipher(secured == null ? null : secured.getSession().getCipherSuite());
+      String version = service.config().text(Setting.PG_VERSION);
+      if (!version.equals("auto") || login.replicates()) {
+        // A subscriber leaves out the options that an older publisher would not know.
+        opened.settings().start("server_version", version.equals("auto") ? "18" : version);
+      }
       login.configure(opened.settings());
       opened.open(login.database());
       Backend serving = backend(session, opened);

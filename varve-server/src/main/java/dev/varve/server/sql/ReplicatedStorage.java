@@ -265,4 +265,14 @@ final class ReplicatedStorage implements Storage, ShardLink {
         SqlState.ADMIN_SHUTDOWN,
         "this node is no longer the leader; any open transaction was rolled back");
   }
+
+  @Override
+  public boolean hasVersion4() {
+    return node.sharding.version() >= 4;
+  }
+
+  @Override
+  public long history() {
+    return node.sharding.history();
+  }
 }

@@ -60,6 +60,8 @@ public final class Catalog {
   private PersistentMap<Integer, List<Policy>> policies = new PersistentMap<>();
   private PersistentMap<Integer, Table> distributed = new PersistentMap<>();
   private Partitions partitions = Partitions.NONE;
+  private PersistentMap<Integer, Map.Entry<Integer, RequiredVersion>> versions =
+      new PersistentMap<>();
   private @Nullable Catalog base;
   private @Nullable Touched touched;
 
@@ -104,6 +106,11 @@ public final class Catalog {
   /// Returns the schemas that are entries, including every session's temporary one.
   public List<Namespace> namespaces() {
     return namespaces.values();
+  }
+
+  /// Returns the schema's id and the version for each entry that needs more than the lowest.
+  List<Map.Entry<Integer, RequiredVersion>> requiredVersions() {
+    return versions.values();
   }
 
   /// Returns the number of entries.
@@ -257,6 +264,7 @@ public final class Catalog {
     copy.tableOfIndex = tableOfIndex;
     copy.namespaces = namespaces;
     copy.size = size;
+    copy.versions = versions;
     copy.routines = routines;
     copy.triggers = triggers;
     copy.policies = policies;
@@ -273,6 +281,10 @@ public final class Catalog {
     indexNames(
         id, old == null ? List.of() : old.names(), entry == null ? List.of() : entry.names());
     indexDependencies(id, byTarget(old), byTarget(entry));
+    RequiredVersion version = entry == null ? null : RequiredVersion.of(entry);
+    versions =
+        versions.with(
+            id, entry == null || version == null ? null : Map.entry(entry.namespace(), version));
     indexCode(old, false);
     indexCode(entry, true);
     if (old != null && old.definition() instanceof Table table) {

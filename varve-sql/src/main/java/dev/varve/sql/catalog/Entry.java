@@ -49,6 +49,11 @@ public record Entry(
     STRICT_PRIVILEGES
   }
 
+  /// Discards privileges on the state of a roll-up, which [Rights] derives from its view.
+  public Entry {
+    grants = definition instanceof Table table && RollUp.of(table) != null ? Grants.NONE : grants;
+  }
+
   /// Creates an entry without hints.
   public Entry(
       Definition definition,

@@ -91,16 +91,17 @@ public final class EntryCodec {
         types,
         in -> {
           EntryKind kind = in.choice(1, EntryKind.TABLE);
-          return new Entry(
-                  in.record(2, definition -> readDefinition(kind, definition)),
-                  in.integer(3),
-                  requireNonNullElse(in.optionalRecord(4, Grants::read), Grants.NONE),
-                  map(in.records(5, comment -> Map.entry(comment.text(1), comment.text(2)))),
-                  in.records(6, EntryCodec::readQuery),
-                  constants(in, 7, Entry.Flag.class),
-                  in.optionalRecord(8, EntryCodec::readQuery))
-              .with(Entry.Flag.STRICT_PRIVILEGES, in.flag(STRICT_PRIVILEGES))
-              .with(requireNonNullElse(in.optionalRecord(HINTS, Hints::read), Hints.NONE));
+          return IndexRules.review(
+              new Entry(
+                      in.record(2, definition -> readDefinition(kind, definition)),
+                      in.integer(3),
+                      requireNonNullElse(in.optionalRecord(4, Grants::read), Grants.NONE),
+                      map(in.records(5, comment -> Map.entry(comment.text(1), comment.text(2)))),
+                      in.records(6, EntryCodec::readQuery),
+                      constants(in, 7, Entry.Flag.class),
+                      in.optionalRecord(8, EntryCodec::readQuery))
+                  .with(Entry.Flag.STRICT_PRIVILEGES, in.flag(STRICT_PRIVILEGES))
+                  .with(requireNonNullElse(in.optionalRecord(HINTS, Hints::read), Hints.NONE)));
         });
   }
 

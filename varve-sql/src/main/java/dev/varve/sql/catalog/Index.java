@@ -12,6 +12,7 @@ import java.util.function.UnaryOperator;
 /// @param kind [#ORDERED], [#INVERTED] or the name of a registered index kind
 /// @param columns positions in the table, or [#EXPRESSION]
 /// @param ready false during an online build, when writers maintain the index but queries ignore it
+/// @param rules the version of the [IndexRules] that its entries follow
 public record Index(
     int id,
     String name,
@@ -24,7 +25,8 @@ public record Index(
     boolean ready,
     IndexShape shape,
     Origin origin,
-    Deferral deferral) {
+    Deferral deferral,
+    int rules) {
   /// The kind of the built-in index.
   public static final String ORDERED = "btree";
 
@@ -53,6 +55,36 @@ public record Index(
     PRIMARY,
     UNIQUE,
     PLAIN
+  }
+
+  /// Creates an index that follows the current rules.
+  public Index(
+      int id,
+      String name,
+      Space space,
+      String kind,
+      Role role,
+      List<Integer> columns,
+      List<Boolean> descending,
+      Map<String, String> options,
+      boolean ready,
+      IndexShape shape,
+      Origin origin,
+      Deferral deferral) {
+    this(
+        id,
+        name,
+        space,
+        kind,
+        role,
+        columns,
+        descending,
+        options,
+        ready,
+        shape,
+        origin,
+        deferral,
+        IndexRules.CURRENT);
   }
 
   /// Creates an index on columns, for all rows.
@@ -121,7 +153,8 @@ public record Index(
         ready,
         shape.rearranged(order, operators),
         origin,
-        deferral);
+        deferral,
+        rules);
   }
 
   /// Returns the type of a part of the key.
@@ -170,31 +203,101 @@ public record Index(
   /// Returns a copy with another name.
   public Index withName(String value) {
     return new Index(
-        id, value, space, kind, role, columns, descending, options, ready, shape, origin, deferral);
+        id,
+        value,
+        space,
+        kind,
+        role,
+        columns,
+        descending,
+        options,
+        ready,
+        shape,
+        origin,
+        deferral,
+        rules);
   }
 
-  /// Returns a copy stored elsewhere.
+  /// Returns whether a correction has changed some of its entries, so that it must be rebuilt.
+  public boolean isOutdated() {
+    return rules < IndexRules.CURRENT;
+  }
+
+  /// Returns whether queries may use it.
+  public boolean isReadable() {
+    return ready && !isOutdated();
+  }
+
+  /// Returns a copy in another space, which the current rules fill.
   public Index withSpace(Space value) {
     return new Index(
-        id, name, value, kind, role, columns, descending, options, ready, shape, origin, deferral);
+        id,
+        name,
+        value,
+        kind,
+        role,
+        columns,
+        descending,
+        options,
+        ready,
+        shape,
+        origin,
+        deferral,
+        IndexRules.CURRENT);
   }
 
   /// Returns a copy with other column positions.
   public Index withColumns(List<Integer> value) {
     return new Index(
-        id, name, space, kind, role, value, descending, options, ready, shape, origin, deferral);
+        id,
+        name,
+        space,
+        kind,
+        role,
+        value,
+        descending,
+        options,
+        ready,
+        shape,
+        origin,
+        deferral,
+        rules);
   }
 
   /// Returns a copy that queries may or may not use.
   public Index withReady(boolean value) {
     return new Index(
-        id, name, space, kind, role, columns, descending, options, value, shape, origin, deferral);
+        id,
+        name,
+        space,
+        kind,
+        role,
+        columns,
+        descending,
+        options,
+        value,
+        shape,
+        origin,
+        deferral,
+        rules);
   }
 
   /// Returns a copy with other optional clauses.
   public Index withShape(IndexShape value) {
     return new Index(
-        id, name, space, kind, role, columns, descending, options, ready, value, origin, deferral);
+        id,
+        name,
+        space,
+        kind,
+        role,
+        columns,
+        descending,
+        options,
+        ready,
+        value,
+        origin,
+        deferral,
+        rules);
   }
 
   /// Returns a copy that enforces a constraint.
@@ -211,7 +314,8 @@ public record Index(
         ready,
         shape,
         declaration,
-        when);
+        when,
+        rules);
   }
 
   /// Returns a copy whose key and included columns are at mapped positions.

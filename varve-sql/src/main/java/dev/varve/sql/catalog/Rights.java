@@ -182,7 +182,7 @@ public record Rights(Catalog catalog, Caller caller) {
   /// Returns whether a role holds a privilege on an entry, by the entry's grants in this catalog. A
   /// null role stands for the administrators.
   public boolean allows(@Nullable String name, Entry entry, Privilege privilege) {
-    return allows(name, grants(entry), Securable.of(entry.kind()), privilege);
+    return allows(name, grants(name, entry), Securable.of(entry.kind()), privilege);
   }
 
   /// Returns whether a role holds a privilege on an object.
@@ -207,7 +207,7 @@ public record Rights(Catalog catalog, Caller caller) {
       return true;
     }
     Set<String> roles = inherited(name);
-    Grants grants = grants(entry);
+    Grants grants = grants(name, entry);
     return holds(roles, owns(roles, grants), grants.of(column), privilege);
   }
 
@@ -221,8 +221,28 @@ public record Rights(Catalog catalog, Caller caller) {
                 role -> lists.stream().anyMatch(list -> list.grantable(role).contains(privilege)));
   }
 
-  private Grants grants(Entry entry) {
-    return requireNonNullElse(catalog.find(entry.id()), entry).grants();
+  /// Returns the grants that apply to a role. The state of a roll-up belongs to the owner of its
+  /// view. It can hold more than the view shows, so others need to read both the view and all of
+  /// its source.
+  public Grants grants(@Nullable String name, Entry entry) {
+    if (!(entry.definition() instanceof Table table
+        && RollUp.of(table) instanceof RollUp mark
+        && catalog.find(mark.view()) instanceof Entry view
+        && catalog.find(mark.source()) instanceof Entry source)) {
+      return requireNonNullElse(catalog.find(entry.id()), entry).grants();
+    }
+    Grants owned = Grants.NONE.withOwner(view.grants().owner());
+    return name != null && isReadable(name, view) && isReadable(name, source)
+        ? owned.grant(Securable.TABLE, name, Set.of(Privilege.SELECT))
+        : owned;
+  }
+
+  private boolean isReadable(String name, Entry relation) {
+    Entry schema = catalog.find(relation.namespace());
+    return schema != null
+        && allows(name, schema, Privilege.USAGE)
+        && allows(name, relation, Privilege.SELECT)
+        && !new RowSecurity(this).restricts(name, relation);
   }
 
   private static boolean owns(Set<String> roles, Grants grants) {

@@ -1,5 +1,7 @@
 package dev.varve.sql.catalog;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -27,6 +29,13 @@ public record RollUp(int view, int source, int finer) {
   /// Returns the mark of a state table, or null for any other table.
   public static @Nullable RollUp of(Table table) {
     return table.series() == null ? null : table.series().rollUp();
+  }
+
+  /// Returns the view of a state table, and any other entry as it is.
+  public static Entry whole(Catalog catalog, Entry entry) {
+    return entry.definition() instanceof Table table && of(table) instanceof RollUp mark
+        ? requireNonNullElse(catalog.find(mark.view), entry)
+        : entry;
   }
 
   /// Returns the state table of a roll-up, or null for any other entry.

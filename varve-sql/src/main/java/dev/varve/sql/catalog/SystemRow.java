@@ -1,6 +1,8 @@
 package dev.varve.sql.catalog;
 
 import dev.varve.sql.type.ArrayValue;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Lsn;
 import dev.varve.sql.type.NumberListType;
 import dev.varve.sql.type.ObjectId;
 import dev.varve.sql.type.ObjectIdType;
@@ -56,6 +58,9 @@ public final class SystemRow {
     }
     if (value instanceof Number number && type.isFloat()) {
       return type.kind() == SqlType.Kind.REAL ? number.floatValue() : number.doubleValue();
+    }
+    if (value instanceof String text && type.equals(Lsn.TYPE)) {
+      return Casts.convert(text, type);
     }
     if (value instanceof List<?> list) {
       Object[] elements = list.stream().map(each -> convert(each, type.element())).toArray();

@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.EngineKind;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Lsn;
 import dev.varve.sql.type.NameType;
 import dev.varve.sql.type.NumberListType;
 import dev.varve.sql.type.ObjectIdType;
-import dev.varve.sql.type.OpaqueType;
 import dev.varve.sql.type.SqlType;
 import java.io.IOException;
 import java.io.InputStream;
@@ -246,6 +246,6 @@ public final class SystemTable {
     if (type.isNumeric() || type.kind() == SqlType.Kind.BOOLEAN || ObjectIdType.isIn(type)) {
       return Casts.convert("0", type);
     }
-    return type.isDateTime() || type.equals(OpaqueType.LSN) ? null : Casts.convert("", type);
+    return type.isDateTime() || type.equals(Lsn.TYPE) ? null : Casts.convert("", type);
   }
 }

@@ -258,7 +258,7 @@ public record Table(
 
   /// Returns the indexes on columns that queries may use for any row, the primary key first.
   public List<Index> readableIndexes() {
-    return indexes.stream().filter(index -> index.ready() && !index.isComputed()).toList();
+    return indexes.stream().filter(index -> index.isReadable() && !index.isComputed()).toList();
   }
 
   /// Returns the indexes that are not being built, including partial and expression indexes.
@@ -293,5 +293,23 @@ public record Table(
   @Override
   public List<Space> spaces() {
     return Stream.concat(Stream.of(space), indexes.stream().map(Index::space)).distinct().toList();
+  }
+
+  Table withIndexes(List<Index> value) {
+    return new Table(
+        id,
+        name,
+        space,
+        columns,
+        slots,
+        value,
+        checks,
+        foreignKeys,
+        series,
+        distribution,
+        partitionKey,
+        bound,
+        ancestry,
+        head);
   }
 }

@@ -55,7 +55,7 @@ public final class TableCodec {
         .record(3, table.space(), TableCodec::writeSpace)
         .records(4, table.columns(), TableCodec::writeColumn)
         .number(5, table.slots())
-        .records(6, table.indexes(), TableCodec::writeIndex)
+        .records(6, table.indexes(), (each, index) -> writeIndex(each, table, index))
         .records(
             7,
             table.checks(),
@@ -145,7 +145,7 @@ public final class TableCodec {
         in.integer(11));
   }
 
-  private static void writeIndex(Writer out, Index index) {
+  private static void writeIndex(Writer out, Table table, Index index) {
     IndexShape shape = index.shape();
     out.id(1, index.id())
         .text(2, index.name())
@@ -178,7 +178,8 @@ public final class TableCodec {
         .record(
             30,
             shape.exclusion(),
-            (o, e) -> o.text(1, String.join(" ", e.operators())).numbers(2, e.declared()));
+            (o, e) -> o.text(1, String.join(" ", e.operators())).numbers(2, e.declared()))
+        .number(TaggedRecord.IGNORABLE, IndexRules.isRecorded(table, index) ? index.rules() : 0);
   }
 
   private static Index readIndex(Reader in) {
@@ -222,7 +223,8 @@ public final class TableCodec {
             in.optionalRecord(
                 30, e -> new Exclusion(List.of(e.text(1).split(" ", -1)), e.integers(2)))),
         in.choice(12, Index.Origin.UNKNOWN),
-        in.choice(13, Deferral.NOT_DEFERRABLE));
+        in.choice(13, Deferral.NOT_DEFERRABLE),
+        in.integer(TaggedRecord.IGNORABLE));
   }
 
   private static Part readPart(Reader in) {

@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Publications;
+import dev.varve.sql.catalog.RequiredVersion;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Space;
@@ -46,7 +47,22 @@ public final class DdlExecutor {
   /// Runs a statement, and returns the number of rows that `CREATE TABLE AS` inserted.
   public static long run(StatementContext context, FunctionRegistry functions, Ddl statement) {
     DdlExecutor executor = new DdlExecutor(context, functions);
-    return new EventTriggers(executor.ddl).around(statement, () -> executor.execute(statement));
+    int before = RequiredVersion.of(context.schema().catalog()).major();
+    long rows =
+        new EventTriggers(executor.ddl).around(statement, () -> executor.execute(statement));
+    RequiredVersion now = RequiredVersion.of(context.schema().catalog());
+    if (now.major() > before && !context.settings().hasFixedVersion()) {
+      context.notice(
+          Notice.of(
+              "the reported version rises to "
+                  + now.major()
+                  + " for "
+                  + now.reason()
+                  + "; dumps now need pg_dump "
+                  + now.major()
+                  + " or later"));
+    }
+    return rows;
   }
 
   /// Runs `CREATE TABLE AS EXECUTE`, and returns the number of rows.

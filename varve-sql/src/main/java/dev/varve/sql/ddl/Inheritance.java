@@ -353,7 +353,8 @@ record Inheritance(DdlContext ddl, Catalog before, boolean only) {
                           && (!table.ancestry().passesNotNull(own)
                               || (column.notNull() && !own.notNull()))
                       ? " marked NOT NULL"
-                      : (own.generatedSql() != null || column.generatedSql() != null)
+                      : ((own.generatedSql() != null && parent.isPartitioned())
+                                  || column.generatedSql() != null)
                               && own.generation() != column.generation()
                           ? " generated in the same way"
                           : null;

@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// `REINDEX`. Each index is built in a new space, so readers keep the old one until the commit. An
-/// index that holds the rows has nothing to be rebuilt from.
+/// index that holds the rows is rebuilt only if it is outdated, by rewriting the table.
 record Reindexing(DdlContext ddl) {
   void execute(CatalogCommand.Reindex command) {
     Name name = command.name();
@@ -38,7 +38,7 @@ record Reindexing(DdlContext ddl) {
           each,
           index ->
               index.ready()
-                  && !index.holdsRows()
+                  && (!index.holdsRows() || index.isOutdated())
                   && (command.wholeTable()
                       || table.indexes().stream()
                           .filter(named -> named.name().equals(name.text()))
@@ -53,7 +53,8 @@ record Reindexing(DdlContext ddl) {
     Namespace only =
         command.ofSchema() ? ddl.schema().namespace(name.text(), name.position()) : null;
     for (Entry entry : List.copyOf(ddl.schema().entries())) {
-      Predicate<Index> rebuilt = index -> index.ready() && !index.holdsRows();
+      Predicate<Index> rebuilt =
+          index -> index.ready() && (!index.holdsRows() || index.isOutdated());
       if (entry.definition() instanceof Table table
           && (only == null || entry.namespace() == only.id())
           && table.indexes().stream().anyMatch(rebuilt)) {
@@ -63,9 +64,13 @@ record Reindexing(DdlContext ddl) {
     }
   }
 
-  private void rebuild(Table table, Predicate<Index> rebuilt) {
+  void rebuild(Table table, Predicate<Index> rebuilt) {
     Entry entry = ddl.schema().entry(table.id());
     TableDraft draft = new TableDraft(ddl, ddl.editor().lock(table));
+    if (table.primaryKey() instanceof Index primary && rebuilt.test(primary)) {
+      Privileges.maintain(ddl, entry, () -> draft.rewrite(table.space().engine()));
+      return;
+    }
     draft.indexes.replaceAll(
         index -> rebuilt.test(index) ? index.withSpace(draft.indexSpace(index.kind())) : index);
     Table saved = draft.save();

@@ -3,7 +3,9 @@ package dev.varve.sql.ddl;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.EngineKind;
+import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.RowSecurity;
 import dev.varve.sql.catalog.Space;
@@ -71,13 +73,20 @@ record RollUpDefinitions(DdlContext ddl) {
           ddl.statement(), ddl.schema().entry(requireNonNull(RollUp.of(finer)).view()));
       ddl.editor().lockDefinition(finer);
     }
+    String given = options.get("state");
+    Name wanted = given == null ? null : ddl.schema().typedName(given);
+    int namespace = wanted == null || wanted.schema() == null ? view.namespace() : ddl.home(wanted);
+    if (ddl.schema().namespace(namespace).isTemporary()) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED, "the state of a roll-up cannot be temporary");
+    }
+    String stateName = wanted == null ? freeName(view) : takeName(namespace, wanted);
     Space space = ddl.editor().newSpace(EngineKind.BTREE, true);
     TableDraft draft =
         new TableDraft(
             ddl,
-            view.namespace(),
-            new Table(
-                space.id(), freeName(view), space, List.of(), 0, List.of(), List.of(), List.of()));
+            namespace,
+            new Table(space.id(), stateName, space, List.of(), 0, List.of(), List.of(), List.of()));
     for (int i = 0; i < plan.columns().size(); i++) {
       String name =
           i == 0 ? "bucket" : i < plan.keyCount() ? "key" + i : "part" + (i - plan.keyCount() + 1);
@@ -87,7 +96,7 @@ record RollUpDefinitions(DdlContext ddl) {
     draft.addColumn(new Name("retired", -1), SqlType.BOOLEAN);
     draft.requireNotNull(0);
     Map<String, String> rest = new HashMap<>(options);
-    rest.keySet().removeAll(List.of("continuous", "timescaledb.continuous"));
+    rest.keySet().removeAll(List.of("continuous", "state", "timescaledb.continuous"));
     draft.series =
         new TimeSeries(
             draft.columns.getFirst().slot(),
@@ -112,7 +121,34 @@ record RollUpDefinitions(DdlContext ddl) {
     }
   }
 
-  /// The suffix is random, because a restored dump has both the old state table and a new one.
+  /// Drops the empty table that a dump has created under the state's name.
+  private String takeName(int namespace, Name name) {
+    Entry old = ddl.schema().catalog().find(new Catalog.Key(namespace, false, name.text()));
+    if (old != null
+        && old.kind() == EntryKind.TABLE
+        && old.name().equals(name.text())
+        && old.definition() instanceof Table table
+        && table.series() != null
+        && RollUp.of(table) == null
+        && table.columns().getLast().name().equals("retired")) {
+      Privileges.requireOwner(ddl.statement(), old);
+      ddl.editor()
+          .forEachOfAllShards(
+              ddl.editor().lock(table),
+              (_, _) -> {
+                throw DdlContext.error(
+                    SqlState.DUPLICATE_TABLE,
+                    "table",
+                    name,
+                    "has rows, so it cannot become the state of a roll-up");
+              });
+      new Drops(ddl, false).drop(List.of(old));
+    }
+    return ddl.newName(namespace, name);
+  }
+
+  /// The suffix is random, because the dump of an earlier release has both the old state table and
+  /// a new one.
   private String freeName(Entry view) {
     String stem =
         view.name()

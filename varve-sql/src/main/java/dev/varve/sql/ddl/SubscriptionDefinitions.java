@@ -118,7 +118,12 @@ record SubscriptionDefinitions(DdlContext ddl, DatabaseObjects objects) {
         switch (command) {
           case ReplicationCommand.SetConnection set -> withConnection(old, set.connection());
           case ReplicationCommand.SetOptions set -> withOptions(old, options(set.options()));
-          case ReplicationCommand.Enable enable -> old.with(Option.ENABLED, enable.on());
+          case ReplicationCommand.Enable enable -> {
+            if (enable.on()) {
+              progress(old).adopt();
+            }
+            yield old.with(Option.ENABLED, enable.on());
+          }
           case ReplicationCommand.Skip skip -> skipping(old, options(skip.options()));
           case ReplicationCommand.Refresh refresh ->
               refreshed(old, true, options(refresh.options()));

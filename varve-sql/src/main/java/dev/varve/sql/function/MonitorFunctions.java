@@ -9,12 +9,11 @@ import dev.varve.sql.catalog.PgRelation;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.txn.RowCounts;
-import dev.varve.sql.type.OpaqueType;
+import dev.varve.sql.type.Lsn;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import dev.varve.sql.type.Values;
 import java.math.BigDecimal;
-import java.math.BigInteger;
+import java.util.List;
 import java.util.Locale;
 
 /// The functions that monitoring tools call.
@@ -35,6 +34,11 @@ final class MonitorFunctions {
     table.add("pg_last_xact_replay_timestamp() timestamptz", _ -> null, VOLATILE);
     table.add(
         "pg_wal_lsn_diff -(pg_lsn, pg_lsn) numeric", a -> number(a, 0).subtract(number(a, 1)));
+    for (String bytes : List.of("bigint", "numeric")) {
+      table.add("+(pg_lsn, " + bytes + ") pg_lsn", a -> Lsn.of(number(a, 0).add(number(a, 1))));
+      table.add(
+          "-(pg_lsn, " + bytes + ") pg_lsn", a -> Lsn.of(number(a, 0).subtract(number(a, 1))));
+    }
     table.add(
         "pg_stat_statements_reset(bigint?, bigint?, bigint?) timestamptz",
         MonitorFunctions::reset,
@@ -49,9 +53,9 @@ final class MonitorFunctions {
   }
 
   private static BigDecimal number(Arguments a, int argument) {
-    String[] halves = Values.toText(a.get(argument), OpaqueType.LSN).split("/", -1);
-    return new BigDecimal(
-        new BigInteger(halves[0], 16).shiftLeft(Integer.SIZE).add(new BigInteger(halves[1], 16)));
+    return a.get(argument) instanceof Lsn position
+        ? position.number()
+        : new BigDecimal(a.get(argument).toString());
   }
 
   /// The arguments are a user, a database and a query id. Zero stands for all.

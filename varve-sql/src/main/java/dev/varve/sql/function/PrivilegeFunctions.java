@@ -34,6 +34,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -46,7 +47,11 @@ final class PrivilegeFunctions {
       Pattern.compile("(\"(?:[^\"]|\"\")*+\"|[^=\"]*)=([a-zA-Z*]*)(?:/(.*))?", Pattern.DOTALL);
 
   /// An object's privileges, and its columns if it has any.
-  private record Subject(Grants grants, Securable kind, List<Column> columns) {}
+  private record Subject(Function<String, Grants> grants, Securable kind, List<Column> columns) {
+    Subject(Grants grants, Securable kind, List<Column> columns) {
+      this(_ -> grants, kind, columns);
+    }
+  }
 
   private PrivilegeFunctions() {}
 
@@ -130,8 +135,10 @@ final class PrivilegeFunctions {
   }
 
   private static Subject subject(Arguments a, Entry entry) {
-    Entry latest = requireNonNullElse(a.context().rights().catalog().find(entry.id()), entry);
-    return new Subject(latest.grants(), Securable.of(entry.kind()), entry.definition().columns());
+    return new Subject(
+        user -> a.context().rights().grants(user, entry),
+        Securable.of(entry.kind()),
+        entry.definition().columns());
   }
 
   private static @Nullable Subject subject(Arguments a, Securable kind, Object value) {
@@ -226,14 +233,15 @@ final class PrivilegeFunctions {
     }
     return holds(a, user, subject, Securable.COLUMN, Acl.EMPTY)
         || columns.stream()
-            .anyMatch(c -> holds(a, user, subject, Securable.COLUMN, subject.grants.of(c)));
+            .anyMatch(
+                c -> holds(a, user, subject, Securable.COLUMN, subject.grants.apply(user).of(c)));
   }
 
   /// Returns whether a role has any of the privileges in the last argument.
   private static boolean holds(
       Arguments a, String user, Subject subject, Securable asked, Acl column) {
     Rights rights = a.context().rights();
-    Grants grants = subject.grants;
+    Grants grants = subject.grants.apply(user);
     boolean any = false;
     for (String text : words(a)) {
       String bare = text.replaceFirst(" WITH GRANT OPTION$", "");

@@ -36,7 +36,7 @@ final class ReplicationFunctions {
   static void addTo(Builtins table) {
     table.add(
         "pg_current_wal_lsn pg_current_wal_flush_lsn pg_current_wal_insert_lsn() pg_lsn",
-        a -> Lsn.text(slots(a).position()),
+        a -> new Lsn(slots(a).position()),
         VOLATILE);
     table.add(
         "pg_create_logical_replication_slot(text, text, boolean?, boolean?, boolean?) text",
@@ -49,7 +49,7 @@ final class ReplicationFunctions {
         "pg_replication_slot_advance(text, pg_lsn) text",
         TableFunction.rows(
             "slot_name name, end_lsn pg_lsn",
-            a -> row(a, slots(a).advance(a.text(0), Lsn.parse(a.text(1))))),
+            a -> row(a, slots(a).advance(a.text(0), Lsn.parse(a.get(1).toString())))),
         VOLATILE,
         TRANSACTIONAL);
     for (String type : List.of("text", "bytea")) {
@@ -97,7 +97,7 @@ final class ReplicationFunctions {
   }
 
   private static Iterator<?> row(Arguments a, long position) {
-    return List.<Object[]>of(new Object[] {a.text(0), Lsn.text(position)}).iterator();
+    return List.<Object[]>of(new Object[] {a.text(0), new Lsn(position)}).iterator();
   }
 
   private static Iterator<?> create(Arguments a) {
@@ -119,7 +119,7 @@ final class ReplicationFunctions {
             flag(a, 0),
             a.text(1),
             a.get(2) instanceof byte[] bytes ? bytes : a.text(2).getBytes(UTF_8));
-    return Lsn.text(slots(a).position());
+    return new Lsn(slots(a).position());
   }
 
   private static Iterator<?> changes(Arguments a, boolean binary, boolean consumes) {
@@ -134,7 +134,7 @@ final class ReplicationFunctions {
     for (int i = 3; i < a.count(); i += 2) {
       options.put(a.text(i), a.text(i + 1));
     }
-    long last = a.values()[1] instanceof String text ? Lsn.parse(text) : 0;
+    long last = a.values()[1] instanceof Lsn given ? Lsn.parse(given.toString()) : 0;
     long count = a.values()[2] instanceof Long number ? number : 0;
     Iterator<SlotAccess.Message> messages =
         slots(a)
@@ -156,7 +156,7 @@ final class ReplicationFunctions {
       public Object[] next() {
         SlotAccess.Message next = messages.next();
         return new Object[] {
-          Lsn.text(next.position()),
+          new Lsn(next.position()),
           next.transaction(),
           binary ? next.data() : new String(next.data(), UTF_8)
         };

@@ -102,6 +102,7 @@ final class TimeFunctions {
     }
     f.add("timezone(text, date) timestamp", a -> atZone(a, zone(a, 0), midnight(a, 1)), STABLE);
 
+    f.add("timezone(interval, date) timestamp", a -> atZone(a, zone(a, 0), midnight(a, 1)), STABLE);
     f.add("timezone(date) timestamp", a -> atZone(a, a.context().zone(), midnight(a, 0)), STABLE);
     f.add("first_local_time(timestamptz) timestamp", a -> localBound(a, true), STABLE);
     f.add("last_local_time(timestamptz) timestamp", a -> localBound(a, false), STABLE);

@@ -38,7 +38,7 @@ final class CollationRows {
     String locale = isDefault ? null : collation.locale();
     rows.add(
         "oid collname collnamespace collowner collprovider collisdeterministic collcollate"
-            + " collctype colllocale",
+            + " collctype colllocale colliculocale",
         UserCollation.oid(collation),
         collation.name(),
         Oids.of(schema),
@@ -47,6 +47,7 @@ final class CollationRows {
         collation.deterministic(),
         libc ? locale : null,
         libc ? locale : null,
-        libc ? null : locale);
+        libc ? null : locale,
+        provider.equals("icu") ? locale : null);
   }
 }

@@ -15,6 +15,7 @@ import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgConstraint;
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.catalog.PublicationMember;
+import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.SystemTable;
@@ -137,6 +138,10 @@ final class DependencyRows {
     StoredQuery query = entry.query();
     if (query != null) {
       rule(query);
+      if (RollUp.stateOf(rows.schema().catalog(), entry) instanceof Table state) {
+        // A dump creates the state first, as an ordinary table that the view then replaces.
+        on(self, Dependency.on(state.id()), NORMAL);
+      }
       if (definition instanceof View) {
         defaults(definition);
       }

@@ -82,7 +82,7 @@ final class RelationRows {
             relation.oid(),
             relation.name(),
             Oids.of(entry.namespace()),
-            PgRoles.owner(entry),
+            PgRoles.owner(RollUp.whole(rows.schema().catalog(), entry)),
             kind(relation),
             rows.schema().isTemporary(entry)
                 ? "t"
@@ -141,6 +141,7 @@ final class RelationRows {
         options.put("timeseries", table.columns().get(table.timeColumn()).name());
       } else {
         options.put("continuous", "true");
+        options.put("state", rows.schema().qualifiedName(rows.schema().entry(state.id())));
       }
       if (series.ttlSeconds() != 0) {
         options.put("ttl", series.ttlSeconds() + " seconds");

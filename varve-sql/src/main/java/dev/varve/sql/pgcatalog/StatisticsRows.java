@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Rights;
+import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.RowSecurity;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.statistics.ColumnStatistics;
@@ -26,6 +27,7 @@ final class StatisticsRows {
     Rights rights = rows.context().rights();
     String user = rows.context().caller().user();
     if (!(entry.definition() instanceof Table table)
+        || RollUp.of(table) != null
         || !rows.accepts("tablename", table.name())
         || new RowSecurity(rights).restricts(entry)) {
       return;

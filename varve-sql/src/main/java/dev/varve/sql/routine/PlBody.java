@@ -17,6 +17,7 @@ import dev.varve.sql.syntax.PlParser;
 import dev.varve.sql.syntax.RoutineCommand;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Collation;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.RoutineType;
@@ -154,12 +155,14 @@ final class PlBody implements Body {
   /// Returns the declared type of each variable. [SqlType#NULL] stands for that of its value.
   SqlType[] types(Schema schema) {
     if (schema != typed) {
+      Collation collation = Collation.among(given);
       SqlType[] resolved = new SqlType[program.variables().size()];
       for (int slot = 0; slot < resolved.length; slot++) {
         resolved[slot] =
             slot < given.size()
                 ? given.get(slot)
-                : resolve(schema, program.variables().get(slot), resolved);
+                : Collation.inherited(
+                    resolve(schema, program.variables().get(slot), resolved), collation);
       }
       types = resolved;
       typed = schema;

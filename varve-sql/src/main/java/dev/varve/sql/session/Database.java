@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.ddl.IndexUpgrade;
 import dev.varve.sql.ddl.OnlineIndexBuild;
 import dev.varve.sql.ddl.Owners;
 import dev.varve.sql.ddl.TemporaryObjects;
@@ -58,6 +59,7 @@ public final class Database implements AutoCloseable {
     final FunctionRegistry functions = new FunctionRegistry();
     final SqlStore tables;
     final TemporaryObjects temporary;
+    final IndexUpgrade upgrade;
     int handles;
 
     Shared(Storage storage) {
@@ -82,6 +84,10 @@ public final class Database implements AutoCloseable {
         // The store cannot be written now. Queries ignore these indexes; a later open drops them.
       }
       tables.prepared.recover();
+      upgrade = new IndexUpgrade(tables, functions);
+      if (storage.isLocal()) {
+        upgrade.runIfDue();
+      }
       tables.maintain();
     }
   }
@@ -180,6 +186,7 @@ public final class Database implements AutoCloseable {
   /// Opens a session for a user that has logged in, with the settings of its role. Throws if the
   /// user may not connect.
   public Session session(Settings settings, String database, Caller user, Activity activity) {
+    shared.upgrade.runIfDue();
     return session(settings, Zone.UTC, database, user, activity);
   }
 

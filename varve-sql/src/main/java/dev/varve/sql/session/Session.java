@@ -3,6 +3,7 @@ package dev.varve.sql.session;
 import dev.varve.kv.Isolation;
 import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.RequiredVersion;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.copy.CopyInput;
 import dev.varve.sql.ddl.DdlExecutor;
@@ -89,6 +90,7 @@ public final class Session implements AutoCloseable {
     interrupts.logIn(store, Caller.EMBEDDED);
     memory = store.memory().of(interrupts);
     commands = new Commands(this, interrupts, memory);
+    settings.deriveVersion(() -> RequiredVersion.of(store.schema().catalog()).major());
     settings.objectNames(() -> closed ? null : new CatalogNames(schema(), interrupts.caller()));
     cursors = new Cursors(this, spill, store.tuning, interrupts, memory);
     routines = new RoutineHost(this, functions);

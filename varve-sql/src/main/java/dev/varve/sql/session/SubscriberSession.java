@@ -10,6 +10,7 @@ import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.changes.ChangeLog;
 import dev.varve.sql.storage.changes.SubscriptionProgress;
 import dev.varve.sql.txn.Activity;
@@ -61,16 +62,16 @@ public final class SubscriberSession implements AutoCloseable {
     }
   }
 
+  /// Runs one statement.
+  public <T> T run(Function<StatementContext, T> statement) {
+    synchronized (session) {
+      return session.guarded("", new Cancellation(0), () -> session.run(statement));
+    }
+  }
+
   /// Reads the subscription's progress.
   public <T> T read(Function<SubscriptionProgress, T> reader) {
-    synchronized (session) {
-      return session.guarded(
-          "",
-          new Cancellation(0),
-          () ->
-              session.run(
-                  context -> reader.apply(new SubscriptionProgress(context, subscription))));
-    }
+    return run(context -> reader.apply(new SubscriptionProgress(context, subscription)));
   }
 
   /// Commits the open transaction, if any, together with its progress. It is durable on return,

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -199,6 +200,20 @@ public final class Settings implements TypeContext {
   /// Makes a setting show a value that is computed elsewhere.
   public <T> void derive(Setting<T> setting, Supplier<T> source) {
     derived.put(setting, () -> setting.show(source.get()));
+  }
+
+  /// Sets the source of the reported version, which applies unless the login has fixed one.
+  public void deriveVersion(IntSupplier required) {
+    IntSupplier major =
+        () -> hasFixedVersion() ? get(SettingTable.SERVER_VERSION) : required.getAsInt();
+    derive(SettingTable.SERVER_VERSION, major::getAsInt);
+    derive(SettingTable.SERVER_VERSION_NUM, () -> major.getAsInt() * 10_000);
+  }
+
+  /// Returns whether the client or the server has chosen the reported version.
+  public boolean hasFixedVersion() {
+    return atLogin.stream()
+        .anyMatch(each -> each.name().equalsIgnoreCase(SettingTable.SERVER_VERSION.name()));
   }
 
   /// Returns a setting's value as text, or null if there is no such setting.

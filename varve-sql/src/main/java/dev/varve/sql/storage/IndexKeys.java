@@ -129,7 +129,7 @@ public final class IndexKeys {
   }
 
   /// Returns the key that no other row may have, or null if there is none.
-  byte @Nullable [] uniqueKey(StatementContext context, @Nullable Object[] row) {
+  public byte @Nullable [] uniqueKey(StatementContext context, @Nullable Object[] row) {
     @Nullable Object[] source = index.unique() ? source(context, row) : null;
     return source != null && mustDiffer(source) ? Keys.of(table, index, source, positions) : null;
   }

@@ -68,6 +68,14 @@ public final class PieceReader {
     }
   }
 
+  /// Returns whether two values read the same stored pieces.
+  public static boolean isSameValue(Object a, Object b) {
+    return a instanceof Stored x
+        && b instanceof Stored y
+        && x.space.equals(y.space)
+        && x.reference.equals(y.reference);
+  }
+
   /// Returns whether a column is part of an index or a foreign key. Such values are kept beyond
   /// their statement, so they are always arrays.
   static boolean isKey(Table table, int column) {

@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.IndexRules;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Validity;
@@ -79,6 +80,7 @@ public final class RowRules {
   final int[] byteColumns;
 
   private final Table table;
+  private final boolean outdated;
   private final Column[] columns;
 
   /// Each column's default or generating expression.
@@ -95,6 +97,7 @@ public final class RowRules {
 
   private RowRules(Table table, Schema schema, Compiler compiler, boolean onDataShard) {
     this.table = table;
+    outdated = table.indexes().stream().anyMatch(Index::isOutdated);
     columns = table.columns().toArray(Column[]::new);
     partitionKeys =
         table.isPartitioned() || table.bound() != null
@@ -205,6 +208,9 @@ public final class RowRules {
       @Nullable Consumer<@Nullable Object[]> guard) {
     assert purpose != Purpose.REWRITE;
     noteZone(context);
+    if (outdated) {
+      IndexRules.requireUsableKeys(table);
+    }
     boolean hasNull = supply(context, rows, row, purpose);
     for (int i : generated) {
       generate(context, row, i);

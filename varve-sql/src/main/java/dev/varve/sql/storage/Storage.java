@@ -55,6 +55,17 @@ public interface Storage {
     return true;
   }
 
+  /// Returns whether every node that applies the commits reads what was added after release 0.3.0.
+  default boolean hasVersion4() {
+    return hasLatestVersion();
+  }
+
+  /// Returns the id of the data's history, which a restore changes. It is 0 if the data is
+  /// replicated and has not been restored.
+  default long history() {
+    return isLocal() ? store().history().id() : 0;
+  }
+
   /// Returns whether a batch may adopt the results of [#newRun].
   default boolean adoptsRuns() {
     return isLocal();

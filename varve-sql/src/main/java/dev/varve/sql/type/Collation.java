@@ -118,4 +118,26 @@ public record Collation(int id, String name, String locale, boolean deterministi
     return (isByCodePoint() ? SqlType.TEXT : new CollatedType(this).type())
         .with(type.precision(), type.scale());
   }
+
+  /// Returns the only collation among some types that differs from the default, or null.
+  public static @Nullable Collation among(List<SqlType> types) {
+    List<Collation> found =
+        types.stream()
+            .flatMap(type -> Stream.ofNullable(of(type)))
+            .filter(each -> !each.isByCodePoint())
+            .distinct()
+            .toList();
+    return found.size() == 1 ? found.getFirst() : null;
+  }
+
+  /// Gives plain text, or an array of it, a collation. Any other type stays as it is.
+  public static SqlType inherited(SqlType type, @Nullable Collation collation) {
+    SqlType named = type.isArray() ? type.element() : type;
+    return collation != null
+            && named.kind() == SqlType.Kind.TEXT
+            && named.domain() == null
+            && type.domain() == null
+        ? collation.apply(type)
+        : type;
+  }
 }

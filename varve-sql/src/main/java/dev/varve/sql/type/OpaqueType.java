@@ -15,11 +15,6 @@ public final class OpaqueType extends DataType {
   public static final SqlType NODE_TREE =
       new OpaqueType(new Identity("pg_node_tree", 194, 0, -1), "(?s).*").type();
 
-  /// A position in the log; see [Lsn].
-  public static final SqlType LSN =
-      new OpaqueType(new Identity("pg_lsn", 3220, 3221, -1), "\\p{XDigit}{1,8}/\\p{XDigit}{1,8}")
-          .type();
-
   private final String syntax;
 
   private OpaqueType(Identity identity, String syntax) {

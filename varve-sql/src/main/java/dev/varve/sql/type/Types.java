@@ -82,7 +82,7 @@ public final class Types {
             LanguageType.REGCONFIG.type(),
             LanguageType.REGDICTIONARY.type(),
             OpaqueType.ACLITEM,
-            OpaqueType.LSN,
+            Lsn.TYPE,
             OpaqueType.NODE_TREE,
             RoutineType.REFCURSOR,
             RowType.RECORD,

@@ -42,6 +42,11 @@ public final class ReferencePostgres implements AutoCloseable {
       port = free.getLocalPort();
     }
     run("initdb", "-D", "data", "-U", "default", "-A", "trust", "-E", "UTF8", "--locale=C", "-N");
+    start();
+  }
+
+  /// Starts the server again after [#close], which kills it.
+  public void start() throws IOException {
     run(
         "pg_ctl",
         "-D",
@@ -50,7 +55,7 @@ public final class ReferencePostgres implements AutoCloseable {
         "log",
         "-o",
         "-F -c timezone=UTC -c wal_level=logical -c max_prepared_transactions=9 -h 127.0.0.1 -k ''"
-            + " -p "
+            + " -c wal_retrieve_retry_interval=200 -p "
             + port,
         "start");
   }
@@ -63,6 +68,10 @@ public final class ReferencePostgres implements AutoCloseable {
       statement.execute("CREATE DATABASE varve");
     }
     return url("varve");
+  }
+
+  public int port() {
+    return port;
   }
 
   private String url(String database) {

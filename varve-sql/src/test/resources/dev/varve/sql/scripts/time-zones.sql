@@ -105,4 +105,3 @@ SELECT count(*) FROM one WHERE EXISTS (SELECT FROM days WHERE day >= t AND day <
 SET TIME ZONE 'Europe/Berlin' => ok
 SELECT date '2020-02-29' AT LOCAL => 2020-02-29 00:00:00
 SELECT date '2020-02-29' AT TIME ZONE interval '3 hours' => 2020-02-29 02:00:00
-  differs (takes a date as midnight at that offset) => 2020-02-28 22:00:00+01

@@ -1,9 +1,14 @@
 package dev.varve.sync.subscription;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.session.SubscriberSession;
 import dev.varve.sql.storage.changes.Subscriber;
-import dev.varve.sql.storage.changes.SubscriptionProgress;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.HashMap;
@@ -17,14 +22,14 @@ import org.jspecify.annotations.Nullable;
 final class Applier {
   private final SubscriberSession local;
   private final Subscriber.Status status;
-  private final Map<Integer, Long> starts;
+  private final Copier copier;
   private final Map<Integer, Event.Relation> relations = new HashMap<>();
   private final Map<Integer, TargetTable> targets = new HashMap<>();
 
-  Applier(SubscriberSession local, Subscriber.Status status) {
+  Applier(SubscriberSession local, Subscriber.Status status, Copier copier) {
     this.local = local;
     this.status = status;
-    starts = local.read(SubscriptionProgress::starts);
+    this.copier = copier;
   }
 
   void describe(Event.Relation relation) {
@@ -33,39 +38,61 @@ final class Applier {
   }
 
   /// Returns null if the commit at a position does not apply to a relation.
-  private @Nullable TargetTable target(int oid, long position) {
+  private @Nullable Table table(int oid, long position) {
     Event.Relation relation = relations.get(oid);
     if (relation == null || position == 0) {
       throw Event.malformed();
     }
     Table table = local.session.schema().table(relation.name());
-    if (position < starts.getOrDefault(table.id(), Long.MAX_VALUE)) {
+    if (!copier.needs(table, position)) {
       return null;
     }
     local.begin();
+    return table;
+  }
+
+  private TargetTable target(Event.Relation relation, Table table) {
     return targets.compute(
-        oid,
+        relation.oid(),
         (_, known) ->
-            known != null && known.table == table
-                ? known
-                : new TargetTable(local, table, relation));
+            known != null && known.table == table ? known : new TargetTable(table, relation));
   }
 
   void change(Event.Change change, long position) {
-    TargetTable target = target(change.relation(), position);
-    if (target != null && !target.apply(change) && change.action() != 'I') {
+    Table table = table(change.relation(), position);
+    if (table == null) {
+      return;
+    }
+    Event.Relation relation = requireNonNull(relations.get(change.relation()));
+    if (change.old().size() != relation.columns().size()
+        || change.row().size() != relation.columns().size()) {
+      throw Event.malformed();
+    }
+    TargetTable target = target(relation, table);
+    // A statement that has waited for a schema change runs again, with the table's new version.
+    boolean found =
+        local.change(
+            table,
+            () ->
+                target.needsPlan(change)
+                    ? target.applyOnShards(local.session, change)
+                    : local.run(
+                        context ->
+                            target(relation, context.schema().table(table.id()))
+                                .apply(context, change)));
+    if (!found) {
       (change.action() == 'U' ? status.missedUpdates : status.missedDeletions).incrementAndGet();
     }
   }
 
   /// Deletes the rows instead if one role cannot truncate exactly these tables.
   void truncate(Event.Truncate truncate, long position) {
-    List<TargetTable> all =
+    List<Table> all =
         truncate.relations().stream()
-            .flatMap(oid -> Stream.ofNullable(target(oid, position)))
+            .flatMap(oid -> Stream.ofNullable(table(oid, position)))
             .toList();
-    if (all.stream().map(each -> local.writer(each.table)).distinct().count() == 1) {
-      String names = all.stream().map(each -> each.scanned).collect(Collectors.joining(", "));
+    if (all.stream().map(local::writer).distinct().count() == 1) {
+      String names = all.stream().map(this::name).collect(Collectors.joining(", "));
       try {
         run(all.getFirst(), "TRUNCATE " + names + (truncate.restart() ? " RESTART IDENTITY" : ""));
         return;
@@ -76,10 +103,55 @@ final class Applier {
         }
       }
     }
-    all.forEach(each -> run(each, "DELETE FROM " + each.scanned));
+    Schema schema = local.session.schema();
+    List<Table> emptied =
+        all.stream()
+            .flatMap(table -> schema.catalog().partitions().leaves(table).stream())
+            .toList();
+    for (Table table : emptied) {
+      for (Schema.Reference reference : schema.referencesToRows(table)) {
+        if (reference.key().validity().enforced()
+            && !reference.child().isPartitioned()
+            && !emptied.contains(reference.child())) {
+          requireUnreferenced(table, reference);
+        }
+      }
+    }
+    all.forEach(each -> run(each, "DELETE FROM " + name(each)));
   }
 
-  private void run(TargetTable target, String sql) {
-    local.change(target.table, () -> local.session.execute(sql)).close();
+  /// A subscription's own deletions check no foreign key.
+  private void requireUnreferenced(Table table, Schema.Reference reference) {
+    Table child = reference.child();
+    local.session.execute("LOCK TABLE " + name(child) + " IN SHARE MODE").close();
+    String query =
+        "SELECT 1 FROM %s WHERE (%s) IN (SELECT %s FROM %s) LIMIT 1"
+            .formatted(
+                name(child),
+                Quoting.names(child.columnNames(reference.key().columns())),
+                Quoting.names(
+                    table.columnNames(table.index(reference.key().parentIndexId()).columns())),
+                name(table));
+    try (SqlResult rows = local.session.execute(query)) {
+      if (rows.next() != null) {
+        throw new SqlException(
+            SqlState.FOREIGN_KEY_VIOLATION,
+            "the publisher has truncated "
+                + Names.quote(table.name())
+                + ", to which rows of "
+                + Names.quote(child.name())
+                + " refer; delete those, or drop the foreign key");
+      }
+    }
+  }
+
+  /// The changes of inheriting tables arrive under their own names.
+  private String name(Table table) {
+    return (table.isPartitioned() ? "" : "ONLY ")
+        + Quoting.table(new Name(local.session.schema().schemaName(table), table.name(), -1));
+  }
+
+  private void run(Table table, String sql) {
+    local.change(table, () -> local.session.execute(sql)).close();
   }
 }

@@ -1,27 +1,21 @@
 package dev.varve.sync.subscription;
 
-import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Subscription;
 import dev.varve.sql.catalog.Subscription.Option;
-import dev.varve.sql.catalog.Table;
 import dev.varve.sql.session.SubscriberSession;
 import dev.varve.sql.storage.changes.PgOutput;
 import dev.varve.sql.storage.changes.Subscriber;
 import dev.varve.sql.storage.changes.SubscriptionProgress;
-import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Lsn;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 import org.postgresql.copy.CopyDual;
 
 /// Follows a publisher for as long as one connection lasts: copies the new tables, and then
@@ -38,6 +32,9 @@ final class Attempt implements AutoCloseable {
   final Subscription subscription;
   volatile boolean stopped;
 
+  /// Whether the publisher has another history, so that no retry may follow.
+  boolean diverged;
+
   /// The position of the commit whose changes are being applied, or 0.
   private long transaction;
 
@@ -48,6 +45,7 @@ final class Attempt implements AutoCloseable {
 
   private final SubscriberSession local;
   private final Publisher publisher;
+  private final Copier copier;
   private final Subscriber.Status status;
   private final long skipped;
   private long received;
@@ -59,6 +57,7 @@ final class Attempt implements AutoCloseable {
     this.local = local;
     this.status = status;
     publisher = new Publisher(subscription);
+    copier = new Copier(subscription, local, status, this::check);
     skipped = Lsn.parse(subscription.get(Option.SKIP_LSN));
   }
 
@@ -67,6 +66,14 @@ final class Attempt implements AutoCloseable {
   /// @param failed the position up to which each transaction commits alone, since one of them has
   ///   failed
   void run(long failed) throws SQLException {
+    if (local.read(SubscriptionProgress::isOfAnotherHistory)) {
+      throw new SqlException(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "this store is a restored copy, and would take the changes of its original. If it"
+              + " replaces the original, run ALTER SUBSCRIPTION "
+              + Quoting.name(subscription.name())
+              + " ENABLE");
+    }
     long confirmed = publisher.open(this::check, publisher::confirmed);
     status.pid = local.session.activity().pid();
     SubscriptionProgress.Applied applied = local.read(SubscriptionProgress::applied);
@@ -81,45 +88,35 @@ final class Attempt implements AutoCloseable {
           "its slot is at %s, but changes were applied only up to %s: something else has read the slot, or this store was restored; subscribe again"
               .formatted(Lsn.text(confirmed), Lsn.text(applied.position())));
     }
-    copyNewTables();
+    long end = publisher.end();
+    // Once the publisher's log has grown past the position, nothing would reveal the gap.
+    diverged = end < applied.position();
+    if (diverged) {
+      throw new SqlException(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "changes were applied up to %s, but the publisher's log ends at %s: it was restored or replaced; subscribe again"
+              .formatted(Lsn.text(applied.position()), Lsn.text(end)));
+    }
+    copier.run();
     status.received = received = stored = Math.max(applied.position(), confirmed);
     follow(publisher.stream(stored), failed);
   }
 
-  private void copyNewTables() throws SQLException {
-    Schema schema = local.session.schema();
-    List<Table> tables =
-        local.read(SubscriptionProgress::starts).entrySet().stream()
-            .filter(each -> each.getValue() == SubscriptionProgress.UNCOPIED)
-            .flatMap(each -> Stream.ofNullable(schema.findTable(each.getKey())))
-            .toList();
-    if (tables.isEmpty()) {
-      return;
-    }
-    long start = publisher.beginSnapshot();
-    for (Table table : tables) {
-      status.copying = table.id();
-      Publisher.Source source =
-          publisher.describe(new Name(schema.schemaName(table), table.name(), -1));
-      List<String> columns = TargetTable.assignable(table, source.columns());
-      String copy =
-          "COPY %s (%s) FROM STDIN".formatted(Quoting.table(source.name()), Quoting.names(columns));
-      InputStream rows = publisher.copy(source, columns);
-      local.begin();
-      local.change(table, () -> local.session.copyFrom(copy, rows));
-      local.commit(progress -> progress.start(table.id(), start));
-    }
-    status.copying = 0;
-    publisher.endSnapshot();
-  }
-
   private void follow(CopyDual stream, long failed) throws SQLException {
-    Applier applier = new Applier(local, status);
+    Applier applier = new Applier(local, status, copier);
     report(stream);
     long batchStart = System.nanoTime();
     while (stream.isActive()) {
       check();
-      byte[] message = stream.readFromCopy(transaction != 0 || received == stored);
+      boolean idle = transaction == 0 && received == stored;
+      if (idle && copier.isRetryDue()) {
+        copier.run();
+        status.error = copier.error;
+      }
+      byte[] message = stream.readFromCopy(transaction != 0 || (idle && copier.error == null));
+      if (idle && message == null) {
+        LockSupport.parkNanos(BATCH_NANOS / 10);
+      }
       long now = System.nanoTime();
       batchStart = batched == 0 && received == stored ? now : batchStart;
       Event event = message == null ? null : Event.parse(message);
@@ -137,7 +134,7 @@ final class Attempt implements AutoCloseable {
         report(stream);
       }
       if (stored > failed) {
-        status.error = null;
+        status.error = copier.error;
       }
     }
     throw new SQLException("it has ended the stream");
@@ -204,12 +201,14 @@ final class Attempt implements AutoCloseable {
     stopped = true;
     local.session.cancel();
     publisher.abort();
+    copier.abort();
   }
 
   @Override
   public void close() {
     status.pid = 0;
     publisher.abort();
+    copier.abort();
     local.close();
   }
 }

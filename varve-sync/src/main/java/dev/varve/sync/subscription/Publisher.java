@@ -242,8 +242,9 @@ final class Publisher implements AutoCloseable {
     return position;
   }
 
-  void endSnapshot() throws SQLException {
-    execute("COMMIT");
+  /// Returns the end of the publisher's log.
+  long end() throws SQLException {
+    return Lsn.parse(execute("IDENTIFY_SYSTEM").getFirst().get(2));
   }
 
   /// Returns rows in the text format of `COPY`. The stream ends with them or with the connection.

@@ -1,69 +1,64 @@
 package dev.varve.sync.subscription;
 
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Distribution;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Privilege;
+import dev.varve.sql.catalog.RowSecurity;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.session.Command;
+import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
-import dev.varve.sql.session.SubscriberSession;
 import dev.varve.sql.storage.Cancellation;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TypeContext;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the changes of a published table to one version of the local table of its name.
 final class TargetTable {
   final Table table;
-  final Event.Relation relation;
-  private final SubscriberSession local;
-  private final String name;
+  private final Event.Relation relation;
 
-  /// The name in statements that find rows. The changes of inheriting tables arrive under their own
-  /// names.
-  final String scanned;
-
-  /// The local column of each published one.
-  private final List<Column> columns;
-
-  /// The published columns that take values, and those that find a row.
+  /// The positions of the columns that take values, and of those that find a row.
   private final List<Integer> assigned;
 
   private final List<Integer> key;
-  private final boolean unique;
-  private final String insert;
-  private final List<@Nullable Object> parameters = new ArrayList<>();
-  private final List<SqlType> types = new ArrayList<>();
 
-  TargetTable(SubscriberSession local, Table table, Event.Relation relation) {
-    this.local = local;
+  /// The position in a message of each column, or -1.
+  private final int[] sources;
+
+  private final boolean unique;
+
+  TargetTable(Table table, Event.Relation relation) {
     this.table = table;
     this.relation = relation;
-    name = Quoting.table(relation.name());
-    scanned = table.isPartitioned() ? name : "ONLY " + name;
-    List<String> written = assignable(table, relation.columns());
-    columns =
-        relation.columns().stream()
-            .map(each -> table.columns().get(table.columnIndex(each)))
+    assigned = assignable(table, relation.columns()).stream().map(table::columnIndex).toList();
+    sources =
+        table.columns().stream()
+            .mapToInt(column -> relation.columns().indexOf(column.name()))
+            .toArray();
+    List<Integer> identity =
+        relation.key().stream()
+            .map(table::columnIndex)
+            .filter(column -> !table.columns().get(column).isVirtual())
             .toList();
-    assigned = written.stream().map(relation.columns()::indexOf).toList();
     Index primary = table.immediatePrimaryKey();
-    List<String> own = primary == null ? List.of() : table.columnNames(primary.columns());
-    boolean covered = primary != null && relation.key().containsAll(own);
-    key = (covered ? own : relation.key()).stream().map(relation.columns()::indexOf).toList();
+    boolean covered = primary != null && identity.containsAll(primary.columns());
+    key = primary != null && covered ? primary.columns() : identity;
     unique = covered || !relation.full();
-    insert =
-        "INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE VALUES (%s)"
-            .formatted(
-                name,
-                Quoting.names(written),
-                String.join(", ", Collections.nCopies(written.size(), "?")));
   }
 
   /// Returns the published columns that a table does not generate itself, or throws if it lacks
@@ -84,106 +79,150 @@ final class TargetTable {
         .toList();
   }
 
-  /// Returns whether a row was changed.
-  boolean apply(Event.Change change) {
-    if (change.old().size() != columns.size() || change.row().size() != columns.size()) {
-      throw Event.malformed();
-    }
-    return local.change(
-        table,
-        () ->
-            switch (change.action()) {
-              case 'I' -> insert(change.row());
-              case 'U' -> update(change.old(), change.row());
-              default -> run("DELETE FROM " + scanned + where(change.old()));
-            });
-  }
-
-  private boolean insert(List<@Nullable Object> row) {
-    assigned.forEach(column -> bind(row, column));
-    return run(insert);
-  }
-
-  private boolean update(List<@Nullable Object> old, List<@Nullable Object> row) {
-    assigned.stream().filter(this::isIdentity).forEach(column -> requireSame(old, row, column));
-    List<String> assignments = new ArrayList<>();
-    for (int column : assigned) {
-      if (!isIdentity(column) && row.get(column) != Event.UNCHANGED) {
-        assignments.add(equality(row, column));
+  /// Returns false if the row of an update or deletion is missing. As in PostgreSQL, only row
+  /// triggers fire.
+  boolean apply(StatementContext context, Event.Change change) {
+    authorize(context, change.action());
+    TableWriter writer = TableWriter.of(context, table);
+    Optional.ofNullable(writer.triggers())
+        .ifPresent(triggers -> triggers.beginBelow(changed(change)));
+    if (change.action() == 'I') {
+      @Nullable Object[] row = new Object[sources.length];
+      Arrays.fill(row, TableWriter.DEFAULT);
+      if (writer.admits(fill(context, row, change.row(), assigned))) {
+        writer.insert(row);
       }
+      return true;
     }
-    return assignments.isEmpty()
-        || run("UPDATE " + scanned + " SET " + String.join(", ", assignments) + where(old));
+    RowFinder.Found found = new RowFinder(context, table, key, identity(context, change)).find();
+    if (found != null) {
+      var _ =
+          change.action() == 'D'
+              ? writer.delete(found.key())
+              : writer.update(
+                  found.key(), fill(context, found.row(), change.row(), changed(change)));
+    }
+    return found != null;
   }
 
-  private boolean isIdentity(int column) {
-    return columns.get(column).generation() == Column.Generation.ALWAYS;
-  }
-
-  /// No statement can assign to a column that is always an identity.
-  private void requireSame(List<@Nullable Object> old, List<@Nullable Object> row, int column) {
-    if (key.contains(column)
-        ? !Objects.equals(old.get(column), row.get(column))
-        : run("SELECT 1 FROM " + scanned + where(old) + " AND NOT " + equality(row, column))) {
+  private void authorize(StatementContext context, char action) {
+    Entry entry = context.schema().entry(table.id());
+    Privilege needed =
+        action == 'I' ? Privilege.INSERT : action == 'U' ? Privilege.UPDATE : Privilege.DELETE;
+    if (!context.rights().allows(entry, needed)
+        || new RowSecurity(context.rights()).restricts(entry)) {
       throw new SqlException(
-          SqlState.GENERATED_ALWAYS,
-          "the publisher has changed the identity column "
-              + Names.quote(columns.get(column).name())
-              + " of "
-              + name
-              + "; make it GENERATED BY DEFAULT here");
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "user "
+              + Names.quote(context.caller().user())
+              + " cannot replicate into table "
+              + Names.quote(table.name())
+              + ": that needs "
+              + needed
+              + ", without row-level security");
     }
   }
 
-  private String where(List<@Nullable Object> old) {
-    if (key.isEmpty()) {
+  /// Returns whether only a distributed plan can find the row of a change.
+  boolean needsPlan(Event.Change change) {
+    return change.action() != 'I'
+        && Distribution.of(table) != null
+        && !Distribution.isReference(table);
+  }
+
+  /// Like [#apply], for a change that [#needsPlan].
+  boolean applyOnShards(Session session, Event.Change change) {
+    String name = Quoting.table(relation.name());
+    if (!unique) {
       throw new SqlException(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-          "the published table " + name + " has no replica identity");
+          "the distributed table "
+              + name
+              + " needs a primary key to receive updates and deletions");
     }
-    List<String> terms = new ArrayList<>();
-    for (int column : key) {
-      terms.add(
-          old.get(column) == null
-              ? Quoting.name(columns.get(column).name()) + " IS NULL"
-              : equality(old, column));
-    }
-    String where = " WHERE " + String.join(" AND ", terms);
-    String address = table.isPartitioned() ? "tableoid, ctid" : "ctid";
-    return unique
-        ? where
-        : " WHERE (%s) = (SELECT %s FROM %s%s LIMIT 1)".formatted(address, address, scanned, where);
-  }
-
-  private String equality(List<@Nullable Object> row, int column) {
-    bind(row, column);
-    return Quoting.name(columns.get(column).name()) + " = $" + parameters.size();
-  }
-
-  private void bind(List<@Nullable Object> row, int column) {
-    if (row.get(column) == Event.UNCHANGED) {
-      throw Event.malformed();
-    }
-    SqlType type = columns.get(column).type().base().unconstrained();
-    parameters.add(
-        row.get(column) instanceof String text
-            ? Casts.parse(text, type, local.session.settings())
-            : null);
-    types.add(type);
-  }
-
-  /// Runs a statement with the parameters so far, and returns whether it changed or found a row.
-  private boolean run(String sql) {
-    Command command = local.session.prepare(sql);
+    @Nullable Object[] old = identity(session.settings(), change);
+    List<Integer> set = new ArrayList<>(change.action() == 'D' ? List.of() : changed(change));
+    @Nullable Object[] row = fill(session.settings(), old.clone(), change.row(), set);
+    // No statement may assign to a column that is always an identity, so it must be unchanged.
+    List<Integer> fixed =
+        set.stream()
+            .filter(i -> table.columns().get(i).generation() == Column.Generation.ALWAYS)
+            .toList();
+    set.removeAll(fixed);
+    List<@Nullable Object> values = new ArrayList<>();
+    List<SqlType> types = new ArrayList<>();
+    BiFunction<@Nullable Object[], List<Integer>, List<String>> equal =
+        (from, columns) -> {
+          List<String> terms = new ArrayList<>();
+          for (int i : columns) {
+            values.add(from[i]);
+            types.add(table.columns().get(i).type().base().unconstrained());
+            terms.add(Quoting.name(table.columns().get(i).name()) + " = $" + values.size());
+          }
+          return terms;
+        };
+    String where = " WHERE " + String.join(" AND ", equal.apply(old, key));
+    String same = fixed.isEmpty() ? "true" : String.join(" AND ", equal.apply(row, fixed));
+    Command command =
+        session.prepare(
+            change.action() == 'D'
+                ? "DELETE FROM " + name + where + " RETURNING true"
+                : set.isEmpty()
+                    ? "SELECT " + same + " FROM " + name + where
+                    : "UPDATE "
+                        + name
+                        + " SET "
+                        + String.join(", ", equal.apply(row, set))
+                        + where
+                        + " RETURNING "
+                        + same);
     try (SqlResult result =
         command.withTypes(
-            List.copyOf(types),
-            () ->
-                local.session.execute(command, parameters.toArray(), new Cancellation(0), null))) {
-      return result.updateCount() > 0 || result.next() != null;
-    } finally {
-      parameters.clear();
-      types.clear();
+            types, () -> session.execute(command, values.toArray(), new Cancellation(0), null))) {
+      @Nullable Object[] found = result.next();
+      if (found != null && !Objects.equals(found[0], true)) {
+        throw new SqlException(
+            SqlState.GENERATED_ALWAYS,
+            "the publisher has changed an identity column of "
+                + name
+                + "; make it GENERATED BY DEFAULT here");
+      }
+      return found != null;
     }
+  }
+
+  private List<Integer> changed(Event.Change change) {
+    return change.row().contains(Event.UNCHANGED)
+        ? assigned.stream().filter(i -> change.row().get(sources[i]) != Event.UNCHANGED).toList()
+        : assigned;
+  }
+
+  private @Nullable Object[] identity(TypeContext context, Event.Change change) {
+    if (key.isEmpty() && !relation.full()) {
+      throw new SqlException(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "the published table " + Quoting.table(relation.name()) + " has no replica identity");
+    }
+    return fill(context, new Object[sources.length], change.old(), key);
+  }
+
+  /// Converts values as their columns store them, so that a rounded key finds its row.
+  private @Nullable Object[] fill(
+      TypeContext context,
+      @Nullable Object[] row,
+      List<@Nullable Object> sent,
+      List<Integer> columns) {
+    for (int i : columns) {
+      Object value = sent.get(sources[i]);
+      if (value == Event.UNCHANGED) {
+        throw Event.malformed();
+      }
+      SqlType type = table.columns().get(i).type().base();
+      row[i] =
+          value instanceof String text
+              ? Casts.assign(Casts.parse(text, type.unconstrained(), context), type, context)
+              : null;
+    }
+    return row;
   }
 }

@@ -115,9 +115,13 @@ final class Worker {
     status.copying = 0;
   }
 
+  /// Lost connections, conflicts, cancellations and I/O errors are not the data's fault.
+  static boolean isRejection(SqlException error) {
+    return !error.code().matches("(08|40|57|58).*");
+  }
+
   private void recover(Attempt ended, SqlException error) {
-    // Lost connections, conflicts, cancellations and I/O errors are not the data's fault.
-    boolean rejected = !error.code().matches("(08|40|57|58).*");
+    boolean rejected = isRejection(error);
     retryNanos = status.error == null ? POLL_NANOS : Math.min(RETRY_NANOS_MAX, 4 * retryNanos);
     String text = error.reasonAndDetail();
     if (rejected && ended.batched > 0) {
@@ -132,7 +136,7 @@ final class Worker {
       warn("The " + ended.subscription + " has failed: " + text);
     }
     status.error = text;
-    if (rejected && ended.subscription.is(Option.DISABLE_ON_ERROR)) {
+    if (ended.diverged || (rejected && ended.subscription.is(Option.DISABLE_ON_ERROR))) {
       try (SubscriberSession local = new SubscriberSession(store, functions, ended.subscription)) {
         local
             .session
@@ -144,7 +148,7 @@ final class Worker {
     }
   }
 
-  private static void warn(String message) {
+  static void warn(String message) {
     System.getLogger(Worker.class.getName()).log(System.Logger.Level.WARNING, message);
   }
 

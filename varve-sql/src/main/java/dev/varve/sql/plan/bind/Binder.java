@@ -140,7 +140,7 @@ public final class Binder {
     this.schema = schema;
     this.functions = functions;
     this.parameterTypes = parameterTypes;
-    types = new Coercion(parameterTypes, functions);
+    types = new Coercion(parameterTypes, functions, resolver);
     policies = new RowPolicies(this, reader);
     locking = new RowLocking(policies);
   }

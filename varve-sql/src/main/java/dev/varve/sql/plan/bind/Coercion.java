@@ -35,6 +35,7 @@ final class Coercion {
   boolean convertsLabels;
 
   private final FunctionRegistry functions;
+  private final Resolver resolver;
 
   /// The constants that were cast to text, and so are not quoted literals any more.
   private final Set<Scalar> declaredText = Collections.newSetFromMap(new IdentityHashMap<>(2));
@@ -43,7 +44,8 @@ final class Coercion {
 
   final NanosecondTimes nanoseconds;
 
-  Coercion(List<SqlType> parameterTypes, FunctionRegistry functions) {
+  Coercion(List<SqlType> parameterTypes, FunctionRegistry functions, Resolver resolver) {
+    this.resolver = resolver;
     this.functions = functions;
     nanoseconds = new NanosecondTimes(functions);
     inferred = new ArrayList<>(parameterTypes);
@@ -82,6 +84,11 @@ final class Coercion {
       return Scalars.cast(nanoseconds.asInstant(value), type);
     }
     expect(value, type);
+    if (type.definition() instanceof ObjectIdType
+        && !declaredText.contains(value)
+        && resolver.objectId(value, type) instanceof Scalar named) {
+      return named;
+    }
     if (value instanceof Scalar.Constant constant && isUntyped(value) && !needsCatalog(type)) {
       return literals.convert(constant, type);
     }

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Privilege;
+import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.Op;
@@ -56,6 +57,10 @@ final class DmlBinder {
     outer = binder.queries().with(statement.with(), enclosing);
     named = new Target(binder, from, statement.target());
     Rel.Scan scan = named.scan;
+    if (!(statement instanceof Statement.Insert)) {
+      // A dump restores the totals of rows that retention has deleted.
+      RollUp.requireOrdinary(scan.table());
+    }
     target =
         statement instanceof Statement.Insert && scan.table().head() != null
             ? new Rel.Scan(scan.table().alone(), scan.alias(), scan.columns(), scan.access())
@@ -121,8 +126,7 @@ final class DmlBinder {
 
   private Command command(Rel source, Command.Change change) {
     ReturningBinder returning = new ReturningBinder(binder, statement, named, scope);
-    named.requireSelect(
-        field -> field.column().used() || returning.versions.stored().contains(field.column()));
+    named.requireSelect(field -> field.column().used() || returning.read.contains(field.column()));
     return new Command(
         source,
         change,

@@ -185,7 +185,9 @@ final class ExprBinder {
             e.value() instanceof Long n && n == n.intValue()
                 ? SqlType.INTEGER
                 : Values.typeOf(e.value()));
-    return types.literals.at(binder.view == 0 ? e.position() : SessionLiterals.STORED, value);
+    return types.literals.at(
+        binder.view == 0 ? e.position() : SessionLiterals.STORED,
+        binder.resolver.literal(e.position(), value));
   }
 
   private Scalar operation(String operator, List<Expr> operands) {
@@ -480,6 +482,16 @@ final class ExprBinder {
       throw new SqlException(
           SqlState.UNDEFINED_FUNCTION,
           "function " + Names.quote(name) + " does not exist" + Names.suggest(name, known));
+    }
+    if (name.equals("timezone")
+        && binder.schema().isForStoredText()
+        && args.size() == 2
+        && args.getFirst().type().kind() == SqlType.Kind.INTERVAL
+        && args.getLast().type().kind() == SqlType.Kind.DATE
+        && !Scalars.columns(args).isEmpty()) {
+      // Released indexes and generated columns have this form, and must not depend on the session.
+      return function(
+          name, List.of(args.getFirst(), Scalars.cast(args.getLast(), SqlType.TIMESTAMP)));
     }
     return Collating.derived(
         RoundedIntegers.apply(args, operands -> resolved(name, operands)), args);

@@ -2,6 +2,8 @@ package dev.varve.sql.plan.bind;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Routine;
+import dev.varve.sql.type.Collation;
 import dev.varve.sql.type.EnumType;
 import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.RangeType;
@@ -13,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The types for which the placeholders in a routine's signature stand in one call.
 public final class Polymorphism {
@@ -23,6 +26,14 @@ public final class Polymorphism {
   private final Map<Boolean, RangeType> ranges = new HashMap<>();
 
   private final List<SqlType> seen = new ArrayList<>();
+
+  /// The collation of the call's arguments, which all its text parameters and its result take.
+  private @Nullable Collation collation;
+
+  /// A body in SQL-standard form was bound when it was created, and keeps those collations.
+  void collate(Routine routine, List<SqlType> arguments) {
+    collation = routine.body() instanceof Routine.Statements ? null : Collation.among(arguments);
+  }
 
   /// Returns whether a type is a placeholder, such as `anyelement`.
   public static boolean isPlaceholder(SqlType type) {
@@ -95,10 +106,10 @@ public final class Polymorphism {
             && !(element.definition() instanceof EnumType));
   }
 
-  /// Replaces a placeholder, and returns any other type as it is.
+  /// Replaces a placeholder, and gives text the call's collation.
   SqlType resolve(SqlType type) {
     if (!isPlaceholder(type)) {
-      return type;
+      return Collation.inherited(type, collation);
     }
     SqlType part =
         !isCompatible(type) ? element : isUnknown(compatible) ? SqlType.TEXT : compatible;

@@ -86,7 +86,7 @@ record RelationBinder(Binder binder) {
     if (entry.kind() != EntryKind.TABLE) {
       throw wrongKind(entry, from.name(), "changed");
     }
-    RollUp.requireOrdinary((Table) entry.definition());
+
     return binder.policies.target(scan((Table) entry.definition(), from));
   }
 

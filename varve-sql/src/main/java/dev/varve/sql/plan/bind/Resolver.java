@@ -26,6 +26,7 @@ import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Types;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -48,6 +49,9 @@ final class Resolver {
   private final Binder binder;
   private @Nullable StoredQuery pinned;
   private @Nullable Map<Written, Found> recorded;
+
+  /// The positions of the strings of a stored text.
+  private final IdentityHashMap<Scalar, Integer> strings = new IdentityHashMap<>(0);
 
   Resolver(Binder binder) {
     this.binder = binder;
@@ -179,6 +183,22 @@ final class Resolver {
       note(name, Form.TYPE, binder.schema().entry(collation.id()), List.of());
     }
     return collation;
+  }
+
+  /// Notes where a literal stands, in case its context makes a name of it.
+  Scalar literal(int position, Scalar value) {
+    if ((recorded != null || pinned != null) && value.type().kind() == SqlType.Kind.TEXT) {
+      strings.put(value, position);
+    }
+    return value;
+  }
+
+  /// Like [#objectId(String, int, SqlType)], for a [#literal] without a cast.
+  @Nullable Scalar objectId(Scalar value, SqlType target) {
+    return strings.get(value) instanceof Integer position
+            && value instanceof Scalar.Constant(String text, SqlType _)
+        ? objectId(text, position, target)
+        : null;
   }
 
   /// Binds a string that is cast to `regclass` or `regtype`, so that a stored text depends on the

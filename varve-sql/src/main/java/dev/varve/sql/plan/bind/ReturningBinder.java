@@ -1,6 +1,9 @@
 package dev.varve.sql.plan.bind;
 
 import dev.varve.sql.plan.Command;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Statement;
@@ -9,12 +12,18 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Binds `RETURNING`, in which `old` and `new` name the row before and after the change.
 final class ReturningBinder {
   final SelectList list;
+
+  /// The target's columns that are read as `old` or `new`.
+  final List<Scalar> read = new ArrayList<>();
+
   final Command.Versions versions =
       new Command.Versions(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
 
@@ -25,7 +34,43 @@ final class ReturningBinder {
         statement.returning().isEmpty() ? List.of() : target.fields(),
         target.scan.columns().getLast(),
         scope);
-    list.values().replaceAll(target::overStoredRow);
+    read.addAll(versions.stored());
+    Map<Scalar, Scalar> computed = new HashMap<>();
+    for (int i = read.size() - 1; i >= 0; i--) {
+      Scalar definition = target.overStoredRow(read.get(i));
+      if (!(definition instanceof Var) && !Scalars.any(definition, Subquery.class::isInstance)) {
+        computeWhenRead(i, definition, computed);
+      }
+    }
+    list.values().replaceAll(value -> target.overStoredRow(Target.expand(value, computed)));
+  }
+
+  /// Keeps the versions of a computed column's operands in place of its own, so that it is
+  /// evaluated only where it is read.
+  private void computeWhenRead(int position, Scalar definition, Map<Scalar, Scalar> computed) {
+    List<Scalar> operands = new ArrayList<>(Scalars.columns(List.of(definition)));
+    versions.stored().set(position, Scalars.TRUE);
+    versions.stored().addAll(operands);
+    for (List<Var> version : List.of(versions.before(), versions.after())) {
+      Map<Scalar, Scalar> copies = new HashMap<>();
+      for (Scalar operand : operands) {
+        version.add(nullable(operand.toString(), operand.type()));
+        copies.put(operand, version.getLast());
+      }
+      Var exists = nullable("exists", SqlType.BOOLEAN);
+      computed.put(
+          version.set(position, exists),
+          Scalars.when(
+              exists,
+              Scalars.replace(definition, copies),
+              new Scalar.Constant(null, definition.type())));
+    }
+  }
+
+  private static Var nullable(String name, SqlType type) {
+    Var column = new Var(name, type);
+    column.markNullable();
+    return column;
   }
 
   /// @param stored the columns that have two versions
@@ -78,8 +123,7 @@ final class ReturningBinder {
     }
     List<Var> columns = new ArrayList<>();
     for (Scope.Field field : stored) {
-      columns.add(new Var(name + "." + field.name(), field.column().type()));
-      columns.getLast().markNullable();
+      columns.add(nullable(name + "." + field.name(), field.column().type()));
       if (!taken) {
         visible.add(new Scope.Field(name, field.name(), columns.getLast(), true));
       }

@@ -291,6 +291,7 @@ record RoutineBinder(Binder binder, Scope scope) {
       }
     }
     List<SqlType> types = binder.types.argumentTypes(given);
+    placeholders.collate(match.routine(), types);
     for (int i = 0; i < given.size(); i++) {
       if (Polymorphism.isPlaceholder(wanted.get(i))
           && !placeholders.add(wanted.get(i), types.get(i))) {

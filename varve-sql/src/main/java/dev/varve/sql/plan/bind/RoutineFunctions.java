@@ -153,6 +153,7 @@ public final class RoutineFunctions {
     }
     Routine routine = (Routine) binder.schema().entry(callee.id()).definition();
     Polymorphism placeholders = new Polymorphism();
+    placeholders.collate(routine, types);
     for (int i = 0; i < types.size(); i++) {
       SqlType declared = routine.inputs().get(i).type();
       if (Polymorphism.isPlaceholder(declared) && !placeholders.add(declared, types.get(i))) {

@@ -10,6 +10,7 @@ import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.DateStyle;
 import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.IntervalStyle;
+import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TimeArithmetic;
@@ -118,7 +119,13 @@ public final class SessionLiterals {
   /// constructor with literals.
   public static String rewrite(String sql, SqlType type, TypeContext session) {
     SessionLiterals literals = new SessionLiterals(session);
-    literals.read(Parser.parseExpression(sql), type);
+    Expr expr = Parser.parseExpression(sql);
+    if (expr instanceof Expr.Literal(String _, int _)
+        && type.definition() instanceof ObjectIdType) {
+      // The cast makes the stored text depend on the object that it names.
+      return sql + "::" + type.base();
+    }
+    literals.read(expr, type);
     return literals.rewrite(sql);
   }
 

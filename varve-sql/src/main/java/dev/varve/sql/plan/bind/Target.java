@@ -23,6 +23,7 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -219,13 +220,54 @@ final class Target {
     return expand(value, computed);
   }
 
-  /// Replaces computed columns by their definitions. If a subquery reads some, the expression
-  /// becomes a query that computes those first.
+  /// Replaces computed columns by their definitions. Each is computed where it is read, so that
+  /// `CASE` guards it.
   static Scalar expand(Scalar value, Map<Scalar, Scalar> definitions) {
     if (definitions.isEmpty()) {
       return value;
     }
-    Scalar result = Scalars.replace(value, definitions);
+    Map<Scalar, Scalar> parts = new HashMap<>(definitions);
+    Scalars.visit(
+        value,
+        part -> {
+          if (part instanceof Subquery query
+              && !Collections.disjoint(query.correlation(), definitions.keySet())) {
+            parts.put(
+                query,
+                computingFirst(
+                    new Subquery(
+                        query.kind(),
+                        expand(query.logical(), definitions),
+                        query.columns(),
+                        query.op(),
+                        expand(query.args(), definitions)),
+                    definitions));
+          }
+        });
+    return Scalars.replace(value, parts);
+  }
+
+  private static List<Scalar> expand(List<Scalar> values, Map<Scalar, Scalar> definitions) {
+    return values.stream().map(value -> expand(value, definitions)).toList();
+  }
+
+  private static Rel expand(Rel plan, Map<Scalar, Scalar> definitions) {
+    return switch (plan) {
+      case Rel.Compute r ->
+          new Rel.Compute(
+              expand(r.input(), definitions), r.columns(), expand(r.values(), definitions));
+      case Rel.Filter r ->
+          new Rel.Filter(expand(r.input(), definitions), expand(r.conditions(), definitions));
+      case Rel.Sort r -> new Rel.Sort(expand(r.input(), definitions), r.keys());
+      case Rel.Limit r -> new Rel.Limit(expand(r.input(), definitions), r.count(), r.offset());
+      case Rel.Aggregate r ->
+          new Rel.Aggregate(expand(r.input(), definitions), r.keys(), r.calls(), r.presorted());
+      default -> plan;
+    };
+  }
+
+  /// Wraps a subquery whose other operators read computed columns in one that computes those first.
+  private static Scalar computingFirst(Scalar result, Map<Scalar, Scalar> definitions) {
     List<Var> left =
         Scalars.columns(List.of(result)).stream().filter(definitions::containsKey).toList();
     if (left.isEmpty()) {

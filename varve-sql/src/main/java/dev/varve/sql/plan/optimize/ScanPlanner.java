@@ -203,7 +203,7 @@ final class ScanPlanner {
       best = goal.cheaper(best, index.isOrdered() ? range(index) : search(index));
     }
     for (Index index : scan.table().indexes()) {
-      if (index.ready() && index.isComputed() && context.derivedKind(index.kind()) == null) {
+      if (index.isReadable() && index.isComputed() && context.derivedKind(index.kind()) == null) {
         best = goal.cheaper(best, computed(index));
       }
     }
@@ -489,7 +489,7 @@ final class ScanPlanner {
     }
     Index primary = scan.table().primaryKey();
     List<SortKey> stored =
-        primary == null || index.unique()
+        primary == null || primary.isOutdated() || index.unique()
             ? order(index)
             : Rels.concat(order(index), order(primary));
     List<SortKey> wanted = goal.order().stream().filter(key -> !isFixed(key.column())).toList();

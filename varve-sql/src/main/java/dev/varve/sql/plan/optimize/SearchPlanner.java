@@ -111,7 +111,8 @@ final class SearchPlanner {
       estimates.hide(Set.copyOf(scan.columns()));
     }
     for (Index index : scan.table().indexes()) {
-      Scalar query = index.ready() ? query(scan, index, own, order, sort.keys().getFirst()) : null;
+      Scalar query =
+          index.isReadable() ? query(scan, index, own, order, sort.keys().getFirst()) : null;
       if (query == null
           || Scalars.reads(query, others)
           || (input.isJoined() && keepsFew(input, sort, rows, optimizer))) {

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 public final class ChangeLog implements SlotSource {
-  /// The texts of all positions from here on have one length, so they compare as their numbers do.
+  /// The texts of all positions from here on have one length, for the nodes of release 0.3.0, which
+  /// compare them as text.
   private static final long FIRST_POSITION = 0x1000_1000_0000L;
 
   public final Slots slots = new Slots(this);
@@ -59,6 +60,7 @@ public final class ChangeLog implements SlotSource {
       keyspace()
           .entries(LogKey.OPEN.all(), Integer.MAX_VALUE)
           .forEach(open -> discard(LogKey.number(open.key(), 0)));
+      slots.limitResumption();
       slots.tidy();
     }
   }

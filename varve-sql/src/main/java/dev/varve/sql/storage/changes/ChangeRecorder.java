@@ -6,16 +6,19 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.sql.catalog.Publication.Action;
 import dev.varve.sql.catalog.ReplicaIdentity;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.PieceReader;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.type.ObjectNames;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.StreamedBytes;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +30,10 @@ public final class ChangeRecorder {
 
   static final int NEW_PASSES = 2;
   static final int FILTER_FAILED = 4;
+
+  /// An update omits a longer value that it has not changed. PostgreSQL does so from about this
+  /// size.
+  private static final int LONG_BYTES = 2000;
 
   private final StatementContext context;
   private final PublishedTable published;
@@ -86,9 +93,20 @@ public final class ChangeRecorder {
       return;
     }
     out.describe(published.table.id(), published.description);
-    out.number(action.letter()).number(published.table.id());
-    for (PublishedTable.Filter filter : published.filters) {
-      out.number(test(filter, old, row));
+    int[] passes = new int[published.filters.size()];
+    boolean enters = false;
+    for (int i = 0; i < passes.length; i++) {
+      passes[i] = test(published.filters.get(i), old, row);
+      enters |= passes[i] == NEW_PASSES;
+    }
+    // A row that enters a filter is sent as an insert, which needs all its values.
+    BitSet unchanged = old == null || row == null || enters ? null : unchanged(old, row);
+    (unchanged == null
+            ? out.number(action.letter())
+            : out.number('V').value(unchanged.toByteArray()))
+        .number(published.table.id());
+    for (int bits : passes) {
+      out.number(bits);
     }
     ReplicaIdentity identity = published.identity;
     if (old != null
@@ -102,8 +120,41 @@ public final class ChangeRecorder {
       out.number(0);
     }
     for (int i = 0; row != null && i < row.length; i++) {
-      out.value(text(row, i));
+      out.value(unchanged != null && unchanged.get(i) ? null : text(row, i));
     }
+  }
+
+  /// Returns the positions of the long values that an update need not send, or null if there are
+  /// none.
+  private @Nullable BitSet unchanged(@Nullable Object[] old, @Nullable Object[] row) {
+    BitSet found = null;
+    for (int i = 0; i < row.length; i++) {
+      if ((published.identity.isFull() || !published.identity.includes(i))
+          && isLongAndSame(old, row, i)
+          && context.transaction().store().storage.hasVersion4()) {
+        found = found == null ? new BitSet() : found;
+        found.set(i);
+      }
+    }
+    return found;
+  }
+
+  private boolean isLongAndSame(@Nullable Object[] old, @Nullable Object[] row, int column) {
+    Object before = old[column];
+    Object after = row[column];
+    if (before == null || after == null || !published.columns.get(column)) {
+      return false;
+    }
+    if (published.table.columns().get(column).type().kind() == SqlType.Kind.BYTES) {
+      return StreamedBytes.length(after) > LONG_BYTES
+          && StreamedBytes.length(after) == StreamedBytes.length(before)
+          && (PieceReader.isSameValue(before, after) || Values.compare(before, after) == 0);
+    }
+    if (after instanceof String text && text.length() > LONG_BYTES) {
+      return text.equals(before);
+    }
+    byte[] text = Values.size(after) > LONG_BYTES ? text(row, column) : null;
+    return text != null && text.length > LONG_BYTES && Arrays.equals(text, text(old, column));
   }
 
   private boolean changesKey(@Nullable Object[] old, @Nullable Object[] row) {

@@ -1,5 +1,6 @@
 package dev.varve.sql.storage.changes;
 
+import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -9,12 +10,14 @@ interface OutputPlugin {
   /// An insert, update or deletion, by its letter.
   ///
   /// @param oldKind `K` if `old` has only the key, `O` if it is whole, and 0 if it is absent
+  /// @param unchanged the positions of the long values that `row` omits
   record RowChange(
       int action,
       Routes.Relation relation,
       int oldKind,
       List<byte @Nullable []> old,
-      List<byte @Nullable []> row) {}
+      List<byte @Nullable []> row,
+      BitSet unchanged) {}
 
   /// What the consumer has asked for.
   ///

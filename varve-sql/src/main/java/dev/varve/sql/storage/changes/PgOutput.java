@@ -10,6 +10,7 @@ import dev.varve.sql.type.SqlState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,20 +106,21 @@ public final class PgOutput implements OutputPlugin {
     Routes.Relation relation = change.relation();
     letter(change.action()).putInt(relation.oid());
     if (change.oldKind() != 0) {
-      tuple(relation.identity() == 'f' ? 'O' : 'K', relation, change.old());
+      tuple(relation.identity() == 'f' ? 'O' : 'K', relation, change.old(), new BitSet());
     }
     if (change.action() != 'D') {
-      tuple('N', relation, change.row());
+      tuple('N', relation, change.row(), change.unchanged());
     }
     return finish();
   }
 
-  private void tuple(char kind, Routes.Relation relation, List<byte @Nullable []> row) {
+  private void tuple(
+      char kind, Routes.Relation relation, List<byte @Nullable []> row, BitSet unchanged) {
     letter(kind).putShort((short) relation.fields().size());
     for (Routes.Field field : relation.fields()) {
       byte[] logged = row.get(field.position());
       if (logged == null) {
-        letter('n');
+        letter(unchanged.get(field.position()) ? 'u' : 'n');
       } else {
         byte[] sent = binary ? values.binary(field, logged) : null;
         letter(sent == null ? 't' : 'b');

@@ -42,6 +42,11 @@ public final class Slot {
   volatile @Nullable Activity reader;
   volatile long confirmed;
   volatile boolean lost;
+
+  /// The furthest position that this store can have streamed to the consumer, or 0 if that is the
+  /// end of the log. A consumer that resumes after it has followed another history.
+  volatile long ceiling;
+
   volatile Instant released = Instant.now();
 
   /// Whether the stored record is outdated.
@@ -105,13 +110,15 @@ public final class Slot {
                 .flag(4, failover)
                 .number(5, keptKilobytes)
                 .number(6, position)
-                .flag(7, lost));
+                .flag(7, lost)
+                .number(TaggedRecord.IGNORABLE, ceiling));
   }
 
   static Slot read(TaggedRecord.Reader in) {
     Slot slot = new Slot(in.text(1), in.text(2), in.integer(3), in.flag(4), in.number(5));
     slot.confirmed = in.number(6);
     slot.lost = in.flag(7);
+    slot.ceiling = in.number(TaggedRecord.IGNORABLE);
     return slot;
   }
 }

@@ -16,6 +16,7 @@ import dev.varve.sql.type.SqlState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,14 +72,8 @@ public final class SlotReader implements AutoCloseable {
     slot = log.slots.acquire(session, name);
     try {
       long end = log.position();
-      if (start > end + LoggedCommit.GAP) {
-        throw new SqlException(
-                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                "the position %s is after the end of the log, %s"
-                    .formatted(Lsn.text(start), Lsn.text(end)))
-            .withHint(
-                "The consumer has followed another store, or this one was restored. Start again"
-                    + " from a new snapshot.");
+      if (streams) {
+        log.slots.resume(slot, start, end);
       }
       position = Math.max(Math.min(start, end), slot.confirmed);
       Options given = new Options(options, SqlState.INVALID_PARAMETER_VALUE);
@@ -174,7 +169,8 @@ public final class SlotReader implements AutoCloseable {
     int kind = in.number();
     switch (kind) {
       case 'R' -> describe(in.number(), requireNonNull(in.value()));
-      case 'I', 'U', 'D' -> change(in, kind);
+      case 'I', 'U', 'D' -> change(in, kind, new BitSet());
+      case 'V' -> change(in, 'U', BitSet.valueOf(requireNonNull(in.value())));
       case 'T' -> truncate(in);
       case 'M' -> message(in);
       default -> throw in.corrupt();
@@ -211,7 +207,7 @@ public final class SlotReader implements AutoCloseable {
   }
 
   /// An update that moves a row into or out of the filters becomes an insert or a deletion.
-  private void change(RecordInput in, int kind) {
+  private void change(RecordInput in, int kind, BitSet unchanged) {
     Selected table = requireNonNull(tables.get(in.number()));
     int passes = 0;
     for (int i = 0; i < table.routes.routes().size(); i++) {
@@ -242,7 +238,7 @@ public final class SlotReader implements AutoCloseable {
           recordPosition,
           plugin.change(
               new OutputPlugin.RowChange(
-                  action, table.relation(), action == 'I' ? 0 : oldKind, old, row)));
+                  action, table.relation(), action == 'I' ? 0 : oldKind, old, row, unchanged)));
     }
   }
 

@@ -13,6 +13,7 @@ import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.ReadView;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.txn.Activity;
+import dev.varve.sql.type.Lsn;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -53,6 +54,41 @@ public final class Slots {
         log.keyspace().entries(LogKey.SLOT.all(), Integer.MAX_VALUE).stream()
             .map(entry -> TaggedRecord.decode(entry.value(), Slot::read))
             .toList();
+  }
+
+  /// Notes the end of the log at opening, when the store may be a copy without knowing it.
+  synchronized void limitResumption() {
+    slots.forEach(slot -> limitResumption(slot, log.visible()));
+  }
+
+  private static void limitResumption(Slot slot, long end) {
+    if (slot.ceiling == 0 && slot.retains()) {
+      slot.ceiling = end;
+      slot.dirty = true;
+    }
+  }
+
+  /// Throws unless this store can have sent a consumer everything before `start`. The rejection
+  /// lasts when the log grows past that position.
+  synchronized void resume(Slot slot, long start, long end) {
+    long reached = slot.ceiling == 0 ? end : Math.max(slot.ceiling, slot.confirmed);
+    if (start > reached + LoggedCommit.GAP) {
+      limitResumption(slot, end);
+      throw new SqlException(
+              SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "the position %s belongs to another history: replication slot %s has sent nothing after %s"
+                  .formatted(Lsn.text(start), Names.quote(slot.name), Lsn.text(reached)))
+          .withHint(
+              "This store was restored or copied, or the consumer has followed another one. Start"
+                  + " again from a new snapshot. To skip changes on purpose, use"
+                  + " pg_replication_slot_advance.");
+    }
+    if (slot.ceiling != 0) {
+      slot.ceiling = 0;
+      slot.dirty = true;
+    }
+    save();
+    log.sync();
   }
 
   /// Returns the slots of all databases.

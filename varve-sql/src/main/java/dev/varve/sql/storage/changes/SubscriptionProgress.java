@@ -21,7 +21,9 @@ public record SubscriptionProgress(StatementContext context, Subscription subscr
   public static final long UNCOPIED = -1;
 
   /// The position before which all commits have been applied, and the slot from which they came.
-  public record Applied(long position, String slot) {}
+  ///
+  /// @param history that of the store which has applied them, or 0 if it is unknown
+  public record Applied(long position, String slot, long history) {}
 
   private Space space() {
     return subscription.spaces().getFirst();
@@ -36,17 +38,43 @@ public record SubscriptionProgress(StatementContext context, Subscription subscr
   public Applied applied() {
     byte[] stored = context.read(space(), key(0));
     return stored == null
-        ? new Applied(0, "")
-        : TaggedRecord.decode(stored, in -> new Applied(in.number(1), in.text(2)));
+        ? new Applied(0, "", 0)
+        : TaggedRecord.decode(
+            stored, in -> new Applied(in.number(1), in.text(2), in.number(TaggedRecord.IGNORABLE)));
   }
 
   /// Records that the commits before a position have been applied.
   public void advance(long position) {
+    save(position, subscription.get(Subscription.Option.SLOT_NAME));
+  }
+
+  /// Returns whether this store is a copy of the one that runs the subscription.
+  public boolean isOfAnotherHistory() {
+    long known = applied().history;
+    return known != 0 && history() != 0 && known != history();
+  }
+
+  /// Lets this store run the subscription.
+  public void adopt() {
+    Applied applied = applied();
+    save(applied.position, applied.slot);
+  }
+
+  private long history() {
+    return context.transaction().store().storage.history();
+  }
+
+  /// A cluster without a history of its own keeps that of its other site, or else records one that
+  /// no restore has.
+  private void save(long position, String slot) {
+    long known = history() != 0 ? history() : applied().history;
     put(
         0,
         TaggedRecord.encode(
             out ->
-                out.number(1, position).text(2, subscription.get(Subscription.Option.SLOT_NAME))));
+                out.number(1, position)
+                    .text(2, slot)
+                    .number(TaggedRecord.IGNORABLE, known == 0 ? 1 : known)));
   }
 
   /// Returns the position from which commits apply to each table, by id. Some may have been

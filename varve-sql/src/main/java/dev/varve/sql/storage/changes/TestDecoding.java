@@ -58,14 +58,14 @@ final class TestDecoding implements OutputPlugin {
   @Override
   public byte[] change(RowChange change) {
     Routes.Relation relation = change.relation();
-    String old = change.oldKind() == 0 ? null : tuple(relation, change.old(), false);
+    String old = change.oldKind() == 0 ? null : tuple(change, false);
     String text =
         switch (change.action()) {
-          case 'I' -> "INSERT:" + tuple(relation, change.row(), true);
+          case 'I' -> "INSERT:" + tuple(change, true);
           case 'U' ->
               "UPDATE:"
                   + (old == null ? "" : " old-key:" + old + " new-tuple:")
-                  + tuple(relation, change.row(), true);
+                  + tuple(change, true);
           default -> "DELETE:" + requireNonNullElse(old, " (no-tuple-data)");
         };
     return ("table " + name(relation) + ": " + text).getBytes(UTF_8);
@@ -75,13 +75,15 @@ final class TestDecoding implements OutputPlugin {
     return Spelling.name(relation.schema()) + "." + Spelling.name(relation.name());
   }
 
-  private String tuple(Routes.Relation relation, List<byte @Nullable []> row, boolean withNulls) {
+  private String tuple(RowChange change, boolean isNew) {
+    List<byte @Nullable []> row = isNew ? change.row() : change.old();
     StringBuilder text = new StringBuilder();
-    for (Routes.Field field : relation.fields()) {
+    for (Routes.Field field : change.relation().fields()) {
       byte[] value = row.get(field.position());
-      if (value != null || withNulls) {
+      if (value != null || isNew) {
         text.append(' ').append(Spelling.name(field.name())).append('[').append(field.typeName());
-        text.append("]:").append(value == null ? "null" : literal(field, value));
+        String absent = change.unchanged().get(field.position()) ? "unchanged-toast-datum" : "null";
+        text.append("]:").append(value == null ? absent : literal(field, value));
       }
     }
     return text.toString();

@@ -62,6 +62,12 @@ public final class Outbox implements AutoCloseable {
   /// @param token that of the last batch
   public record Position(long stream, long batches, long token) {}
 
+  /// The point from which a store continues, by which a base tells it from its copies.
+  ///
+  /// @param session that of its last greeting, or 0
+  /// @param token that of its batch in flight, or 0
+  public record Writer(long history, long session, long batches, long token) {}
+
   /// The table as it is described to the base.
   public record Source(String schema, Table table, long origin, SyncGeneration generation) {}
 
@@ -297,9 +303,16 @@ public final class Outbox implements AutoCloseable {
     }
   }
 
+  /// Returns the point from which this store continues.
+  public Writer writer() {
+    OutboxState state = committedState();
+
+    return new Writer(store.storage.history(), state.session, state.batches, state.token);
+  }
+
   /// Takes the position that the base has reported on a new connection. No earlier batch can arrive
   /// after that.
-  public void connected(Position base) {
+  public void connected(Position base, long baseSession) {
     inRound = false;
     var _ =
         change(
@@ -312,6 +325,7 @@ public final class Outbox implements AutoCloseable {
               }
               state.stream = base.stream();
               state.batches = base.batches();
+              state.session = baseSession;
               return true;
             });
     synced.sweepFrom(allMarks.from());

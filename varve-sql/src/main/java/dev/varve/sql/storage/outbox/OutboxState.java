@@ -11,6 +11,12 @@ import org.jspecify.annotations.Nullable;
 final class OutboxState {
   private static final byte VERSION = 1;
 
+  /// The version of a state with a session.
+  private static final byte GREETED = 2;
+
+  /// The base's session as of the last greeting, or 0.
+  long session;
+
   /// Identifies the base's copy of the table; 0 before the first contact.
   long stream;
 
@@ -87,11 +93,15 @@ final class OutboxState {
     ByteBuffer out =
         ByteBuffer.allocate(
             2
-                + 9 * Long.BYTES
+                + (session == 0 ? 9 : 10) * Long.BYTES
                 + Integer.BYTES
                 + Span.BYTES * (spans.size() + (flight == null ? 0 : 1))
                 + (copyFrom == null ? 0 : copyFrom.length));
-    out.put(VERSION).put((byte) ((flight == null ? 0 : 1) | (copyFrom == null ? 0 : 2)));
+    out.put(session == 0 ? VERSION : GREETED)
+        .put((byte) ((flight == null ? 0 : 1) | (copyFrom == null ? 0 : 2)));
+    if (session != 0) {
+      out.putLong(session);
+    }
     out.putLong(stream).putLong(batches).putLong(token).putLong(lostReported).putLong(lostInFlight);
     out.putLong(completeAt).putLong(horizon).putLong(backlog).putLong(origin).putInt(spans.size());
     spans.forEach(span -> span.write(out));
@@ -102,9 +112,10 @@ final class OutboxState {
   }
 
   static OutboxState decode(byte[] stored) {
-    ByteBuffer in = Records.open(stored, VERSION);
+    ByteBuffer in = Records.open(stored, GREETED);
     OutboxState state = new OutboxState();
     int flags = in.get();
+    state.session = stored[0] == GREETED ? in.getLong() : 0;
     state.stream = in.getLong();
     state.batches = in.getLong();
     state.token = in.getLong();

@@ -181,15 +181,30 @@ public final class RollUps {
               : source;
       SeriesChanges changes = transaction.tables().seriesChanges().get(changed.space());
       if (changes != null && (changed.id() == source.id() || changes.retired != null)) {
-        Keyspace keyspace = store.keyspace(state.space().engine());
-        Coverage coverage = Coverage.read(keyspace, state, source);
-        if (coverage.invalidate(changes.written)) {
-          batch.put(keyspace, Coverage.key(state), coverage.encode());
-        }
-        if (refreshing == state.id()) {
-          concurrent.addAll(changes.written);
+        invalidate(batch, state, source, changes.written);
+      }
+      if (transaction.purpose() != SqlTransaction.Purpose.EVICT) {
+        // A dump loads this state and finer ones.
+        for (Table loaded = state;
+            RollUp.of(loaded) instanceof RollUp mark;
+            loaded = schema.table(mark.input())) {
+          SeriesChanges rows = transaction.tables().seriesChanges().get(loaded.space());
+          if (rows != null && !rows.keepsRollUps) {
+            invalidate(batch, state, source, TimeRanges.all());
+          }
         }
       }
+    }
+  }
+
+  private void invalidate(WriteBatch batch, Table state, Table source, TimeRanges times) {
+    Keyspace keyspace = store.keyspace(state.space().engine());
+    Coverage coverage = Coverage.read(keyspace, state, source);
+    if (coverage.invalidate(times)) {
+      batch.put(keyspace, Coverage.key(state), coverage.encode());
+    }
+    if (refreshing == state.id()) {
+      concurrent.addAll(times);
     }
   }
 

@@ -43,20 +43,6 @@ public final class TableWriter implements StatementWriter {
   /// Stands for a column's default in a row.
   public static final Object DEFAULT = Column.DEFAULT;
 
-  /// An updated row whose unique key is taken, possibly by a row that the statement has yet to
-  /// move.
-  private record Displaced(byte[] key, byte[] row) implements Backlog.Item {
-    static Displaced of(@Nullable Object[] @Nullable [] parts) {
-      @Nullable Object[] both = requireNonNull(parts[0]);
-      return new Displaced((byte[]) requireNonNull(both[0]), (byte[]) requireNonNull(both[1]));
-    }
-
-    @Override
-    public @Nullable Object[] @Nullable [] parts() {
-      return new Object[][] {{key, row}};
-    }
-  }
-
   public final Table table;
   public final TableRows rows;
   private final StatementContext context;
@@ -65,7 +51,7 @@ public final class TableWriter implements StatementWriter {
   /// Whether this is a partition that receives rows from a table above it.
   boolean routed;
 
-  private @Nullable Backlog<Displaced> displaced;
+  private @Nullable DisplacedRows displaced;
   private final @Nullable ForeignKeys foreignKeys;
   private final @Nullable Triggers triggers;
 
@@ -344,6 +330,9 @@ public final class TableWriter implements StatementWriter {
 
   private void add(@Nullable Object[] row, boolean givesNumber) {
     rows.add(context, rows.key(row, null), row, false);
+    if (displaced != null && displaced.blocks(row)) {
+      displaced.publishDeletions();
+    }
     publish(null, row);
     if (foreignKeys != null) {
       foreignKeys.requireParents(null, row, false);
@@ -626,16 +615,13 @@ public final class TableWriter implements StatementWriter {
     }
     rows.remove(context, node, old, true);
     byte[] key = rows.key(row, node.key);
-    if (Stream.of(rows.rules.immediateKeys)
-        .anyMatch(keys -> rows.owner(context, keys, row) != null)) {
+    if (Stream.of(rows.rules.immediateKeys).anyMatch(keys -> rows.owner(context, keys, row) != null)
+        || (displaced != null && displaced.blocks(row))) {
       if (displaced == null) {
-        displaced = new Backlog<>(context.transaction(), Displaced::of);
+        displaced = new DisplacedRows(context, rows, recorder);
       }
-      context.pieces().loadAll(row);
-      displaced.add(new Displaced(key, new RowCodec().encode(table, row)));
-      // A consumer could not apply an update to a key that is still taken.
       requireIdentity(Event.UPDATE);
-      publish(old, null);
+      displaced.add(key, old, row);
     } else {
       rows.add(context, key, row, false);
       publish(old, row);
@@ -646,15 +632,9 @@ public final class TableWriter implements StatementWriter {
   public void placeDisplaced() {
     if (displaced != null) {
       replicateStep(RowOperation.PLACE_DISPLACED);
-      try (Backlog<Displaced> waiting = displaced) {
-        displaced = null;
-        waiting.forEach(
-            next -> {
-              Object[] row = RowCodec.decode(table, next.row());
-              rows.add(context, next.key(), row, false);
-              publish(null, row);
-            });
-      }
+      DisplacedRows waiting = displaced;
+      displaced = null;
+      waiting.place();
     }
   }
 

@@ -90,7 +90,7 @@ public final class Triggers {
   }
 
   /// @param columns the positions of the columns that an update assigns to
-  void beginBelow(List<Integer> columns) {
+  public void beginBelow(List<Integer> columns) {
     for (Event event : List.of(Event.INSERT, Event.UPDATE, Event.DELETE)) {
       begin(event, columns, false);
     }
