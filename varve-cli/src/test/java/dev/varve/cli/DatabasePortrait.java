@@ -16,6 +16,15 @@ final class DatabasePortrait {
           + OWN
           + " AND oid NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e')";
 
+  /// Reloading moves casts and parentheses, and PostgreSQL omits default operator classes.
+  private static final String SPELLING =
+      "[()]|::text(\\[])?| (int4|range|\\w+_hstore|\\w+_ltree)_ops";
+
+  /// Views of the system tables depend on the server.
+  private static final String PROBED =
+      " AND relkind IN ('r', 'p', 'v', 'm') AND relname !~ '_state_' AND"
+          + " coalesce(pg_get_viewdef(oid), '') !~ 'pg_|information_schema'";
+
   private static final String CATALOG =
       """
       SELECT 'relation', oid::regclass, relkind, relpersistence, relowner::regrole, relrowsecurity,
@@ -33,12 +42,14 @@ final class DatabasePortrait {
         CASE contype WHEN 'c' THEN connoinherit::text ELSE pg_get_constraintdef(oid) END
       FROM pg_constraint WHERE contype <> 't' AND conparentid = 0
         AND (conrelid IN (@relations) OR contypid <> 0 AND connamespace@own);
-      SELECT 'index', pg_get_indexdef(indexrelid) FROM pg_index WHERE indrelid IN (@relations);
+      SELECT 'index', regexp_replace(pg_get_indexdef(indexrelid), '@spelling', '', 'g')
+      FROM pg_index WHERE indrelid IN (@relations);
       SELECT 'parent', inhrelid::regclass, inhparent::regclass FROM pg_inherits;
       SELECT 'grant', oid::regclass, unnest(coalesce(relacl,
         acldefault(CASE relkind WHEN 'S' THEN 's' ELSE 'r' END::"char", relowner)))
       FROM pg_class WHERE oid IN (@relations);
-      SELECT 'trigger', pg_get_triggerdef(oid), tgenabled FROM pg_trigger WHERE NOT tgisinternal;
+      SELECT 'trigger', translate(pg_get_triggerdef(oid), '()', ''), tgenabled
+      FROM pg_trigger WHERE NOT tgisinternal;
       SELECT 'policy', tablename, policyname, permissive, roles, cmd FROM pg_policies;
       SELECT 'routine', oid::regprocedure, prorettype::regtype, provolatile, proisstrict, prosecdef,
         proconfig, proowner::regrole FROM pg_proc WHERE pronamespace@own
@@ -46,7 +57,7 @@ final class DatabasePortrait {
       SELECT 'sequence', * FROM pg_sequences;
       SELECT 'enum', enumtypid::regtype, array_agg(enumlabel ORDER BY enumsortorder)
       FROM pg_enum GROUP BY enumtypid;
-      SELECT 'collation', collname, collprovider, collisdeterministic, collcollate, colllocale
+      SELECT 'collation', collname, collprovider, collisdeterministic, collcollate, left(colllocale, 2)
       FROM pg_collation WHERE collnamespace@own;
       SELECT 'member', roleid::regrole, member::regrole, admin_option, inherit_option, set_option
       FROM pg_auth_members WHERE member::regrole::text !~ '^pg_';
@@ -63,15 +74,15 @@ final class DatabasePortrait {
     try (Connection connection = database.connect()) {
       PgEndpoint.rows(connection, "SET search_path = public; SET TIME ZONE 'UTC'");
       for (String query :
-          CATALOG.replace("@relations", RELATIONS).replace("@own", OWN).split(";", -1)) {
+          CATALOG
+              .replace("@relations", RELATIONS)
+              .replace("@own", OWN)
+              .replace("@spelling", SPELLING)
+              .split(";", -1)) {
         lines.addAll(PgEndpoint.rows(connection, query));
       }
       List<String> names =
-          PgEndpoint.rows(
-              connection,
-              "SELECT oid::regclass FROM ("
-                  + RELATIONS
-                  + " AND relkind IN ('r', 'p', 'v', 'm') AND relname !~ '_state_') r");
+          PgEndpoint.rows(connection, "SELECT oid::regclass FROM (" + RELATIONS + PROBED + ") r");
       connection.setAutoCommit(false);
       for (String probe :
           List.of(

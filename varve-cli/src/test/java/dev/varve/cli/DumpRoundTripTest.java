@@ -9,6 +9,7 @@ import dev.varve.server.VarveServer;
 import dev.varve.sql.script.ReferencePostgres;
 import dev.varve.sql.script.ScriptSection;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -57,6 +58,7 @@ final class DumpRoundTripTest {
       section.play(store);
       try (VarveServer server = PgEndpoint.serve(store, 0)) {
         PgEndpoint source = PgEndpoint.of(server);
+        source.run(preparation(section));
         // A dump has the queries of materialized views, and not their rows.
         source.run(
             source
@@ -84,10 +86,23 @@ final class DumpRoundTripTest {
             expected, dump.getValue(), PgEndpoint.of(server), dump.getKey() + " into Varve");
       }
       if (section.isPortable()) {
+        // pg_dump 15 writes a domain's NOT NULL twice, which the manual tells to remove for
+        // PostgreSQL 18.
         assertReloads(
-            expected, dump.getValue(), emptyPostgres(), dump.getKey() + " into PostgreSQL");
+            expected,
+            dump.getValue().replaceAll("\\n\\tCONSTRAINT \\w+ NOT NULL", ""),
+            emptyPostgres(),
+            dump.getKey() + " into PostgreSQL");
       }
     }
+  }
+
+  private static String[] preparation(ScriptSection section) throws IOException {
+    String prefix = section + " => ";
+    return Files.readAllLines(Path.of("src/test/resources/dev/varve/cli/before-dump.txt")).stream()
+        .filter(line -> line.startsWith(prefix))
+        .map(line -> line.substring(prefix.length()))
+        .toArray(String[]::new);
   }
 
   private String dump(PgEndpoint source, Path programs) throws Exception {

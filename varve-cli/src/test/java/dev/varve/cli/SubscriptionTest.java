@@ -9,6 +9,7 @@ import dev.varve.fs.CrashImage;
 import dev.varve.fs.FaultFileSystem;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.ProgressListener;
+import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.server.VarveServer;
 import dev.varve.server.config.ServerConfig;
@@ -19,6 +20,7 @@ import dev.varve.sql.type.SqlException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// An embedded database subscribes to a server.
 @NullMarked
@@ -262,6 +266,133 @@ final class SubscriptionTest {
                   + " = 'r'"));
     }
     assertEquals(Set.of("[[0, 0]]", "[[1, 1]]"), states);
+  }
+
+  @Test
+  void a_truncation_waits_while_local_rows_refer_to_its_table() {
+    both("CREATE TABLE t (id int PRIMARY KEY)");
+    run(source, "INSERT INTO t VALUES (1)");
+    subscribe();
+    run(target, "CREATE TABLE notes (id int REFERENCES t)", "INSERT INTO notes VALUES (1)");
+    run(source, "TRUNCATE t");
+    await("[[true]]", "SELECT last_error LIKE '%notes%refer%' FROM pg_stat_subscription");
+    assertEquals("[[1]]", run(target, "TABLE t"));
+    run(target, "DELETE FROM notes");
+    await("[]", "TABLE t");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "DISTRIBUTE BY HASH (k)",
+        "DISTRIBUTE BY REPLICATION",
+        "WITH (engine = columnar)"
+      })
+  void a_rounded_key_finds_its_row_and_long_values_stay(String kind) {
+    run(
+        source,
+        "CREATE TABLE t (k numeric PRIMARY KEY, n int, body bytea, id int GENERATED ALWAYS AS"
+            + " IDENTITY)");
+    run(
+        target,
+        "CREATE TABLE t (id int GENERATED ALWAYS AS IDENTITY, body bytea, n int, k numeric(3, 1)"
+            + " PRIMARY KEY) "
+            + kind);
+    subscribe();
+    run(
+        source,
+        "INSERT INTO t VALUES (1.26, 0, repeat('x', 1100000)::bytea), (2.26, 0, '')",
+        "UPDATE t SET n = 1",
+        "DELETE FROM t WHERE k > 2");
+    await("[[1.3, 1, 1100000]]", "SELECT k, n, length(body) FROM t");
+  }
+
+  @Test
+  void a_whole_row_tells_null_from_a_row_of_nulls_and_fires_row_triggers() {
+    both(
+        "CREATE TYPE pair AS (a int, b int)",
+        "CREATE TABLE t (p pair, n int)",
+        "CREATE INDEX ON t (p)",
+        "ALTER TABLE t REPLICA IDENTITY FULL");
+    run(source, "INSERT INTO t VALUES ('(,)', 0), (NULL, 0), ('(1,)', 0)");
+    subscribe();
+    run(
+        target,
+        "CREATE TABLE fired (level text)",
+        "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO public.fired"
+            + " VALUES (TG_LEVEL); RETURN NULL; END'",
+        "CREATE TRIGGER a AFTER UPDATE OF n ON t FOR EACH ROW EXECUTE FUNCTION note()",
+        "CREATE TRIGGER b AFTER UPDATE ON t EXECUTE FUNCTION note()",
+        "ALTER TABLE t ENABLE ALWAYS TRIGGER a, ENABLE ALWAYS TRIGGER b");
+    run(source, "UPDATE t SET n = 1 WHERE p::text IS NULL", "DELETE FROM t WHERE (p).a = 1");
+    awaitSame("SELECT t::text FROM t ORDER BY 1");
+    assertEquals("[[ROW]]", run(target, "TABLE fired"));
+  }
+
+  @Test
+  @Tag("slow")
+  void a_failing_copy_holds_back_only_its_table() {
+    both(
+        "CREATE TABLE a (id int PRIMARY KEY)",
+        "CREATE TABLE b (id int)",
+        "INSERT INTO a VALUES (1)");
+    run(source, "CREATE PUBLICATION p FOR ALL TABLES");
+    run(target, subscription());
+    await("[[true]]", "SELECT last_error LIKE '%duplicate key%' FROM pg_stat_subscription");
+    run(source, "INSERT INTO a VALUES (2)", "INSERT INTO b VALUES (2)");
+    awaitSame("TABLE b");
+    assertEquals("[[1]]", run(target, "TABLE a"));
+    run(target, "DELETE FROM a");
+    awaitSame("TABLE a");
+    run(source, "INSERT INTO a VALUES (3)");
+    awaitSame("TABLE a");
+    await("[[null]]", "SELECT last_error FROM pg_stat_subscription");
+  }
+
+  @Test
+  @Tag("slow")
+  void permuted_unique_keys_arrive_in_an_order_that_can_be_applied() {
+    both("CREATE TABLE t (id int PRIMARY KEY, a int UNIQUE, b int UNIQUE)");
+    run(
+        source,
+        "INSERT INTO t SELECT g, g * 37 % 101, -(g * 37 % 101) FROM generate_series(0, 100) g");
+    subscribe();
+    run(target, "ALTER TABLE t ADD note text", "UPDATE t SET note = 'kept'");
+    run(source, "UPDATE t SET a = a + 1, b = b - 3", "UPDATE t SET id = id + 1");
+    awaitSame("SELECT id, a, b, 'kept' FROM t ORDER BY 1");
+    assertEquals("[[101]]", run(target, "SELECT count(note) FROM t"));
+    Random random = new Random(1);
+    for (int i = 0; i < 20; i++) {
+      run(
+          source,
+          "UPDATE t SET a = (id * %d) %% 103, b = (id * %d) %% 211"
+              .formatted(1 + random.nextInt(102), 1 + random.nextInt(210)));
+    }
+    run(
+        source,
+        "UPDATE t SET a = id",
+        "MERGE INTO t USING generate_series(1, 102) g ON id = g WHEN MATCHED THEN UPDATE SET a = a"
+            + " + 1 WHEN NOT MATCHED THEN INSERT VALUES (g, 1)");
+    awaitSame("SELECT id, a, b FROM t ORDER BY 1");
+  }
+
+  @Test
+  void a_checkpoint_leaves_the_slot_alone_until_it_is_enabled() {
+    both("CREATE TABLE t (id int)");
+    subscribe();
+    database.close();
+    Path copy = Path.of("/copy");
+    try (Store store = Varve.builder(Path.of("/store")).fileSystem(disk).open()) {
+      store.checkpoint(copy);
+    }
+    run(source, "INSERT INTO t VALUES (1)");
+    database = Database.owning(Varve.builder(copy).fileSystem(disk).open());
+    target = database.session();
+    await("[[true]]", "SELECT last_error LIKE '%restored copy%' FROM pg_stat_subscription");
+    assertEquals("[]", run(target, "TABLE t"));
+    run(target, "ALTER SUBSCRIPTION s ENABLE");
+    awaitSame("TABLE t");
   }
 
   @Test

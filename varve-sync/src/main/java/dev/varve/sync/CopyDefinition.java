@@ -219,7 +219,7 @@ record CopyDefinition(Session session, Publication.Address address) {
 
   private void save(Layout layout) {
     if (session.schema().findNamespace(SCHEMA) == null) {
-      DEFINITION.forEach(this::run);
+      DEFINITION.forEach(new OwnObjects(session::schema, this::run)::define);
     }
     run("DELETE FROM varve_received.tables_v1 WHERE table_name = ?", address.name());
     run(

@@ -107,16 +107,17 @@ CREATE TABLE varve_sync.writers_v1 (device text, table_name text, history bigint
 
   /// Creates what the schema lacks. The caller is an administrator, or has a grant.
   void install() {
+    OwnObjects objects = new OwnObjects(statements::schema, statements::administer);
     if (!isInstalled()) {
-      DEFINITION.forEach(statements::administer);
+      DEFINITION.forEach(objects::define);
     }
     if (Statements.find(statements.schema(), SCHEMA, "sources_v1") == null) {
       var _ = statements.run(context -> table(context, "grants"));
-      UPGRADE.forEach(statements::administer);
+      UPGRADE.forEach(objects::define);
     }
     if (Statements.find(statements.schema(), SCHEMA, "writers_v1") == null) {
       var _ = statements.run(context -> table(context, "grants"));
-      statements.administer(WRITERS);
+      objects.define(WRITERS);
     }
   }
 

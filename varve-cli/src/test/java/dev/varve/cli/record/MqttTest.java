@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.hivemq.client.mqtt.MqttClient;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
+import dev.varve.Varve;
 import dev.varve.cli.FreePorts;
 import dev.varve.cli.Main;
 import dev.varve.cli.Ran;
 import dev.varve.cli.Running;
+import dev.varve.kv.Store;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -271,5 +273,28 @@ final class MqttTest {
     String robot = directory.resolve("robot").toString();
     Ran image = Ran.varve("-d", robot, "sql", "--csv", "SELECT encode(raw, 'hex') FROM arm_image");
     assertTrue(image.lines().contains("000102"), image::toString);
+  }
+
+  @Test
+  void clones_of_a_disk_image_end_up_with_separate_sessions() throws Exception {
+    Path robot = directory.resolve("robot");
+    String shared;
+    try (Store store = Varve.open(robot)) {
+      shared = new MqttSession(store, robot, List.of("r/#")).open();
+    }
+    startBroker();
+    startVarve(
+        arguments("clone", "record mqtt://127.0.0.1:%2$d --topic r/# --client-id " + shared));
+    startVarve(
+        arguments(
+            "robot",
+            "serve --port %d --http-port off --record mqtt://127.0.0.1:%d --record-topic r/#"
+                + " --record-table t"));
+    await(
+        () ->
+            logged("broker.log", "SUBACK to varve") > logged("broker.log", "SUBACK to " + shared));
+    assertEquals(1, logged("varve.log", "starting a new session"));
+    publishNumbers(0, 100);
+    await(() -> query("SELECT count(DISTINCT n) FROM t").equals("100"));
   }
 }

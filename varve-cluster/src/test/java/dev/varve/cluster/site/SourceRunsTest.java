@@ -1,6 +1,7 @@
 package dev.varve.cluster.site;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.varve.cluster.site.Marker.Position;
 import dev.varve.cluster.storage.LoadingLeader;
@@ -8,10 +9,13 @@ import dev.varve.cluster.storage.ShardStore;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.Change;
 import dev.varve.kv.KeyRange;
+import dev.varve.kv.UsageException;
 import dev.varve.kv.WriteBatch;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -38,17 +42,7 @@ final class SourceRunsTest {
   private static int copy(LoadingLeader leader, int start, int pace, boolean adoptsRuns) {
     try (ShardStore primary = LoadingLeader.open(new MemoryFileSystem());
         ShardStore standby = LoadingLeader.open(new MemoryFileSystem())) {
-      Shard shard =
-          (Shard)
-              Proxy.newProxyInstance(
-                  Shard.class.getClassLoader(),
-                  new Class<?>[] {Shard.class},
-                  (_, method, arguments) ->
-                      switch (method.getName()) {
-                        case "data" -> new RaftShard.StoredData(primary);
-                        case "entry" -> leader.log.get(((Long) arguments[0]).intValue() - 1);
-                        default -> 1;
-                      });
+      Shard shard = shard(primary, leader.log::get);
       int runs = 0;
       Position at = Position.NONE;
       for (int step = 0; at.copying() || at.index() < leader.log.size(); step++) {
@@ -78,5 +72,36 @@ final class SourceRunsTest {
           start + ", " + pace);
       return runs;
     }
+  }
+
+  @Test
+  void a_primary_with_another_history_is_not_followed() {
+    try (ShardStore primary = LoadingLeader.open(new MemoryFileSystem())) {
+      primary.apply(9, List.of());
+      Position at =
+          Source.read(writing(primary, 1), new Source.Read(7, Position.of(7, 1), 5, 3000, true))
+              .next();
+      Source.Read rest =
+          Wire.decode(Wire.encode(new Source.Read(7, at, 9, 3000, true)), Source.Read.class);
+      assertEquals(9, Source.read(writing(primary, 1), rest).next().index());
+      assertThrows(UsageException.class, () -> Source.read(writing(primary, 2), rest));
+    }
+  }
+
+  private static Shard writing(ShardStore data, int value) {
+    return shard(data, _ -> List.of(new Change.Put("a", new byte[1], new byte[value])));
+  }
+
+  private static Shard shard(ShardStore data, IntFunction<List<Change>> log) {
+    return (Shard)
+        Proxy.newProxyInstance(
+            Shard.class.getClassLoader(),
+            new Class<?>[] {Shard.class},
+            (_, method, arguments) ->
+                switch (method.getName()) {
+                  case "data" -> new RaftShard.StoredData(data);
+                  case "entry" -> log.apply(((Long) arguments[0]).intValue() - 1);
+                  default -> 1;
+                });
   }
 }

@@ -78,6 +78,9 @@ record CopyWriter(MessageWriter out, CopyOptions options, TypeContext context) {
       }
       out.int8(i == row.length - 1 ? '\n' : options.delimiter());
     }
+    if (row.length == 0) {
+      out.int8('\n');
+    }
     out.end();
   }
 

@@ -44,8 +44,8 @@ public record Entry(
     FORCE_ROW_SECURITY,
     /// Changes of the rows are noted for sync.
     SYNCED,
-    /// A table, a sequence or a user's view that needs the privileges which releases before 0.3.0
-    /// did not ask for.
+    /// A table, a sequence or a view that needs the privileges which releases before 0.3.0 did not
+    /// ask for.
     STRICT_PRIVILEGES
   }
 

@@ -172,7 +172,9 @@ final class Constraints {
         throw notValidated(old);
       }
     }
-    if (index.primary()) {
+    if (index.primary() && Distributing.receivesKey(draft)) {
+      draft.rewrite(table.space().engine());
+    } else if (index.primary()) {
       ddl.editor().rekey(draft.original, draft.saveEmpty(table.space().engine()));
     } else {
       Table saved = saveAndCheckNulls();

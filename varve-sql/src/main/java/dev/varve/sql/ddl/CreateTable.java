@@ -76,6 +76,7 @@ final class CreateTable {
     // A foreign key may refer to a key of the same table that is declared after it.
     add(constraints, c -> c instanceof Ddl.ForeignKey);
     Distributing.addSlotIndex(draft, create.options());
+    Distributing.awaitKey(draft);
     draft.save();
     if (of != null) {
       new Attachments(draft.ddl).attachNew(draft.original.id(), of);

@@ -11,6 +11,7 @@ import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Trigger;
+import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
@@ -74,6 +75,35 @@ final class Distributing {
     }
   }
 
+  /// A dump adds the primary key of a replicated table after its rows. Until then, the table stays
+  /// on one shard.
+  static void awaitKey(TableDraft draft) {
+    if (Objects.equals(draft.distribution, -1)
+        && draft.indexes.isEmpty()
+        && !draft.columnar
+        && !draft.ddl.statement().settings().get(SettingTable.CHECK_FUNCTION_BODIES)) {
+      draft.distribution = null;
+      draft.hint(Entry.SELF, Map.of(REPLICATED, "true"), Map.of());
+    }
+  }
+
+  /// Replicates a table that has waited for its new primary key, and returns whether it has.
+  static boolean receivesKey(TableDraft draft) {
+    boolean waited =
+        draft
+            .ddl
+            .schema()
+            .entry(draft.original.id())
+            .hints()
+            .of(Entry.SELF)
+            .containsKey(REPLICATED);
+    if (waited) {
+      draft.distribution = -1;
+      draft.hint(Entry.SELF, Map.of(REPLICATED, "none"), Map.of());
+    }
+    return waited;
+  }
+
   /// Returns the distribution column that the options name. An empty name stands for none.
   private static @Nullable String columnOf(Map<String, String> options) {
     String column = options.get(COLUMN);
@@ -86,6 +116,7 @@ final class Distributing {
       return false;
     }
     Integer before = draft.distribution;
+    draft.hint(Entry.SELF, Map.of(REPLICATED, "none"), Map.of());
     define(draft, options);
     if (columnOf(options) == null && !isOn(options, REPLICATED)) {
       if (!options.containsKey(COLUMN) && before != null && before >= 0) {

@@ -3,6 +3,7 @@ package dev.varve.sql.ddl;
 import dev.varve.sql.catalog.Definition;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.IndexShape;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Partitions;
 import dev.varve.sql.catalog.Routine;
@@ -12,6 +13,7 @@ import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -67,6 +69,7 @@ record Reindexing(DdlContext ddl) {
   void rebuild(Table table, Predicate<Index> rebuilt) {
     Entry entry = ddl.schema().entry(table.id());
     TableDraft draft = new TableDraft(ddl, ddl.editor().lock(table));
+    draft.indexes.replaceAll(index -> index.isOutdated() ? retyped(draft, index) : index);
     if (table.primaryKey() instanceof Index primary && rebuilt.test(primary)) {
       Privileges.maintain(ddl, entry, () -> draft.rewrite(table.space().engine()));
       return;
@@ -81,6 +84,20 @@ record Reindexing(DdlContext ddl) {
             saved.indexes().stream()
                 .filter(rebuilt)
                 .forEach(index -> ddl.editor().fill(saved, index)));
+  }
+
+  /// A correction may also have changed the type or the collation of an expression.
+  private static Index retyped(TableDraft draft, Index index) {
+    return index.withShape(
+        index
+            .shape()
+            .map(
+                old -> {
+                  SqlType type = draft.compile(old.sql()).type();
+                  return type.equals(SqlType.NULL)
+                      ? old
+                      : new IndexShape.Expression(old.sql(), type);
+                }));
   }
 
   /// Names the indexes that hold results of a routine whose body has changed, also through other

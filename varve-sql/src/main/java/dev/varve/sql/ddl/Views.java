@@ -47,7 +47,7 @@ record Views(DdlContext ddl) {
       String text = ddl.newName(namespace, name);
       View view = new View(ddl.editor().newId(), text, columns, query, false, false);
       ddl.add(namespace, withOptions(view, name, create.options()));
-      markIfByUser(view.id());
+      markStrict(view.id());
       return;
     }
     DdlContext.requireKind(old, name, EntryKind.VIEW);
@@ -64,15 +64,7 @@ record Views(DdlContext ddl) {
     new Dependents(ddl).refine(old.id());
     new Dependents(ddl).requireCompatible(old, view.columns());
     put(view);
-    markIfByUser(view.id());
-  }
-
-  /// Nothing has checked that the author may read the view's tables, so every reader must.
-  private void markIfByUser(int id) {
-    Entry entry = ddl.schema().entry(id);
-    if (!ddl.statement().caller().isAdministrator() && !entry.isStrict()) {
-      ddl.put(entry.with(Entry.Flag.STRICT_PRIVILEGES, true));
-    }
+    markStrict(view.id());
   }
 
   /// A view of a temporary object is temporary itself.
@@ -248,5 +240,14 @@ record Views(DdlContext ddl) {
       throw error(SqlState.INVALID_PARAMETER_VALUE, "view option", option, "must be true or false");
     }
     return on;
+  }
+
+  /// Nothing has checked that the owner may read the view's tables, so every reader must. In a
+  /// dump, an administrator creates the views of all users.
+  private void markStrict(int id) {
+    Entry entry = ddl.schema().entry(id);
+    if (!entry.isStrict()) {
+      ddl.put(entry.with(Entry.Flag.STRICT_PRIVILEGES, true));
+    }
   }
 }

@@ -325,6 +325,8 @@ public final class SettingTable {
     add("autovacuum_naptime", "1min", TEXT, READ_ONLY);
     add("autovacuum_vacuum_scale_factor", "0.2", TEXT, READ_ONLY);
     add("autovacuum_vacuum_threshold", 50, integer(0, Integer.MAX_VALUE), READ_ONLY);
+    add("lc_collate", "C", TEXT, READ_ONLY);
+    add("lc_ctype", "C", TEXT, READ_ONLY);
     add("cluster_name", "", TEXT, READ_ONLY);
     add("shared_preload_libraries", "", TEXT, READ_ONLY);
     // Hints: these are checked and remembered, and nothing reads them.
@@ -345,6 +347,7 @@ public final class SettingTable {
     hints(1.0, Formats.real(1, 1000), "hnsw.scan_mem_multiplier");
     hints(32_768, integer(1, 32_768), "ivfflat.max_probes");
     hints(1000L, MILLISECONDS, "deadlock_timeout");
+    hints("off", oneOf("off", "on", "regress"), "force_parallel_mode debug_parallel_query");
     hints(
         true,
         FLAG,

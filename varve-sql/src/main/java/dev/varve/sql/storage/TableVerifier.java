@@ -66,8 +66,15 @@ public final class TableVerifier {
         verifier.notices);
   }
 
-  /// Returns nothing for an index that needs a missing plugin.
+  /// Returns nothing for an index that needs a missing plugin, or is outdated.
   private Stream<IndexKeys> checkable(Table table, Index index) {
+    if (index.isOutdated()) {
+      notices.add(
+          "not checked: index "
+              + Names.quote(index.name())
+              + " has yet to be rebuilt for this release");
+      return Stream.empty();
+    }
     try {
       if (!index.isOrdered()
           && !index.isInverted()
@@ -109,7 +116,9 @@ public final class TableVerifier {
           }
         }
         for (ForeignKey key : table.foreignKeys()) {
-          if (key.validity() == Validity.VALID && ParentKeys.isOrphan(context, table, key, row)) {
+          if (key.validity() == Validity.VALID
+              && !context.schema().table(key.parentId()).index(key.parentIndexId()).isOutdated()
+              && ParentKeys.isOrphan(context, table, key, row)) {
             report(table, key.name(), "rows without a parent", 1);
           }
         }

@@ -2,6 +2,7 @@ package dev.varve.sql.query;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
@@ -10,6 +11,7 @@ import dev.varve.fs.FaultFileSystem;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.sql.session.Database;
+import dev.varve.sql.type.SqlException;
 import dev.varve.testing.Samples;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -239,6 +241,40 @@ class RollUpTest {
               + "; CREATE ROLE guest; GRANT SELECT ON up TO guest; SET ROLE guest");
       assertEquals("9", db.text("SELECT sum(n) FROM up"));
       assertEquals("42501", db.failure("TABLE raw"));
+    }
+  }
+
+  @Test
+  void its_state_has_no_privileges_of_its_own() {
+    try (TestDatabase db = new TestDatabase(Database.inMemory())) {
+      db.run(
+          "CREATE ROLE ann; CREATE TABLE raw "
+              + COLUMNS
+              + " TIMESERIES(ts); CREATE MATERIALIZED VIEW up WITH (continuous, state = 'totals')"
+              + " AS "
+              + QUERY.formatted("'1 hour', ts", "raw"));
+      db.run(
+          insertion("raw", 0, 0, 99)
+              + "; REFRESH MATERIALIZED VIEW up; GRANT ALL ON ALL TABLES IN SCHEMA public TO ann;"
+              + " SET ROLE ann; TABLE totals");
+      assertEquals(
+          "42501",
+          assertThrows(SqlException.class, () -> db.run("INSERT INTO totals TABLE totals")).code());
+      for (String limit :
+          List.of(
+              "REVOKE ALL ON up FROM ann",
+              "REVOKE ALL ON raw FROM ann",
+              "ALTER TABLE raw ENABLE ROW LEVEL SECURITY")) {
+        db.run("RESET ROLE; GRANT SELECT ON up, raw, totals TO ann; " + limit + "; SET ROLE ann");
+        assertEquals(
+            "42501",
+            assertThrows(SqlException.class, () -> db.run("SELECT key1 FROM totals")).code());
+        assertEquals(
+            db.rows("SELECT 0, false"),
+            db.rows(
+                "SELECT count(*), has_table_privilege('totals', 'SELECT') FROM pg_stats WHERE"
+                    + " tablename = 'totals'"));
+      }
     }
   }
 }

@@ -22,6 +22,7 @@ public final class ReferencePostgres implements AutoCloseable {
 
   private final Path directory;
   private final int port;
+  private int restores;
 
   /// Starts a server in an empty directory.
   public ReferencePostgres(Path directory) throws IOException {
@@ -68,6 +69,26 @@ public final class ReferencePostgres implements AutoCloseable {
       statement.execute("CREATE DATABASE varve");
     }
     return url("varve");
+  }
+
+  /// Takes a base backup, which has no replication slots.
+  public void backUp() throws IOException {
+    run(
+        "pg_basebackup",
+        "-Dbackup" + (restores + 1),
+        "-Ncfast",
+        "-h127.0.0.1",
+        "-Udefault",
+        "-p" + port);
+  }
+
+  /// Kills the server, and starts it on the last backup.
+  public void restore() throws IOException {
+    close();
+    restores++;
+    Files.move(directory.resolve("data"), directory.resolve("lost" + restores));
+    Files.move(directory.resolve("backup" + restores), directory.resolve("data"));
+    start();
   }
 
   public int port() {

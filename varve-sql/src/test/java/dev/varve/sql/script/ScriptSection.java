@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// A section of a SQL script, for tests of other modules that need the database that it leaves.
-public record ScriptSection(String script, List<Script.Step> steps) {
+public record ScriptSection(String script, String title, List<Script.Step> steps) {
   private static final Path SCRIPTS =
       Path.of("../varve-sql/src/test/resources/dev/varve/sql/scripts");
 
@@ -18,21 +18,28 @@ public record ScriptSection(String script, List<Script.Step> steps) {
   public static List<ScriptSection> all() throws IOException {
     List<ScriptSection> all = new ArrayList<>();
     for (String name : SqlScriptsTest.names(SCRIPTS)) {
-      Script.parse(name, Files.readAllLines(SCRIPTS.resolve(name)))
-          .sections()
-          .forEach(steps -> all.add(new ScriptSection(name, steps)));
+      List<String> lines = Files.readAllLines(SCRIPTS.resolve(name));
+      for (List<Script.Step> steps : Script.parse(name, lines).sections()) {
+        String title =
+            lines.subList(0, steps.getFirst().line()).reversed().stream()
+                .filter(line -> line.startsWith("## "))
+                .findFirst()
+                .orElse("");
+        all.add(new ScriptSection(name, title, steps));
+      }
     }
     all.removeIf(each -> each.steps.stream().noneMatch(step -> step.call().contains("CREATE")));
     return all;
   }
 
-  /// Returns whether PostgreSQL has accepted every change that Varve accepts.
+  /// Returns whether PostgreSQL has accepted every change that Varve accepts, without PostGIS.
   public boolean isPortable() {
-    return steps.stream()
-        .noneMatch(
-            step ->
-                step.expected().startsWith("ok")
-                    && (step.marker().equals("@varve") || step.result().startsWith("error")));
+    return !script.startsWith("postgis")
+        && steps.stream()
+            .noneMatch(
+                step ->
+                    step.expected().startsWith("ok")
+                        && (step.marker().equals("@varve") || step.result().startsWith("error")));
   }
 
   /// Runs the statements, and ends their sessions.
@@ -43,6 +50,6 @@ public record ScriptSection(String script, List<Script.Step> steps) {
 
   @Override
   public String toString() {
-    return script + ":" + (steps.getFirst().line() + 1);
+    return script + " " + title;
   }
 }

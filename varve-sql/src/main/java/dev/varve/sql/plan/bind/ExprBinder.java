@@ -491,7 +491,9 @@ final class ExprBinder {
         && !Scalars.columns(args).isEmpty()) {
       // Released indexes and generated columns have this form, and must not depend on the session.
       return function(
-          name, List.of(args.getFirst(), Scalars.cast(args.getLast(), SqlType.TIMESTAMP)));
+          name,
+          new ArrayList<>(
+              List.of(args.getFirst(), Scalars.cast(args.getLast(), SqlType.TIMESTAMP))));
     }
     return Collating.derived(
         RoundedIntegers.apply(args, operands -> resolved(name, operands)), args);

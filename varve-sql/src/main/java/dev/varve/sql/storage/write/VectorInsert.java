@@ -63,7 +63,11 @@ public final class VectorInsert {
         || table.bound() != null
         || table.indexes().stream()
             .anyMatch(
-                index -> table.space().columnar() || index.isComputed() || index.isExclusion())
+                index ->
+                    table.space().columnar()
+                        || index.isComputed()
+                        || index.isOutdated()
+                        || index.isExclusion())
         || (!table.space().columnar() && table.series() != null)
         || !table.checks().isEmpty()
         || !table.foreignKeys().isEmpty()

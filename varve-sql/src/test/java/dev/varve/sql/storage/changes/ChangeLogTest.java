@@ -15,9 +15,12 @@ import dev.varve.kv.Keyspace;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.StoreOptions;
 import dev.varve.sql.session.Database;
+import dev.varve.sql.session.ReplicationSession;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.storage.Storage;
+import dev.varve.sql.type.Lsn;
 import dev.varve.sql.type.SqlException;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
@@ -73,15 +76,21 @@ final class ChangeLogTest {
   private void assertCopyFollows(Session session) {
     for (String line : run(session, CHANGES)) {
       List<String> ids = ID.matcher(line).results().map(each -> each.group(1)).toList();
+      String old = "";
       if (line.contains("TRUNCATE:")) {
         copy.clear();
       }
       if (line.contains("UPDATE:") || line.contains("DELETE:")) {
-        assertNotNull(copy.remove(ids.getFirst()), line);
+        old = copy.remove(ids.getFirst());
+        assertNotNull(old, line);
       }
       if (line.contains("UPDATE:") || line.contains("INSERT:")) {
         assertNull(
-            copy.put(ids.getLast(), line.substring(line.indexOf('\'') + 1, line.length() - 1)));
+            copy.put(
+                ids.getLast(),
+                line.endsWith(":unchanged-toast-datum")
+                    ? old
+                    : line.substring(line.indexOf('\'') + 1, line.length() - 1)));
       }
     }
     assertEquals(
@@ -235,6 +244,62 @@ final class ChangeLogTest {
           "0A000",
           assertThrows(SqlException.class, () -> run(session, "DROP TABLE t", publication, table))
               .code());
+    }
+  }
+
+  @Test
+  void a_copy_never_resumes_a_consumer_of_its_original() {
+    MemoryFileSystem disk = new MemoryFileSystem();
+    MemoryFileSystem image;
+    long ahead;
+    try (Database database = open(disk)) {
+      Session session = database.session();
+      run(session, "CREATE TABLE t (id int)", SLOT);
+      image = disk.kill();
+      ahead =
+          Lsn.parse(
+              run(session, "INSERT INTO t VALUES (1)", "SELECT pg_current_wal_lsn()").getFirst());
+    }
+    try (Database database = open(disk)) {
+      assertEquals(ahead, resume(database.session(), ahead));
+    }
+    for (int life = 0; life < 2; life++) {
+      try (Database database = open(image)) {
+        Session session = database.session();
+        run(session, "INSERT INTO t SELECT generate_series(1, 99)", CHANGES.replace("get", "peek"));
+        assertEquals(
+            "55000", assertThrows(SqlException.class, () -> resume(session, ahead)).code());
+        image = image.kill();
+      }
+    }
+  }
+
+  private static long resume(Session session, long start) {
+    try (SlotReader reader =
+        new ReplicationSession(session, new Cancellation(0)).read("s", start, Map.of())) {
+      return reader.position();
+    }
+  }
+
+  @Test
+  void an_unchanged_long_value_is_sent_only_if_its_row_enters_a_filter() {
+    try (Database database = Database.inMemory()) {
+      Session session = database.session();
+      run(
+          session,
+          "CREATE TABLE t (id int PRIMARY KEY, v text, j jsonb)",
+          "INSERT INTO t VALUES (1, repeat('x', 3000), to_jsonb(repeat('y', 3000)))",
+          "CREATE PUBLICATION p FOR TABLE t WHERE (id > 2)",
+          SLOT);
+      assertTrue(
+          run(session, "UPDATE t SET id = 2", CHANGES)
+              .get(1)
+              .endsWith("v[text]:unchanged-toast-datum j[jsonb]:unchanged-toast-datum"));
+      assertTrue(run(session, "UPDATE t SET id = 3", CHANGES).get(1).length() > 6000);
+      assertTrue(
+          run(session, "UPDATE t SET v = upper(v)", CHANGES)
+              .get(1)
+              .endsWith("X' j[jsonb]:unchanged-toast-datum"));
     }
   }
 }

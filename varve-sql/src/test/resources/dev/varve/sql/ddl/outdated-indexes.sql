@@ -1,0 +1,20 @@
+-- Release 0.3.0 ran this with `varve sql -f`, and wrote outdated-indexes.varve with `varve export`.
+CREATE TABLE mark (at pg_lsn PRIMARY KEY, n int UNIQUE);
+CREATE TABLE note (at pg_lsn REFERENCES mark);
+CREATE INDEX ON note (at);
+INSERT INTO mark VALUES ('0/f', 1), ('0/10', 2), ('0/9', 0);
+INSERT INTO note SELECT at FROM mark;
+CREATE TABLE twice (at pg_lsn PRIMARY KEY, n int);
+INSERT INTO twice VALUES ('0/a', 1), ('0/A', 2);
+CREATE TABLE day (d date);
+CREATE UNIQUE INDEX ON day ((d AT TIME ZONE interval '3 hours'));
+INSERT INTO day VALUES ('2020-02-29');
+CREATE DATABASE other;
+USE other;
+CREATE COLLATION nocase (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
+CREATE FUNCTION is_red(a text) RETURNS boolean LANGUAGE sql IMMUTABLE AS $$ SELECT a = 'red' $$;
+CREATE FUNCTION echo(a text) RETURNS text LANGUAGE plpgsql IMMUTABLE AS 'BEGIN RETURN a; END';
+CREATE TABLE tag (id int, label text COLLATE nocase);
+CREATE INDEX red ON tag (id) WHERE is_red(label);
+CREATE INDEX echoed ON tag (echo(label));
+INSERT INTO tag VALUES (1, 'Red'), (2, 'blue');
