@@ -289,6 +289,7 @@ final class SubscriptionTest {
         "DISTRIBUTE BY REPLICATION",
         "WITH (engine = columnar)"
       })
+  @Tag("slow")
   void a_rounded_key_finds_its_row_and_long_values_stay(String kind) {
     run(
         source,
@@ -309,6 +310,7 @@ final class SubscriptionTest {
   }
 
   @Test
+  @Tag("slow")
   void a_whole_row_tells_null_from_a_row_of_nulls_and_fires_row_triggers() {
     both(
         "CREATE TYPE pair AS (a int, b int)",
@@ -378,6 +380,7 @@ final class SubscriptionTest {
   }
 
   @Test
+  @Tag("slow")
   void a_checkpoint_leaves_the_slot_alone_until_it_is_enabled() {
     both("CREATE TABLE t (id int)");
     subscribe();

@@ -8,6 +8,7 @@ import dev.varve.fs.MemoryFileSystem;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Syncs stores that were copied from one image.
@@ -90,6 +91,7 @@ final class CopiedStoresTest {
   }
 
   @Test
+  @Tag("slow")
   void default_privileges_do_not_reach_the_tables_of_sync() {
     try (Node other = new Node()) {
       for (Node each : List.of(other, device)) {

@@ -12,6 +12,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -133,5 +134,35 @@ final class BackupCommandsTest {
 
   private Ran restore(String option, String value) {
     return Ran.varve("-d", text("to"), "restore", text("backups"), option, value);
+  }
+
+  @Test
+  @Tag("slow")
+  void the_history_of_a_drill_is_named_chosen_and_dropped() {
+    String backups = text("backups");
+    put("one");
+    ok("-d", text("store"), "backup", backups);
+    ok("-d", text("drill"), "restore", backups);
+    put("two");
+    ok("-d", text("drill"), "put", "-k", "k", "a", "trial");
+    ok("-d", text("drill"), "backup", backups);
+    ok("-d", text("store"), "backup", backups);
+    assertTrue(
+        ok("backups", backups).text().contains("history 2 (forked from history 1 after commit 2)"));
+    says(2, "--history", Ran.varve("-d", text("a"), "restore", backups));
+    ok("-d", text("a"), "restore", backups, "--history", "2");
+    assertEquals("trial", valueIn("a"));
+    says(2, "excludes", Ran.varve("prune", backups, "--drop-history", "2", "--last", "1"));
+    ok("prune", backups, "--drop-history", "2");
+    ok("-d", text("b"), "restore", backups);
+    assertEquals("two", valueIn("b"));
+    String bookmark =
+        ok("-d", text("store"), "changes", "--bookmarks").lines().getLast().split("\t", 2)[0];
+    ok("-d", text("b"), "changes", "--after-bookmark", bookmark);
+    says(
+        3,
+        "another history",
+        Ran.varve("-d", text("drill"), "changes", "--after-bookmark", bookmark));
+    says(2, "expected a bookmark", Ran.varve("-d", text("b"), "changes", "--after-bookmark", "3"));
   }
 }

@@ -78,10 +78,8 @@ final class Source {
     if (data.applied() < Math.max(read.upTo, continues ? from.index() : 0)) {
       throw new IllegalStateException("the leader of shard " + replica.id() + " changed");
     }
-    if (continues
-        && from.digest() != null
-        && digest(from.index()) instanceof Long own
-        && !own.equals(from.digest())) {
+    Long own = continues && from.digest() != null ? digest(from.index()) : null;
+    if (own != null && !own.equals(from.digest())) {
       throw new UsageException(
           "the primary's shard "
               + replica.id()

@@ -50,7 +50,10 @@ final class IdentityTest {
     assertNull(node(null, 1).check(Hello.UNNAMED, true));
     assertRefused(node(EAST, 1), Hello.UNNAMED, "too old for cluster version 2");
     assertNull(node(EAST, 1).check(new Hello(4, 2, EAST, List.of(1)), true));
-    assertRefused(node(EAST, 1), new Hello(4, 4, EAST, List.of(1)), "upgrade this node");
+    assertRefused(
+        node(EAST, 1),
+        new Hello(Identity.SUPPORTED + 1, Identity.SUPPORTED + 1, EAST, List.of(1)),
+        "upgrade this node");
   }
 
   @Test

@@ -34,6 +34,6 @@ final class FormatExamplesTest {
     Charter charter = new Charter(2, UUID.fromString("00112233-4455-6677-8899-aabbccddeeff"), 3);
     assertEquals(shown, HEX.formatHex(charter.toBytes()));
     assertEquals(charter, Charter.parse(HEX.parseHex(shown)));
-    assertThrows(UsageException.class, () -> Charter.parse(HEX.parseHex("00000004")));
+    assertThrows(UsageException.class, () -> Charter.parse(HEX.parseHex("00000005")));
   }
 }

@@ -8,6 +8,7 @@ import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 
 /// The versions of the rules by which index entries are computed and ordered. To correct a function
 /// or an order, raise [#CURRENT], and extend [#isAffected] and [#isRecorded].
@@ -27,17 +28,19 @@ public final class IndexRules {
 
   /// Gives a stored entry's indexes the current version, unless a correction affects them.
   static Entry review(Entry entry) {
-    if (!(entry.definition() instanceof Table table) || table.indexes().isEmpty()) {
-      return entry;
-    }
+    return entry.definition() instanceof Table table
+        ? entry.with(current(table, index -> !isAffected(entry, table, index)))
+        : entry;
+  }
+
+  /// Gives some of a table's outdated indexes the current version.
+  static Table current(Table table, Predicate<Index> unaffected) {
     List<Index> reviewed = new ArrayList<>();
     for (Index index : table.indexes()) {
       reviewed.add(
-          index.isOutdated() && !isAffected(entry, table, index)
-              ? index.withSpace(index.space())
-              : index);
+          index.isOutdated() && unaffected.test(index) ? index.withSpace(index.space()) : index);
     }
-    return entry.with(table.withIndexes(reviewed));
+    return table.withIndexes(reviewed);
   }
 
   private static boolean isAffected(Entry entry, Table table, Index index) {

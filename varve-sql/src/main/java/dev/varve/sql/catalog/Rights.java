@@ -225,10 +225,10 @@ public record Rights(Catalog catalog, Caller caller) {
   /// view. It can hold more than the view shows, so others need to read both the view and all of
   /// its source.
   public Grants grants(@Nullable String name, Entry entry) {
-    if (!(entry.definition() instanceof Table table
-        && RollUp.of(table) instanceof RollUp mark
-        && catalog.find(mark.view()) instanceof Entry view
-        && catalog.find(mark.source()) instanceof Entry source)) {
+    RollUp mark = RollUp.of(entry);
+    Entry view = mark == null ? null : catalog.find(mark.view());
+    Entry source = mark == null ? null : catalog.find(mark.source());
+    if (view == null || source == null) {
       return requireNonNullElse(catalog.find(entry.id()), entry).grants();
     }
     Grants owned = Grants.NONE.withOwner(view.grants().owner());

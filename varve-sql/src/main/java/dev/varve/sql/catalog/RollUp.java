@@ -31,11 +31,14 @@ public record RollUp(int view, int source, int finer) {
     return table.series() == null ? null : table.series().rollUp();
   }
 
+  static @Nullable RollUp of(Entry entry) {
+    return entry.definition() instanceof Table table ? of(table) : null;
+  }
+
   /// Returns the view of a state table, and any other entry as it is.
   public static Entry whole(Catalog catalog, Entry entry) {
-    return entry.definition() instanceof Table table && of(table) instanceof RollUp mark
-        ? requireNonNullElse(catalog.find(mark.view), entry)
-        : entry;
+    RollUp mark = of(entry);
+    return mark != null ? requireNonNullElse(catalog.find(mark.view), entry) : entry;
   }
 
   /// Returns the state table of a roll-up, or null for any other entry.

@@ -83,6 +83,11 @@ public final class TableCodec {
 
   /// Reads a table's fields.
   public static Table read(Reader in) {
+    Table table = readFields(in);
+    return IndexRules.current(table, index -> !IndexRules.isRecorded(table, index));
+  }
+
+  private static Table readFields(Reader in) {
     return new Table(
         in.integer(1),
         in.text(2),

@@ -59,8 +59,8 @@ public final class IndexUpgrade {
               0,
               context -> {
                 // Rebuilding the primary key has rebuilt the others too.
-                if (context.schema().findTable(table.id()) instanceof Table latest
-                    && latest.indexes().stream().anyMatch(Index::isOutdated)) {
+                Table latest = context.schema().findTable(table.id());
+                if (latest != null && latest.indexes().stream().anyMatch(Index::isOutdated)) {
                   new Reindexing(new DdlContext(context, new SchemaEditor(context), functions))
                       .rebuild(latest, each -> each.id() == index.id());
                 }

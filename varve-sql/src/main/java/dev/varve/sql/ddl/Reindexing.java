@@ -70,7 +70,8 @@ record Reindexing(DdlContext ddl) {
     Entry entry = ddl.schema().entry(table.id());
     TableDraft draft = new TableDraft(ddl, ddl.editor().lock(table));
     draft.indexes.replaceAll(index -> index.isOutdated() ? retyped(draft, index) : index);
-    if (table.primaryKey() instanceof Index primary && rebuilt.test(primary)) {
+    Index primary = table.primaryKey();
+    if (primary != null && rebuilt.test(primary)) {
       Privileges.maintain(ddl, entry, () -> draft.rewrite(table.space().engine()));
       return;
     }

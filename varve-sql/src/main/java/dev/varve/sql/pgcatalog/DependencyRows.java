@@ -138,7 +138,8 @@ final class DependencyRows {
     StoredQuery query = entry.query();
     if (query != null) {
       rule(query);
-      if (RollUp.stateOf(rows.schema().catalog(), entry) instanceof Table state) {
+      Table state = RollUp.stateOf(rows.schema().catalog(), entry);
+      if (state != null) {
         // A dump creates the state first, as an ordinary table that the view then replaces.
         on(self, Dependency.on(state.id()), NORMAL);
       }

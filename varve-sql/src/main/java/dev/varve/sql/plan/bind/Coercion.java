@@ -84,9 +84,11 @@ final class Coercion {
       return Scalars.cast(nanoseconds.asInstant(value), type);
     }
     expect(value, type);
-    if (type.definition() instanceof ObjectIdType
-        && !declaredText.contains(value)
-        && resolver.objectId(value, type) instanceof Scalar named) {
+    Scalar named =
+        type.definition() instanceof ObjectIdType && !declaredText.contains(value)
+            ? resolver.objectId(value, type)
+            : null;
+    if (named != null) {
       return named;
     }
     if (value instanceof Scalar.Constant constant && isUntyped(value) && !needsCatalog(type)) {

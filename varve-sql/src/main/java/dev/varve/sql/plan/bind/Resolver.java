@@ -195,8 +195,8 @@ final class Resolver {
 
   /// Like [#objectId(String, int, SqlType)], for a [#literal] without a cast.
   @Nullable Scalar objectId(Scalar value, SqlType target) {
-    return strings.get(value) instanceof Integer position
-            && value instanceof Scalar.Constant(String text, SqlType _)
+    Integer position = strings.get(value);
+    return position != null && value instanceof Scalar.Constant(String text, SqlType _)
         ? objectId(text, position, target)
         : null;
   }

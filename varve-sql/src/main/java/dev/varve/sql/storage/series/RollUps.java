@@ -186,8 +186,8 @@ public final class RollUps {
       if (transaction.purpose() != SqlTransaction.Purpose.EVICT) {
         // A dump loads this state and finer ones.
         for (Table loaded = state;
-            RollUp.of(loaded) instanceof RollUp mark;
-            loaded = schema.table(mark.input())) {
+            loaded.id() != source.id();
+            loaded = schema.table(requireNonNull(RollUp.of(loaded)).input())) {
           SeriesChanges rows = transaction.tables().seriesChanges().get(loaded.space());
           if (rows != null && !rows.keepsRollUps) {
             invalidate(batch, state, source, TimeRanges.all());

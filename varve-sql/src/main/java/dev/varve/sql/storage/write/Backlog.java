@@ -12,6 +12,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -73,7 +74,8 @@ final class Backlog<T extends Backlog.Item> implements AutoCloseable {
     recent.add(item);
   }
 
-  private void store() {
+  /// Moves the items to the spill file.
+  void store() {
     if (file == null) {
       file = transaction.openSpillFile();
     }
@@ -119,14 +121,31 @@ final class Backlog<T extends Backlog.Item> implements AutoCloseable {
 
   /// Passes the items to an action, which must not add any.
   void forEach(Consumer<T> action) {
-    if (file != null) {
-      DataInput in = new DataInputStream(file.input());
-      for (long i = 0; i < stored; i++) {
-        transaction.session().check();
-        action.accept(read(in));
-      }
+    if (file == null) {
+      recent.forEach(action);
+    } else {
+      iterator().forEachRemaining(action);
     }
-    recent.forEach(action);
+  }
+
+  /// Returns the items, to which none may be added meanwhile.
+  Iterator<T> iterator() {
+    DataInput in = file == null ? null : new DataInputStream(file.input());
+    return new Iterator<>() {
+      private long position;
+
+      @Override
+      public boolean hasNext() {
+        return position < stored + recent.size();
+      }
+
+      @Override
+      public T next() {
+        transaction.session().check();
+        long at = position++;
+        return in != null && at < stored ? read(in) : recent.get((int) (at - stored));
+      }
+    };
   }
 
   private void release() {

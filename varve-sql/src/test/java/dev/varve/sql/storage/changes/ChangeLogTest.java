@@ -24,9 +24,11 @@ import dev.varve.sql.type.Lsn;
 import dev.varve.sql.type.SqlException;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -300,6 +302,39 @@ final class ChangeLogTest {
           run(session, "UPDATE t SET v = upper(v)", CHANGES)
               .get(1)
               .endsWith("X' j[jsonb]:unchanged-toast-datum"));
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void a_shift_beyond_memory_arrives_as_updates_in_a_valid_order() {
+    try (Database database = open(new MemoryFileSystem())) {
+      Session session = database.session();
+      run(
+          session,
+          "CREATE TABLE t (id int PRIMARY KEY, v text, n int UNIQUE)",
+          "ALTER TABLE t REPLICA IDENTITY FULL",
+          "INSERT INTO t SELECT g, repeat('x', 30), g * 7919 % 30011 FROM generate_series(0, 30010)"
+              + " g",
+          SLOT);
+      Set<String> taken = new HashSet<>(run(session, "SELECT n FROM t"));
+      Pattern key = Pattern.compile("n\\[integer]:(\\d+)");
+      for (String value :
+          List.of("n + 1", "n - 1", "(n + 2) % 30011", "nullif(n, 9) + 1", "coalesce(n + 1, 1)")) {
+        int deleted = 0;
+        for (String line : run(session, "UPDATE t SET n = " + value, CHANGES)) {
+          String[] versions = line.split("new-tuple:|INSERT:", -1);
+          key.matcher(versions[0])
+              .results()
+              .forEach(old -> assertTrue(taken.remove(old.group(1)), line));
+          key.matcher(versions.length > 1 ? versions[1] : "")
+              .results()
+              .forEach(now -> assertTrue(taken.add(now.group(1)), line));
+          deleted += line.contains("DELETE:") ? 1 : 0;
+        }
+        assertEquals(value.contains("%") ? 2 : 0, deleted, value);
+        assertEquals(Set.copyOf(run(session, "SELECT n FROM t WHERE n IS NOT NULL")), taken);
+      }
     }
   }
 }
