@@ -219,7 +219,7 @@ final class PgDumpTest {
   @Test
   void roll_ups_keep_the_totals_of_deleted_rows() throws Exception {
     String totals =
-        "TABLE hourly ORDER BY 1, 2; TABLE daily ORDER BY 1; TABLE pg_tables ORDER BY 1, 2";
+        "TABLE hourly ORDER BY 1, 2; TABLE \"By day\" ORDER BY 1; TABLE pg_tables ORDER BY 1, 2";
     try (Server original = new Server()) {
       original.psql(
 """
@@ -227,11 +227,11 @@ CREATE TABLE heat (ts timestamptz, joint text, deg float) TIMESERIES(ts) TTL 1d;
 CREATE MATERIALIZED VIEW hourly WITH (continuous) AS
 SELECT time_bucket('1 hour', ts) AS slot, joint, count(*) AS n, avg(deg), last(deg, ts),
   stddev(deg::int), percentile_agg(deg) AS spread FROM heat GROUP BY 1, 2;
-CREATE MATERIALIZED VIEW daily WITH (continuous) AS
+CREATE MATERIALIZED VIEW "By day" WITH (continuous) AS
 SELECT time_bucket('1 day', slot), sum(n), rollup(spread) FROM hourly GROUP BY 1;
 INSERT INTO heat SELECT now() - g * interval '17 min', 'j' || g % 2, g
 FROM generate_series(1, 300) g;
-REFRESH MATERIALIZED VIEW daily;
+REFRESH MATERIALIZED VIEW "By day";
 """);
       while (Integer.parseInt(original.psql("SELECT count(*) FROM heat").strip()) > 100) {
         Thread.sleep(50);
@@ -242,7 +242,7 @@ REFRESH MATERIALIZED VIEW daily;
           assertSameLines(original.psql(totals), copy.psql(totals));
           copy.psql(original.run("pg_dump", "--clean", "--if-exists"));
           assertSameLines(original.psql(totals), copy.psql(totals));
-          assertEquals("300\n", copy.psql("SELECT sum(sum) FROM daily"));
+          assertEquals("300\n", copy.psql("SELECT sum(sum) FROM \"By day\""));
         }
       }
     }

@@ -91,7 +91,7 @@ public final class ArchiveWriter {
           content.archives().contains(number)
               ? resume(directory, number, progress)
               : new ArchiveWriter(directory, directory.read(number), progress);
-      if (writer == null || !writer.last.envelope().store().equals(source.id())) {
+      if (writer == null) {
         return null;
       }
       new BackupPruning(directory).removeUnfinished(content);

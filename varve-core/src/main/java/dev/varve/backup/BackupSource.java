@@ -19,7 +19,8 @@ public record BackupSource(StoreId id, History history, long lastSequence) {
   /// restored since.
   boolean continues(BackupManifest end) {
     History known = end.lineage().source();
-    return known.id() == history.id()
+    return end.envelope().store().equals(id)
+        && known.id() == history.id()
         && history.includes(known.bookmark(end.sequence()), lastSequence);
   }
 
@@ -31,7 +32,7 @@ public record BackupSource(StoreId id, History history, long lastSequence) {
       return new Lineage(number, 0, 0, history.began(), history);
     }
     for (BackupManifest other : others) {
-      if (other.lineage().source().id() == history.id()) {
+      if (history.id() != 0 && other.lineage().source().id() == history.id()) {
         return copyOf(other, number);
       }
     }

@@ -113,9 +113,11 @@ public final class BackupWriter implements AutoCloseable {
   }
 
   private void goOn(long newest, boolean full) throws IOException {
+    BackupManifest own = place.own();
     BackupManifest last;
     try {
       last = directory.read(newest);
+      last = own == null || own.number() == newest ? last : directory.read(own.number());
     } catch (CorruptionException damaged) {
       if (full) {
         // This one needs nothing of it, and is the way out.
@@ -130,9 +132,7 @@ public final class BackupWriter implements AutoCloseable {
               + last.envelope().store()
               + "; each store needs a directory of its own");
     }
-    BackupManifest own = place.own();
     if (own != null) {
-      last = own.number() == newest ? last : directory.read(own.number());
       sequenceBefore = last.sequence();
       numberBefore = last.number();
     }

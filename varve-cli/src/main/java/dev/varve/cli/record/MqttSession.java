@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
@@ -62,7 +63,7 @@ final class MqttSession {
     if (known == null
         ? store.history().parent() == 0
         : isOwner(new String(known, UTF_8).split("\n", 3))) {
-      return save(text);
+      return Arrays.equals(known, ownerBytes()) ? text : save(text);
     }
     Tally.warn(
         "this store is a copy, so it starts its own MQTT session. If it replaces the original, the"
@@ -86,11 +87,15 @@ final class MqttSession {
     return save("varve" + HexFormat.of().formatHex(random));
   }
 
+  private byte[] ownerBytes() {
+    return String.join("\n", owner).getBytes(UTF_8);
+  }
+
   private String save(String name) {
     store.write(
         new WriteBatch()
             .put(names, nameKey, name.getBytes(UTF_8))
-            .put(names, ownerKey, String.join("\n", owner).getBytes(UTF_8)));
+            .put(names, ownerKey, ownerBytes()));
     store.sync();
     return name;
   }

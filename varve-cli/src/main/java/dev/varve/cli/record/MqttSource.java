@@ -70,7 +70,7 @@ final class MqttSource implements Source {
   private final @Nullable MqttSession session;
 
   private String name;
-  private Client client;
+  private volatile Client client;
   private int takeovers;
   private Disposable listening = Disposables.empty();
   private boolean hadSession;
@@ -244,12 +244,13 @@ final class MqttSource implements Source {
         }
       }
       hadSession = true;
-      accepted = true;
+
       for (String topic : subscription.topics()) {
         CompletableFuture<?> subscribed = client.subscribe().apply(topic);
         // In a persistent session, a subscription would wait for the next connection.
         CompletableFuture.anyOf(subscribed, lost).get();
       }
+      accepted = true;
       connected.run();
       lost.get();
     } catch (ExecutionException e) {

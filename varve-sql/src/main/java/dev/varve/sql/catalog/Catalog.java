@@ -60,7 +60,7 @@ public final class Catalog {
   private PersistentMap<Integer, List<Policy>> policies = new PersistentMap<>();
   private PersistentMap<Integer, Table> distributed = new PersistentMap<>();
   private Partitions partitions = Partitions.NONE;
-  private PersistentMap<Integer, Map.Entry<Integer, RequiredVersion>> versions =
+  private PersistentMap<Integer, Map.Entry<Entry, RequiredVersion>> versions =
       new PersistentMap<>();
   private @Nullable Catalog base;
   private @Nullable Touched touched;
@@ -108,8 +108,8 @@ public final class Catalog {
     return namespaces.values();
   }
 
-  /// Returns the schema's id and the version for each entry that needs more than the lowest.
-  List<Map.Entry<Integer, RequiredVersion>> requiredVersions() {
+  /// Returns the entries that may need more than the lowest version.
+  List<Map.Entry<Entry, RequiredVersion>> requiredVersions() {
     return versions.values();
   }
 
@@ -283,8 +283,7 @@ public final class Catalog {
     indexDependencies(id, byTarget(old), byTarget(entry));
     RequiredVersion version = entry == null ? null : RequiredVersion.of(entry);
     versions =
-        versions.with(
-            id, entry == null || version == null ? null : Map.entry(entry.namespace(), version));
+        versions.with(id, entry == null || version == null ? null : Map.entry(entry, version));
     indexCode(old, false);
     indexCode(entry, true);
     if (old != null && old.definition() instanceof Table table) {

@@ -1,5 +1,7 @@
 package dev.varve.sql.catalog;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -12,12 +14,18 @@ public record RequiredVersion(int major, String reason) {
   /// The lowest version that is reported.
   public static final RequiredVersion LOWEST = new RequiredVersion(15, "");
 
+  /// Holds only if the table differs from a parent, which an entry alone does not show.
+  private static final String OWN_EXPRESSION =
+      "an inherited column with its own generation expression";
+
   /// Returns the highest version that a lasting entry needs.
   public static RequiredVersion of(Catalog catalog) {
     RequiredVersion highest = LOWEST;
-    for (Map.Entry<Integer, RequiredVersion> each : catalog.requiredVersions()) {
-      Entry home = catalog.find(each.getKey());
+    for (Map.Entry<Entry, RequiredVersion> each : catalog.requiredVersions()) {
+      Entry home = catalog.find(each.getKey().namespace());
       if (each.getValue().major > highest.major
+          && (!each.getValue().reason.equals(OWN_EXPRESSION)
+              || overridesExpression(catalog, (Table) each.getKey().definition()))
           && !(home != null
               && home.definition() instanceof Namespace schema
               && schema.isTemporary())) {
@@ -25,6 +33,20 @@ public record RequiredVersion(int major, String reason) {
       }
     }
     return highest;
+  }
+
+  private static boolean overridesExpression(Catalog catalog, Table child) {
+    for (int id : child.ancestry().parents()) {
+      for (Column column : requireNonNull(catalog.find(id)).definition().columns()) {
+        int position = child.columnIndex(column.name());
+        if (position >= 0
+            && column.generatedSql() != null
+            && !column.generatedSql().equals(child.columns().get(position).generatedSql())) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /// Returns null if the lowest version suffices.
@@ -104,6 +126,10 @@ public record RequiredVersion(int major, String reason) {
 
   private static @Nullable String from16(Definition definition) {
     return switch (definition) {
+      case Table table
+          when !table.ancestry().parents().isEmpty()
+              && table.columns().stream().anyMatch(each -> each.generatedSql() != null) ->
+          OWN_EXPRESSION;
       case Role role
           when role.memberships().stream()
               .anyMatch(each -> !each.set() || each.inherit() != role.is(Role.Attribute.INHERIT)) ->

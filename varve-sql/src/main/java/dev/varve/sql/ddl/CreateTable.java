@@ -10,12 +10,14 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// Fills and saves the empty draft of a new table.
@@ -28,6 +30,9 @@ final class CreateTable {
 
   /// The comments that `LIKE` copies, by part.
   private final Map<String, String> comments = new HashMap<>();
+
+  /// The defaults and checks that name a missing relation, which may be this table.
+  private final List<Consumer<TableDraft>> postponed = new ArrayList<>();
 
   CreateTable(TableDraft draft) {
     this.draft = draft;
@@ -53,9 +58,13 @@ final class CreateTable {
       }
     }
     ColumnDefinitions columns = new ColumnDefinitions(draft);
-    create.columns().stream()
-        .filter(column -> column.defaultValue() != null || column.generator() != null)
-        .forEach(columns::define);
+    for (Ddl.ColumnSpec column : create.columns()) {
+      if (column.generator() != null) {
+        columns.define(column);
+      } else if (column.defaultValue() != null) {
+        addOrPostpone(table -> new ColumnDefinitions(table).define(column));
+      }
+    }
     draft.columns.stream().filter(c -> c.generatedSql() != null).forEach(columns::checkExpression);
     TableOptions.applyAutoIncrement(draft, create.options());
     draft.hint(create.options());
@@ -77,7 +86,12 @@ final class CreateTable {
     add(constraints, c -> c instanceof Ddl.ForeignKey);
     Distributing.addSlotIndex(draft, create.options());
     Distributing.awaitKey(draft);
-    draft.save();
+    Table saved = draft.save();
+    if (!postponed.isEmpty()) {
+      TableDraft again = new TableDraft(draft.ddl, saved);
+      postponed.forEach(step -> step.accept(again));
+      again.save();
+    }
     if (of != null) {
       new Attachments(draft.ddl).attachNew(draft.original.id(), of);
     }
@@ -90,9 +104,24 @@ final class CreateTable {
   }
 
   private void add(List<Ddl.Constraint> constraints, Predicate<Ddl.Constraint> wanted) {
-    constraints.stream()
-        .filter(wanted)
-        .forEach(constraint -> Constraints.addToNew(draft, constraint));
+    for (Ddl.Constraint constraint : constraints.stream().filter(wanted).toList()) {
+      if (constraint instanceof Ddl.Check) {
+        addOrPostpone(table -> Constraints.addToNew(table, constraint));
+      } else {
+        Constraints.addToNew(draft, constraint);
+      }
+    }
+  }
+
+  private void addOrPostpone(Consumer<TableDraft> step) {
+    try {
+      step.accept(draft);
+    } catch (SqlException e) {
+      if (e.state() != SqlState.UNDEFINED_TABLE) {
+        throw e;
+      }
+      postponed.add(step);
+    }
   }
 
   /// Keeps one of several equal keys: the primary key, or the first. It takes a name from the rest.

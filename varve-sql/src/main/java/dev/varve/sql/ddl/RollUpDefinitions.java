@@ -74,7 +74,7 @@ record RollUpDefinitions(DdlContext ddl) {
       ddl.editor().lockDefinition(finer);
     }
     String given = options.get("state");
-    Name wanted = given == null ? null : ddl.schema().typedName(given);
+    Name wanted = given == null ? null : Name.parse(given);
     int namespace = wanted == null || wanted.schema() == null ? view.namespace() : ddl.home(wanted);
     if (ddl.schema().namespace(namespace).isTemporary()) {
       throw new SqlException(

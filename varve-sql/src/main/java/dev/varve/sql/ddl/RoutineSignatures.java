@@ -5,6 +5,7 @@ import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.plan.bind.Polymorphism;
+import dev.varve.sql.plan.bind.SessionLiterals;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.RoutineCommand;
@@ -108,7 +109,7 @@ record RoutineSignatures(DdlContext ddl) {
             var _ = Casts.assign(constant.value(), type.base(), ddl.statement());
           }
           return Binder.forExpressions(ddl.schema(), ddl.functions())
-              .resolve(source.text(), List.of());
+              .resolve(SessionLiterals.withNameCast(source.text(), type), List.of());
         });
   }
 

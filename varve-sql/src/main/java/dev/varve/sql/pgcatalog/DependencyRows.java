@@ -22,7 +22,12 @@ import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.catalog.View;
+import dev.varve.sql.function.CatalogNames;
+import dev.varve.sql.syntax.Expr;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Collation;
+import dev.varve.sql.type.ObjectIdType;
+import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -210,6 +215,37 @@ final class DependencyRows {
           on(value, Dependency.on(column.sequenceId()), NORMAL);
         }
         onNamesIn(value, sql);
+        onNamedObject(value, column.type(), sql);
+      }
+    }
+  }
+
+  /// Covers the names that a stored text does not record: those of routines, and those without a
+  /// cast from 0.3.0 and earlier.
+  private void onNamedObject(Address value, SqlType type, String sql) {
+    if (!(type.definition() instanceof ObjectIdType kind)
+        || entry.references().stream()
+            .anyMatch(each -> each.sql().equals(sql) && !each.dependencies().isEmpty())) {
+      return;
+    }
+    String catalog =
+        switch (kind.identity().name()) {
+          case "regclass" -> "pg_class";
+          case "regtype" -> "pg_type";
+          case "regproc", "regprocedure" -> "pg_proc";
+          default -> null;
+        };
+    Expr expr = Parser.parseExpression(sql);
+    if (catalog != null
+        && (expr instanceof Expr.Cast cast ? cast.operand() : expr)
+            instanceof Expr.Literal(String name, int _)) {
+      try {
+        add(
+            value,
+            new Address(catalog, new CatalogNames(rows.schema().forStoredText()).oid(kind, name)),
+            NORMAL);
+      } catch (SqlException _) {
+        // The object has been dropped or renamed.
       }
     }
   }

@@ -53,6 +53,34 @@ INSERT INTO audit DEFAULT VALUES => ok 1
 TABLE about_zones => zones
 DROP TABLE zones => error 2BP01
 
+## A table's expressions name the table itself
+CREATE TABLE origin (source regclass DEFAULT 'origin' CHECK (source = 'origin'::regclass), other regclass CHECK (other = coalesce(other, 'origin'))) => ok
+INSERT INTO origin DEFAULT VALUES RETURNING source => origin
+INSERT INTO origin VALUES ('pg_class') => error 23514
+CREATE TABLE brief (source regclass DEFAULT 'brief') => ok
+ALTER TABLE brief RENAME TO briefer => ok
+INSERT INTO briefer DEFAULT VALUES RETURNING source => briefer
+DROP TABLE briefer => ok
+CREATE TABLE lost (source regclass DEFAULT 'nowhere') => error 42P01
+CREATE TABLE lost (source regclass CHECK (source = 'nowhere'::regclass)) => error 42P01
+SELECT to_regclass('lost') => NULL
+
+## Names in defaults are written so that any search path finds them
+CREATE TABLE zoo (id int) => ok
+CREATE FUNCTION zero(int) RETURNS int LANGUAGE sql RETURN 0 => ok
+CREATE TABLE hook (short regproc DEFAULT 'zero', long regprocedure DEFAULT 'zero(int)') => ok
+CREATE FUNCTION about(subject regclass DEFAULT 'zoo') RETURNS text LANGUAGE sql RETURN subject::text => ok
+SET search_path = '' => ok
+SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = 'public.hook'::regclass ORDER BY adnum => 'public.zero'::regproc; 'public.zero(integer)'::regprocedure
+SELECT pg_get_function_arguments('public.about'::regproc), public.about() => subject regclass DEFAULT 'public.zoo'::regclass|public.zoo
+RESET search_path => ok
+
+## A child's own generation expression
+CREATE TABLE shape (id int, sides int GENERATED ALWAYS AS (0) STORED) => ok
+CREATE TABLE square (sides int GENERATED ALWAYS AS (4) STORED) INHERITS (shape) => ok
+INSERT INTO square VALUES (1) RETURNING sides => 4
+SELECT current_setting('server_version_num')::int >= 160000 => t
+
 ## Options that need a later version
 CREATE ROLE meaning_group => ok
 CREATE ROLE meaning_member => ok

@@ -23,6 +23,7 @@ import dev.varve.sql.syntax.TypeName;
 import dev.varve.sql.type.Collation;
 import dev.varve.sql.type.ObjectId;
 import dev.varve.sql.type.ObjectIdType;
+import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Types;
 import java.util.ArrayList;
@@ -196,9 +197,14 @@ final class Resolver {
   /// Like [#objectId(String, int, SqlType)], for a [#literal] without a cast.
   @Nullable Scalar objectId(Scalar value, SqlType target) {
     Integer position = strings.get(value);
-    return position != null && value instanceof Scalar.Constant(String text, SqlType _)
-        ? objectId(text, position, target)
-        : null;
+    try {
+      return position != null && value instanceof Scalar.Constant(String text, SqlType _)
+          ? objectId(text, position, target)
+          : null;
+    } catch (SqlException _) {
+      // The conversion reports a wrong name when it runs.
+      return null;
+    }
   }
 
   /// Binds a string that is cast to `regclass` or `regtype`, so that a stored text depends on the

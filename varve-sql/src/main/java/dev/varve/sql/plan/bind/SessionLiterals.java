@@ -119,14 +119,16 @@ public final class SessionLiterals {
   /// constructor with literals.
   public static String rewrite(String sql, SqlType type, TypeContext session) {
     SessionLiterals literals = new SessionLiterals(session);
-    Expr expr = Parser.parseExpression(sql);
-    if (expr instanceof Expr.Literal(String _, int _)
-        && type.definition() instanceof ObjectIdType) {
-      // The cast makes the stored text depend on the object that it names.
-      return sql + "::" + type.base();
-    }
-    literals.read(expr, type);
-    return literals.rewrite(sql);
+    literals.read(Parser.parseExpression(sql), type);
+    return withNameCast(literals.rewrite(sql), type);
+  }
+
+  /// Casts a default that is only an object's name, so that it depends on that object.
+  public static String withNameCast(String sql, SqlType type) {
+    return type.definition() instanceof ObjectIdType
+            && Parser.parseExpression(sql) instanceof Expr.Literal(String _, int _)
+        ? sql + "::" + type.base()
+        : sql;
   }
 
   private void read(Expr expr, SqlType type) {

@@ -7,11 +7,13 @@ import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.UserTypes;
+import dev.varve.sql.function.CatalogNames;
 import dev.varve.sql.plan.deparse.Term.Form;
 import dev.varve.sql.syntax.Spelling;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.CharType;
 import dev.varve.sql.type.NameType;
+import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.SqlType.Kind;
@@ -19,6 +21,7 @@ import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
 import dev.varve.sql.type.textsearch.LanguageType;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -109,6 +112,9 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
   /// Gives a literal a type.
   private Term read(Term term, SqlType type) {
     String contents = term.literal();
+    if (contents != null && type.definition() instanceof ObjectIdType kind) {
+      return new Term(quote(findable(kind, contents)) + "::" + name(type), type, Form.CONSTANT);
+    }
     if (contents != null && !type.isString() && !RELATIVE_TIME.matcher(contents).find()) {
       try {
         return constant(Casts.parse(contents, type, TypeContext.DEFAULT), type);
@@ -117,6 +123,19 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
       }
     }
     return new Term(term.text() + "::" + name(type), type, Form.CONSTANT);
+  }
+
+  /// Returns a name of a stored text, with its schema if the search path does not find it.
+  private String findable(ObjectIdType kind, String name) {
+    CatalogNames visible = new CatalogNames(schema);
+    for (CatalogNames names : List.of(visible, new CatalogNames(schema.forStoredText()))) {
+      try {
+        return Objects.requireNonNullElse(visible.name(kind, names.oid(kind, name)), name);
+      } catch (SqlException _) {
+        // It is a number, or this path does not find it.
+      }
+    }
+    return name;
   }
 
   /// Writes `CAST`, unless the value has the type already.

@@ -78,7 +78,7 @@ final class ExprWriter {
   private Term literal(Expr.Literal literal) {
     Object value = literal.value();
     if (value == null || value instanceof String) {
-      return Conversions.untyped((String) value);
+      return Conversions.untyped(value == null ? null : contents(literal));
     }
     return types.constant(
         value,
@@ -136,12 +136,15 @@ final class ExprWriter {
 
   /// Writes a literal that names a table or type, with the name that finds it now.
   Term objectName(Expr.Literal literal, SqlType type) {
+    return new Term(
+        Conversions.quote(contents(literal)) + "::" + types.name(type), type, Form.CONSTANT);
+  }
+
+  private String contents(Expr.Literal literal) {
     StoredQuery.Binding binding = meanings.binding(literal.position());
-    String name =
-        binding == null || binding.id() == 0
-            ? String.valueOf(literal.value())
-            : types.schema().displayName(types.schema().entry(binding.id()));
-    return new Term(Conversions.quote(name) + "::" + types.name(type), type, Form.CONSTANT);
+    return binding == null || binding.id() == 0
+        ? word(literal)
+        : types.schema().displayName(types.schema().entry(binding.id()));
   }
 
   private Term castArray(Expr.Operation array, SqlType type) {
