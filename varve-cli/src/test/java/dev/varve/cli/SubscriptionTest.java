@@ -414,6 +414,35 @@ final class SubscriptionTest {
   }
 
   @Test
+  void a_subscription_that_is_ahead_of_its_publisher_is_disabled() {
+    both("CREATE TABLE t (id int)");
+    subscribe();
+    run(source, "INSERT INTO t SELECT generate_series(1, 100)");
+    await("[[100]]", "SELECT count(*) FROM t");
+    try (Database other = Database.inMemory();
+        Session session = other.session();
+        VarveServer replacement =
+            VarveServer.start(
+                other.store(),
+                ServerConfig.defaults()
+                    .with("port", "0")
+                    .with("http-port", "off")
+                    .with("pg-port", "0"))) {
+      run(
+          session,
+          "CREATE PUBLICATION p FOR ALL TABLES",
+          "SELECT pg_create_logical_replication_slot('s', 'pgoutput')");
+      run(
+          target,
+          "ALTER SUBSCRIPTION s CONNECTION 'postgresql://default:hush@127.0.0.1:%d/varve'"
+              .formatted(replacement.pgPort().orElseThrow()));
+      await("[[false]]", "SELECT subenabled FROM pg_subscription");
+      await(
+          "[[true]]", "SELECT last_error LIKE '%restored or replaced%' FROM pg_stat_subscription");
+    }
+  }
+
+  @Test
   void users_get_neither_the_password_nor_the_privileges_of_a_subscription() {
     both("CREATE TABLE t (id int)");
     run(
