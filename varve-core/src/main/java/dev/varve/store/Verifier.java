@@ -7,6 +7,7 @@ import dev.varve.format.DataKeyFile;
 import dev.varve.format.Envelope;
 import dev.varve.format.FileKind;
 import dev.varve.format.FilesNumber;
+import dev.varve.format.HistoryFile;
 import dev.varve.format.StoreFileName;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.KeyRange;
@@ -91,6 +92,7 @@ final class Verifier {
     try (Moments.Pin pin = moment.pin) {
       verifyCatalog();
       verifyDataKey();
+      verifyHistory();
       lookForStrays(catalog, moment);
       verifyEngines(catalog, moment);
       verifyLog(moment);
@@ -136,6 +138,18 @@ final class Verifier {
               .require(path, FileKind.DATA_KEY, store.id(), 0, 0);
     } catch (VarveException e) {
       problems.add(e.getMessage() + "; rotating the key rewrites the file while the store is open");
+    }
+  }
+
+  private void verifyHistory() throws IOException {
+    try {
+      if (!store.isEphemeral() && HistoryFile.read(store.fileSystem(), store.directory()) == null) {
+        problems.add(
+            store.directory().resolve(HistoryFile.NAME)
+                + " is corrupt; the first write after an opening replaces it with a new history");
+      }
+    } catch (java.nio.file.NoSuchFileException _) {
+      // A store has the file only from its second run on.
     }
   }
 
