@@ -44,6 +44,9 @@ public interface Engine extends AutoCloseable {
   /// @throws dev.varve.kv.StoreIoException as [#prepare]
   default void fetch(byte[] key, int offset, int length) {}
 
+  /// Like [#fetch], for a range delete.
+  default void fetchRange(KeyRange range) {}
+
   /// Brings what the next mutations of a commit will touch into the processor's cache, so that
   /// their cache misses overlap. Called during the apply phase; it reads no file and changes no
   /// entry. Returns whether that is likely to help with the following keys as well.

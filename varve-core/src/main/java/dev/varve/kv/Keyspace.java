@@ -126,6 +126,10 @@ public interface Keyspace extends KeyspaceView {
   /// @throws LimitException if a bound exceeds the key size limit
   void deleteRange(KeyRange range);
 
+  /// Reads what a deletion of `range` needs, without blocking anyone. A commit does this itself;
+  /// call it first if you will hold a lock of your own during that commit.
+  default void prepareDeleteRange(KeyRange range) {}
+
   /// Deletes every key in one commit.
   default void clear() {
     deleteRange(KeyRange.all());

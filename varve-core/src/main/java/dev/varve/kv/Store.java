@@ -532,6 +532,12 @@ public interface Store extends AutoCloseable {
   /// Returns the current statistics.
   StoreStats stats();
 
+  /// Returns whether a write was rejected for lack of memory, and less than an eighth of the budget
+  /// has been free or reclaimable since.
+  default boolean isShortOfMemory() {
+    return false;
+  }
+
   /// Returns [StoreStats#failed] without collecting the other statistics.
   default boolean hasFailed() {
     return stats().failed();

@@ -603,6 +603,11 @@ public final class OpenStore implements ImportJournal.Host {
   }
 
   @Override
+  public boolean isShortOfMemory() {
+    return core.pipeline().isShortOfMemory();
+  }
+
+  @Override
   public boolean hasFailed() {
     core.pipeline().requireOpen();
     return core.failure().isFailed();

@@ -87,8 +87,8 @@ final class Admission {
   private void checkTrees(WriteBatch batch, Store store) {
     if (areTreesFull(batch, store) && TreeMemory.growsTree(batch)) {
       throw new LimitException(
-          "the inner nodes of B+Trees may use a quarter of a node's memory budget; delete entries,"
-              + " use LSM, or give every node more memory");
+          "the inner nodes and long values of B+Trees fill their share of a node's memory budget;"
+              + " delete entries, use LSM, or give every node more memory");
     }
     if (TreeMemory.exceeds(batch, memoryBytes)) {
       throw new LimitException(

@@ -30,19 +30,27 @@ final class TreeMemory {
 
   private static final int SAMPLED_ENTRIES = 4;
 
+  /// A third of the memory that a long value takes, so that they may fill three quarters of the
+  /// budget.
+  private static final int LONG_VALUE_BYTES = 70;
+
   private TreeMemory() {}
 
   static boolean isTree(Keyspace keyspace) {
     return keyspace.options().engine() == EngineKind.BTREE;
   }
 
-  /// Returns the size of the inner nodes, which grows with the number of entries.
+  /// Returns the size of the inner nodes, with an allowance for each long value.
   static long innerBytes(Store store) {
     return Stream.concat(
             store.keyspaces().stream(), store.layerKeyspaces(Storage.LAYER).values().stream())
         .filter(TreeMemory::isTree)
-        .mapToLong(keyspace -> tree(keyspace.stats()).innerBytes())
+        .mapToLong(keyspace -> innerBytes(Objects.requireNonNull(keyspace.stats().btree())))
         .sum();
+  }
+
+  private static long innerBytes(BtreeStats stats) {
+    return stats.tree().innerBytes() + LONG_VALUE_BYTES * stats.heap().values();
   }
 
   static boolean growsTree(WriteBatch batch) {

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -124,6 +125,16 @@ final class AdmissionTest {
                     .forEach(i -> admission.check(puts(tree, -1, 1, 1), store)));
     assertTrue(e.getMessage().contains("inner nodes"), e.getMessage());
     assertThrows(LimitException.class, () -> admission.check(puts(tree, -1, 1, 1), store));
+  }
+
+  @Test
+  void long_values_count_toward_the_share_of_the_inner_nodes() {
+    IntStream.range(0, 100).forEach(i -> tree.put(new byte[] {(byte) i}, new byte[9000]));
+    store.flush();
+    Admission admission = new Admission(4 * (tree.stats().btree().tree().innerBytes() + 1000));
+    LimitException e =
+        assertThrows(LimitException.class, () -> admission.check(puts(tree, -1, 1, 1), store));
+    assertTrue(e.getMessage().contains("long values"), e.getMessage());
   }
 
   @Test

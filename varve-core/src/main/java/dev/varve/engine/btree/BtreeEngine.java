@@ -119,7 +119,7 @@ public final class BtreeEngine implements Engine {
     if (totals == null) {
       throw heap.corruptMap("a record of totals", heap.note().length + " bytes");
     }
-    LargeValueTable table = new LargeValueTable();
+    LargeValueTable table = new LargeValueTable(heap.memory());
     for (StoredObject object : heap.objects(ObjectKind.VALUE)) {
       if (!LargeValue.isNamed(object)) {
         throw heap.corruptMap("a large value's number and length as its name", "" + object);
@@ -224,6 +224,14 @@ public final class BtreeEngine implements Engine {
     Parts now = parts();
     if (!now.cache.isComplete()) {
       now.writer.fetch(key, offset, length);
+    }
+  }
+
+  @Override
+  public void fetchRange(KeyRange range) {
+    Parts now = parts();
+    if (!now.cache.isComplete()) {
+      now.writer.fetchRange(range, emptyRanges.scan(LATEST));
     }
   }
 

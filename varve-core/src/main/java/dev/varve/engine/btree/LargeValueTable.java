@@ -1,14 +1,28 @@
 package dev.varve.engine.btree;
 
+import dev.varve.base.HeapLayout;
 import dev.varve.engine.btree.PageCodec.LargeValues;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The values that are kept apart and have an object, by their numbers.
 ///
 /// @threads safe
 final class LargeValueTable implements LargeValues {
+  /// A [LargeValue], the map's node, key and slots, and the reference from its leaf.
+  private static final long ENTRY_BYTES =
+      HeapLayout.bytesOfObject(2, Long.BYTES + 2 * Integer.BYTES)
+          + HeapLayout.bytesOfObject(3, Integer.BYTES)
+          + HeapLayout.bytesOfObject(0, Long.BYTES)
+          + 3 * Integer.BYTES;
+
   private final ConcurrentHashMap<Long, LargeValue> values = new ConcurrentHashMap<>();
+  private final LongConsumer memory;
+
+  LargeValueTable(LongConsumer memory) {
+    this.memory = memory;
+  }
 
   @Override
   public @Nullable LargeValue find(long number, int length) {
@@ -17,11 +31,15 @@ final class LargeValueTable implements LargeValues {
   }
 
   void add(LargeValue value) {
-    values.put(value.number(), value);
+    if (values.put(value.number(), value) == null) {
+      memory.accept(ENTRY_BYTES);
+    }
   }
 
   void remove(LargeValue value) {
-    values.remove(value.number());
+    if (values.remove(value.number()) != null) {
+      memory.accept(-ENTRY_BYTES);
+    }
   }
 
   int size() {

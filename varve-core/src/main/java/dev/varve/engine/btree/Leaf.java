@@ -66,7 +66,7 @@ final class Leaf implements ObjectOwner {
   /** What the cache has for the entries in its account; under the monitor. */
   private int chargedBytes;
 
-  /// The keys, key bytes and value bytes of an ingested page that has not changed since, or 0.
+  /// The keys, key bytes and value bytes of an ingested or evicted page until it changes, or 0.
   private volatile long totals;
 
   /// A leaf that has entries and no object.
@@ -86,8 +86,13 @@ final class Leaf implements ObjectOwner {
   Leaf(LoadedLeaf page) {
     this(page.object());
     storedValues = page.values();
-    if ((page.keyBytes() | page.valueBytes()) <= SIZE_MASK) {
-      totals = ((long) page.keys() << SIZE_BITS | page.keyBytes()) << SIZE_BITS | page.valueBytes();
+    keepTotals(page.keys(), page.keyBytes(), page.valueBytes());
+  }
+
+  /// Remembers the totals of a clean leaf, if they fit, so that a range delete need not read it.
+  void keepTotals(long keys, long keyBytes, long valueBytes) {
+    if (keys > 0 && keys <= Character.MAX_VALUE && (keyBytes | valueBytes) <= SIZE_MASK) {
+      totals = (keys << SIZE_BITS | keyBytes) << SIZE_BITS | valueBytes;
     }
   }
 

@@ -249,6 +249,9 @@ final class LeafCache implements MemoryReclaimer {
       if (leaf.isGone() || entries == null || leaf.isPinned() || leaf.stored() == null) {
         return 0;
       }
+      if (!leaf.isCovered()) {
+        leaf.keepTotals(entries.live(), entries.liveKeyBytes(), entries.liveValueBytes());
+      }
       freed = leaf.chargedBytes();
       entries.expire();
       leaf.setEntries(null);

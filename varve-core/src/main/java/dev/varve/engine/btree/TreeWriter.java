@@ -423,13 +423,29 @@ final class TreeWriter {
     deleted.end();
   }
 
+  /// Reads the leaves of a range whose totals are unknown. Any thread.
+  void fetchRange(KeyRange range, EmptyRanges.Scan deleted) {
+    forEach(
+        range,
+        deleted,
+        (leaf, whole) -> {
+          if (needsEntries(leaf, whole) && leaf.entries() == null) {
+            LeafEntries _ = loader.entries(leaf);
+          }
+        });
+  }
+
+  private static boolean needsEntries(Leaf leaf, boolean whole) {
+    return !leaf.isCovered() && !(whole && leaf.knownTotals() != null);
+  }
+
   /// Reads what [#deleteRange] needs, which is in memory then as far as there is room. Any thread.
   void prepareDelete(KeyRange range, CommitMemory memory, EmptyRanges.Scan deleted) {
     forEach(
         range,
         deleted,
         (leaf, whole) -> {
-          if (!leaf.isCovered() && !(whole && leaf.knownTotals() != null)) {
+          if (needsEntries(leaf, whole)) {
             LeafEntries in = loader.entries(leaf);
             if (!whole) {
               memory.add(leaf, rebuiltBytes(in));

@@ -2,6 +2,7 @@ package dev.varve.store.commit;
 
 import dev.varve.engine.Engine;
 import dev.varve.engine.WritePlan;
+import dev.varve.kv.KeyRange;
 import dev.varve.kv.MutationReader;
 import dev.varve.kv.MutationWriter;
 import dev.varve.kv.VarveException;
@@ -38,7 +39,16 @@ public final class BeforeLane {
     }
   }
 
-  /// As [Engine#fetch], for the first puts and deletes of a commit.
+  /// Like [Engine#fetchRange].
+  public static void fetchRange(StoreCore store, KeyspaceState keyspace, KeyRange range) {
+    try {
+      keyspace.engine().fetchRange(range);
+    } catch (VarveException e) {
+      rethrowIfInUse(store, keyspace, e);
+    }
+  }
+
+  /// As [Engine#fetch], for the first mutations of a commit.
   public static void fetch(StoreCore store, MutationWriter writer) {
     if (!store.keyspaceTable().prepares()) {
       return;
@@ -50,6 +60,8 @@ public final class BeforeLane {
       if (keyspace != null
           && (m.kind() == MutationReader.Kind.PUT || m.kind() == MutationReader.Kind.DELETE)) {
         fetch(store, keyspace, m.array(), m.keyOffset(), m.keyLength());
+      } else if (keyspace != null && m.kind() == MutationReader.Kind.DELETE_RANGE) {
+        fetchRange(store, keyspace, m.range());
       }
     }
   }

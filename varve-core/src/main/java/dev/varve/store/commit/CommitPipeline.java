@@ -277,6 +277,20 @@ public final class CommitPipeline {
     }
     nextReclaim = commits + buffers.keyspaces() / KEYSPACES_PER_COMMIT;
     buffers.relieve(budget.bytesMax() >> RECLAIM_SHIFT);
+    reclaim();
+  }
+
+  /// See [dev.varve.kv.Store#isShortOfMemory].
+  public boolean isShortOfMemory() {
+    requireOpen();
+    if (buffers.isShort()) {
+      // Otherwise only the next write would free deleted entries.
+      reclaim();
+    }
+    return buffers.isShort();
+  }
+
+  private void reclaim() {
     lockLanes();
     try {
       if (!closed && !failure.isFailed()) {
@@ -331,6 +345,7 @@ public final class CommitPipeline {
     requireUsable();
     holds.requireFree(writer);
     if (!freesSpace && !fits(writer.byteSize()) && !hasRoom(writer) && !fitsUntilFlush(writer)) {
+      buffers.rejected();
       throw outOfMemory(writer.byteSize());
     }
     if (!freesSpace) {
@@ -586,6 +601,7 @@ public final class CommitPipeline {
             + ByteSize.ofBytes(budget.bytesMax()).rounded()
             + " of memory and needs "
             + ByteSize.ofBytes(bytes).rounded()
-            + " more. Delete entries, or raise the budget: StoreOptions.withMemory (and -Xmx)");
+            + " more. Delete entries, keep large data in the LSM engine, or raise -Xmx and the"
+            + " option 'memory' (StoreOptions.withMemory)");
   }
 }

@@ -48,6 +48,8 @@ public final class WriteBuffers {
   /** The count of flushes when a writer last gave up waiting for another. */
   private volatile long stalledAt = -1;
 
+  private volatile boolean rejecting;
+
   WriteBuffers(MemoryBudget budget) {
     this.budget = budget;
   }
@@ -125,6 +127,23 @@ public final class WriteBuffers {
     }
     flushLargest(buffers, missing(bytes));
     return !budget.fits(bytes);
+  }
+
+  /// Records that a write did not fit.
+  public void rejected() {
+    rejecting = isNearlyFull();
+  }
+
+  /// See [dev.varve.kv.Store#isShortOfMemory].
+  public boolean isShort() {
+    if (rejecting && !isNearlyFull()) {
+      rejecting = false;
+    }
+    return rejecting;
+  }
+
+  private boolean isNearlyFull() {
+    return !budget.fitsSoon(budget.bytesMax() / 8 - total(buffers()) - drainingBytes());
   }
 
   /// Returns the free memory that a write needs. A [large value][StoreOptions#largeValue] needs

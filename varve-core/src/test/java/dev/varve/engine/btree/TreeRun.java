@@ -42,7 +42,7 @@ final class TreeRun {
     cache.made(first, none);
     tree = Tree.of(fixture.context.budget(), order, List.of(first));
     LeafLoader loader =
-        new LeafLoader(fixture.context, heap, readers, cache, new LargeValueTable());
+        new LeafLoader(fixture.context, heap, readers, cache, new LargeValueTable(_ -> {}));
     writer = new TreeWriter(tree, cache, loader, epochs, fixture, settings, Totals.NONE);
   }
 

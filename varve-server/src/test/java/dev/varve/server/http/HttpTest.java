@@ -10,9 +10,12 @@ import dev.varve.fs.Fault;
 import dev.varve.fs.FaultFileSystem;
 import dev.varve.fs.FaultRule;
 import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.ByteSize;
 import dev.varve.kv.EngineKind;
+import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.LimitException;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.StoreFailedException;
 import dev.varve.kv.StoreOptions;
@@ -32,6 +35,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -198,6 +202,29 @@ class HttpTest {
     assertTrue(expect(503, get("/livez", HOST)).contains("the store has failed"));
     assertTrue(expect(503, get("/readyz", HOST)).contains("the store has failed"));
     assertThrows(StoreFailedException.class, varve::close);
+  }
+
+  @Test
+  void a_store_without_memory_is_not_ready_until_some_is_freed() throws IOException {
+    varve =
+        new TestServer(
+            Varve.open(
+                new MemoryFileSystem(),
+                Path.of("/store"),
+                StoreOptions.defaults().withMemory(ByteSize.ofMebibytes(4)),
+                ProgressListener.NONE));
+    Keyspace plain = varve.store.keyspace("plain", KeyspaceOptions.of(EngineKind.HASH));
+    assertThrows(LimitException.class, () -> plain.put(new byte[1], new byte[5 << 20]));
+    expect(200, get("/readyz", HOST));
+    assertThrows(
+        LimitException.class,
+        () ->
+            IntStream.range(0, 100)
+                .forEach(i -> plain.put(new byte[] {(byte) i}, new byte[100_000])));
+    assertTrue(expect(503, get("/readyz", HOST)).contains("memory"));
+    expect(200, get("/livez", HOST));
+    plain.deleteRange(KeyRange.all());
+    expect(200, get("/readyz", HOST));
   }
 
   private String scrapeAllEngines() throws IOException {

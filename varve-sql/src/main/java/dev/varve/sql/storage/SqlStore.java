@@ -20,6 +20,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardRole;
+import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.Activities;
@@ -498,6 +499,14 @@ public final class SqlStore {
   private ReadView snapshot() {
     return new ReadView(
         this, schema, commits(), staged.pending, pipeline.pending(), storage.store().snapshot());
+  }
+
+  /// Reads what a transaction's dropped spaces need, so that the commit lock is held only briefly.
+  void prepareDrops(Schema own) {
+    Catalog committed = schema.catalog();
+    for (Space space : unused(own.catalog().onto(committed).changesSince(committed), Set.of())) {
+      keyspace(space.engine()).prepareDeleteRange(Keys.all(space));
+    }
   }
 
   /// Returns the spaces that the changes drop, and those of `created` that they do not use.

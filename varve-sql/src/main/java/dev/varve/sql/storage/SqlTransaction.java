@@ -753,6 +753,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
         takeTicket();
         return;
       }
+      if (changedSchema != null) {
+        store.prepareDrops(changedSchema);
+      }
       participants.forEach(Participant::prepare);
       takeTicket();
       durable = participants.commit(this::apply);
