@@ -184,6 +184,9 @@ final class WithBinder {
       check(query, union, step.plan(), iteration);
       List<SqlType> wider = QueryBinder.commonTypes(seed.cast(types), step, union);
       if (wider.equals(types)) {
+        if (binder.meanings != null) {
+          binder.meanings.note(union, seed.cast(types));
+        }
         Relation first = traversal.extend(queries.converted(seed, types), false);
         Relation next = traversal.extend(queries.converted(step, types), true);
         List<Var> columns =

@@ -187,7 +187,10 @@ record CallWriter(ExprWriter exprs) {
               ? argument
               : any || parameter.definition() instanceof PseudoType
                   ? types().adopt(argument, like(arguments, resolved))
-                  : types().argument(argument, resolved));
+                  : types()
+                      .argument(
+                          argument,
+                          function.routine() != 0 && parameter.isString() ? parameter : resolved));
     }
     return converted;
   }

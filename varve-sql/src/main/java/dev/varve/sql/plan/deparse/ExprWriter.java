@@ -78,7 +78,7 @@ final class ExprWriter {
   private Term literal(Expr.Literal literal) {
     Object value = literal.value();
     if (value == null || value instanceof String) {
-      return Conversions.untyped(value == null ? null : contents(literal));
+      return Conversions.untyped(isObjectName(literal) ? contents(literal) : (String) value);
     }
     return types.constant(
         value,
@@ -138,6 +138,15 @@ final class ExprWriter {
   Term objectName(Expr.Literal literal, SqlType type) {
     return new Term(
         Conversions.quote(contents(literal)) + "::" + types.name(type), type, Form.CONSTANT);
+  }
+
+  /// A literal that the parser has made up may share the position of another name.
+  private boolean isObjectName(Expr.Literal literal) {
+    StoredQuery.Binding binding = meanings.binding(literal.position());
+    return binding != null
+        && binding
+            .mentions()
+            .contains(new StoredQuery.Mention(literal.position(), StoredQuery.Form.LITERAL));
   }
 
   private String contents(Expr.Literal literal) {

@@ -105,9 +105,6 @@ final class FromWriter {
     for (int i = 0; i < Math.min(then.size(), columns.size()); i++) {
       int slot = then.get(i).slot();
       if (i < from.columns().size()) {
-        if (i >= now.size() || now.get(i).slot() != slot) {
-          throw new Unwritable();
-        }
         continue;
       }
       Meanings.Source column = columns.get(i);
@@ -187,10 +184,35 @@ final class FromWriter {
     return " "
         + Spelling.name(alias(from))
         + (withColumns
-            ? meanings.columns(from).stream()
+            ? present(from).stream()
                 .map(column -> Spelling.name(exprs.aliases.name(column)))
                 .collect(Collectors.joining(", ", "(", ")"))
             : "");
+  }
+
+  /// Returns an entry's columns without those that its table has dropped.
+  private List<Meanings.Source> present(Query.From from) {
+    List<Meanings.Source> columns = meanings.columns(from);
+    if (!(from instanceof Query.Named named) || entry(named) == null) {
+      return columns;
+    }
+    List<StoredQuery.BoundColumn> then =
+        requireNonNull(meanings.binding(named.name().position())).columns();
+    List<Integer> slots =
+        requireNonNull(entry(named)).definition().columns().stream().map(Column::slot).toList();
+    List<Meanings.Source> kept = new ArrayList<>();
+    for (int i = 0; i < columns.size(); i++) {
+      int position = i < then.size() ? slots.indexOf(then.get(i).slot()) : kept.size();
+      if (position == kept.size()) {
+        kept.add(columns.get(i));
+      } else if (position >= 0) {
+        throw new Unwritable();
+      }
+    }
+    if (kept.isEmpty()) {
+      throw new Unwritable();
+    }
+    return kept;
   }
 
   private String functions(Query.Functions from) {
