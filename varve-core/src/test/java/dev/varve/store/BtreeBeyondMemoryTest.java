@@ -13,8 +13,10 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.LimitException;
+import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -76,6 +78,7 @@ final class BtreeBeyondMemoryTest {
       assertEquals(200, tree(store).count());
       assertEquals(196 * 1000 + 4 * 9000, tree(store).stats().valueBytes());
       assertEquals(4, tree(store).stats().btree().heap().values());
+      assertEquals(List.of(), store.verify(true, ProgressListener.NONE).problems());
     }
   }
 

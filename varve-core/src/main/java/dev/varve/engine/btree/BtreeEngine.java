@@ -119,7 +119,7 @@ public final class BtreeEngine implements Engine {
     if (totals == null) {
       throw heap.corruptMap("a record of totals", heap.note().length + " bytes");
     }
-    LargeValueTable table = new LargeValueTable(heap.memory());
+    LargeValueTable table = new LargeValueTable(context.budget()::use);
     for (StoredObject object : heap.objects(ObjectKind.VALUE)) {
       if (!LargeValue.isNamed(object)) {
         throw heap.corruptMap("a large value's number and length as its name", "" + object);
@@ -384,7 +384,7 @@ public final class BtreeEngine implements Engine {
         entriesSeen.get(),
         keyBytesSeen.get(),
         valueBytesSeen.get(),
-        now.cache.bytes() + now.tree.memoryBytes() + heap.memoryBytes(),
+        now.cache.bytes() + now.tree.memoryBytes() + now.table.memoryBytes() + heap.memoryBytes(),
         entriesSeen.get(),
         heap.fileBytes() + heap.mapBytes(),
         null,
@@ -583,6 +583,7 @@ public final class BtreeEngine implements Engine {
   private static void release(Parts parts) {
     parts.cache.close();
     parts.tree.close();
+    parts.table.close();
     parts.heap.close();
   }
 }

@@ -19,6 +19,7 @@ final class LargeValueTable implements LargeValues {
 
   private final ConcurrentHashMap<Long, LargeValue> values = new ConcurrentHashMap<>();
   private final LongConsumer memory;
+  private boolean closed;
 
   LargeValueTable(LongConsumer memory) {
     this.memory = memory;
@@ -44,5 +45,17 @@ final class LargeValueTable implements LargeValues {
 
   int size() {
     return values.size();
+  }
+
+  long memoryBytes() {
+    return ENTRY_BYTES * values.size();
+  }
+
+  /// Releases the memory. The values stay, for readers that are still under way.
+  synchronized void close() {
+    if (!closed) {
+      closed = true;
+      memory.accept(-memoryBytes());
+    }
   }
 }

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -502,10 +501,5 @@ public final class Heap implements AutoCloseable {
     } finally {
       memory.release();
     }
-  }
-
-  /// Returns the account for memory that describes the objects. Closing the heap releases it.
-  public LongConsumer memory() {
-    return memory;
   }
 }
