@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -233,7 +234,9 @@ INSERT INTO heat SELECT now() - g * interval '17 min', 'j' || g % 2, g
 FROM generate_series(1, 300) g;
 REFRESH MATERIALIZED VIEW "By day";
 """);
+      long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
       while (Integer.parseInt(original.psql("SELECT count(*) FROM heat").strip()) > 100) {
+        assertTrue(System.nanoTime() < deadline, "the rows did not expire");
         Thread.sleep(50);
       }
       for (String form : List.of("--no-comments", "--inserts")) {

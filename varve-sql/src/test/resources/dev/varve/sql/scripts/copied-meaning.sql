@@ -79,15 +79,19 @@ RESET search_path => ok
 CREATE TABLE shape (id int, sides int GENERATED ALWAYS AS (0) STORED) => ok
 CREATE TABLE square (sides int GENERATED ALWAYS AS (4) STORED) INHERITS (shape) => ok
 INSERT INTO square VALUES (1) RETURNING sides => 4
+# Not under SAVEPOINTS: the version follows the committed definitions.
 SELECT current_setting('server_version_num')::int >= 160000 => t
 
 ## Options that need a later version
 CREATE ROLE meaning_group => ok
 CREATE ROLE meaning_member => ok
 GRANT meaning_group TO meaning_member WITH INHERIT FALSE => ok
+# Not under SAVEPOINTS: the version follows the committed definitions.
 SELECT current_setting('server_version_num')::int >= 160000 => t
 CREATE TABLE kept (id int) => ok
 GRANT MAINTAIN ON kept TO meaning_group => ok
+# Not under SAVEPOINTS: the version follows the committed definitions.
 SELECT current_setting('server_version_num')::int >= 170000 => t
 CREATE PUBLICATION meaning WITH (publish_generated_columns = stored) => ok
+# Not under SAVEPOINTS: the version follows the committed definitions.
 SELECT current_setting('server_version_num')::int >= 180000 => t

@@ -10,9 +10,15 @@ SELECT n, r FROM (SELECT s, n, rank() OVER (PARTITION BY s ORDER BY n) r FROM t)
 SELECT n, r FROM (SELECT s, n, rank() OVER (PARTITION BY s ORDER BY n) r FROM t) q WHERE s = 'BO' ORDER BY 1 => 1|1; 2|2; 4|3
 SELECT n, total FROM (SELECT s, n, sum(n) OVER (PARTITION BY s) total FROM t) q WHERE ascii(s) = 66 ORDER BY 1 => 2|7; 4|7
 SELECT n, total FROM (SELECT c, n, sum(n) OVER (PARTITION BY c) total FROM t) q WHERE c::text = 'Bo' => 2|7
+# Not under DISTRIBUTED, PARALLEL, SEGMENTS: the first key to arrive stands for its group.
 SELECT sum(n) FROM t GROUP BY s HAVING s COLLATE "C" = 'bo' => 7
+SELECT sum(n) FROM t GROUP BY s HAVING s COLLATE "C" = 'bo' EXCEPT SELECT sum(n) FROM t GROUP BY s => (no rows)
+# Not under DISTRIBUTED, PARALLEL, SEGMENTS: the first key to arrive stands for its group.
 SELECT sum(n) FROM t GROUP BY s HAVING s COLLATE "C" = 'BO' => (no rows)
+SELECT sum(n) FROM t GROUP BY s HAVING s COLLATE "C" = 'BO' EXCEPT SELECT sum(n) FROM t GROUP BY s => (no rows)
+# Not under DISTRIBUTED, PARALLEL, SEGMENTS: the first key to arrive stands for its group.
 SELECT sum(n) FROM t GROUP BY c HAVING c::text = 'bo' => 7
+SELECT sum(n) FROM t GROUP BY c HAVING c::text = 'bo' EXCEPT SELECT sum(n) FROM t GROUP BY c => (no rows)
 SELECT n FROM (SELECT DISTINCT ON (s) s, n FROM t ORDER BY s, n DESC) q WHERE s COLLATE "C" = 'bo' => (no rows)
 SELECT * FROM (SELECT s FROM t WHERE n = 1 EXCEPT SELECT s FROM t WHERE n = 2) q WHERE s COLLATE "C" = 'bo' => (no rows)
 SELECT * FROM (SELECT c FROM t WHERE n = 1 EXCEPT ALL SELECT c FROM t WHERE n = 2) q WHERE c::text = 'bo' => (no rows)
@@ -119,8 +125,11 @@ SELECT n, r FROM (SELECT a, n, count(*) OVER (PARTITION BY a) r FROM t) q WHERE 
   differs (stays above a window or grouping) => 2|2
 SELECT n, r FROM (SELECT p, n, count(*) OVER (PARTITION BY p) r FROM t) q WHERE p LIKE 'a ' => 2|1
   differs (stays above a window or grouping) => 2|2
+# Not under DISTRIBUTED, PARALLEL, SEGMENTS: the first key to arrive stands for its group.
 SELECT sum(n) FROM t GROUP BY d HAVING d::text = '1.0' => 1
   differs (stays above a window or grouping) => 3
+SELECT sum(n) FROM t GROUP BY d HAVING d::text = '1.0' EXCEPT SELECT sum(n) FROM t GROUP BY d => 1
+  differs (stays above a window or grouping) => (no rows)
 
 ## A subquery's select list is computed before a join
 CREATE TABLE t AS SELECT g AS n, CASE g WHEN 9 THEN 0 ELSE 1 END AS d FROM generate_series(1, 40) g => ok 40
