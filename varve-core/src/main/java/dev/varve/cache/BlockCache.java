@@ -34,6 +34,8 @@ public final class BlockCache implements AutoCloseable, MemoryReclaimer {
   /** A block that would take more than this part of a shard is not taken in. */
   private static final int SHARE_MAX = 4;
 
+  private static final int BYTES_PER_MISS = 16 << 10;
+
   private final MemoryBudget budget;
   private final long bytesMax;
   private final BlockCacheShard[] shards;
@@ -47,6 +49,9 @@ public final class BlockCache implements AutoCloseable, MemoryReclaimer {
 
   /** The numbers of files that were written and not opened yet. */
   private final Map<Path, Long> written = new ConcurrentHashMap<>();
+
+  /// Hashes of recent misses, once the cache has been full. Lost updates are harmless.
+  private volatile int[] missed = {};
 
   private volatile boolean closed;
 
@@ -175,6 +180,29 @@ public final class BlockCache implements AutoCloseable, MemoryReclaimer {
     boolean grow = hasFree(size);
     long hash = hash(place.file(), place.offset());
     account(shard(hash).put(place, block, grow ? 0 : size));
+  }
+
+  /// Notes a miss, and returns whether the block is worth a `put`. A full cache takes only blocks
+  /// that were missed a short while ago: replacing one costs the garbage collector more than a
+  /// read.
+  public boolean admits(long file, long offset, long size) {
+    if (hasFree(size)) {
+      return true;
+    }
+    int[] seen = missed;
+    if (seen.length == 0) {
+      missed =
+          seen =
+              new int
+                  [Integer.highestOneBit(
+                      Math.clamp(
+                          Math.min(bytesMax, budget.bytesMax()) / BYTES_PER_MISS, 256, 1 << 18))];
+    }
+    long hash = hash(file, offset);
+    int slot = (int) hash & (seen.length - 1);
+    boolean again = seen[slot] == (int) (hash >>> 32);
+    seen[slot] = (int) (hash >>> 32);
+    return again;
   }
 
   /// Lets go of all blocks of a file.

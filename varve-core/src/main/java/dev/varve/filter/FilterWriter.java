@@ -1,13 +1,20 @@
 package dev.varve.filter;
 
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Gathers the hashes of keys, then makes a filter of their real number.
 ///
 /// @threads one at a time
 public final class FilterWriter {
+  private static final int CHUNK = 1024;
+
   private final FilterShape shape;
-  private long[] hashes = new long[1024];
+
+  /// The hashes in chunks, because one array of megabytes would fragment a small heap.
+  private final List<long[]> chunks = new ArrayList<>();
+
+  private long[] last = {};
   private int count;
 
   /// A filter of this shape.
@@ -17,10 +24,12 @@ public final class FilterWriter {
 
   /// Adds a key by its [KeyHash].
   public void add(long hash) {
-    if (count == hashes.length) {
-      hashes = Arrays.copyOf(hashes, Math.addExact(count, count >> 1));
+    if (count % CHUNK == 0) {
+      last = new long[CHUNK];
+      chunks.add(last);
     }
-    hashes[count++] = hash;
+    last[count % CHUNK] = hash;
+    count = Math.incrementExact(count);
   }
 
   /// How many keys were added.
@@ -30,7 +39,7 @@ public final class FilterWriter {
 
   /// How many bytes of memory the hashes take.
   public long memoryBytes() {
-    return 8L * hashes.length;
+    return 8L * CHUNK * chunks.size();
   }
 
   /// How many bytes the filter has, were it made now.
@@ -53,8 +62,9 @@ public final class FilterWriter {
     }
     byte[] filter = new byte[lines * FilterShape.LINE_BYTES];
     for (int i = 0; i < count; i++) {
-      int line = FilterShape.line(hashes[i], lines);
-      FilterShape.set(filter, line * FilterShape.LINE_BYTES, hashes[i], shape.probes());
+      long hash = chunks.get(i / CHUNK)[i % CHUNK];
+      int line = FilterShape.line(hash, lines);
+      FilterShape.set(filter, line * FilterShape.LINE_BYTES, hash, shape.probes());
     }
     return filter;
   }

@@ -1,6 +1,7 @@
 package dev.varve.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -39,6 +40,12 @@ class FilterMemoryTest {
     }
   }
 
+  private static void lookUpAbsent(Keyspace keys) {
+    for (long key = 1; key < 2L * KEYS; key += 50) {
+      assertNull(keys.get(Codecs.LONG.encode(key)));
+    }
+  }
+
   @Test
   void a_write_takes_the_memory_of_filters_that_can_be_paged(@TempDir Path directory) {
     try (Store store = Varve.builder(directory).options(OPTIONS).open()) {
@@ -48,6 +55,8 @@ class FilterMemoryTest {
     try (Store store = Varve.builder(directory).options(OPTIONS).open();
         MemoryReservation layer = store.memoryReservation()) {
       Keyspace keys = store.keyspace("keys");
+
+      lookUpAbsent(keys);
       long resident = keys.stats().memoryBytes();
       assertTrue(resident > KEYS, "the filters are in memory: " + resident);
 
@@ -63,11 +72,13 @@ class FilterMemoryTest {
       store.compact(keys, KeyRange.all(), ProgressListener.NONE);
       put(store, 0, KEYS / 2);
       store.flush();
+      lookUpAbsent(keys);
       assertTrue(keys.stats().memoryBytes() < KEYS / 4, "new files are paged too");
 
       layer.release(layer.bytes());
       put(store, 0, KEYS / 2);
       store.flush();
+      lookUpAbsent(keys);
       assertTrue(keys.stats().memoryBytes() > KEYS / 2, "new files are in memory again");
     }
   }

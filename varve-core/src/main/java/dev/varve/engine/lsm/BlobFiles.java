@@ -1,5 +1,6 @@
 package dev.varve.engine.lsm;
 
+import dev.varve.cache.BlockCache;
 import dev.varve.engine.EngineContext;
 import dev.varve.engine.lsm.blob.BlobEnvironment;
 import dev.varve.engine.lsm.blob.BlobReader;
@@ -9,9 +10,7 @@ import dev.varve.kv.CorruptionException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -23,6 +22,7 @@ import java.util.function.LongConsumer;
 final class BlobFiles {
   private final BlobEnvironment environment;
   private final int codec;
+  private final BlockCache cache;
 
   /** The numbers of all blob files that were begun or opened. */
   private final Set<Long> numbers = ConcurrentHashMap.newKeySet();
@@ -36,6 +36,7 @@ final class BlobFiles {
             context.keyspace(),
             context.clock());
     this.codec = codec;
+    this.cache = context.cache();
   }
 
   Path path(long number) {
@@ -86,27 +87,10 @@ final class BlobFiles {
     return BlobReader.open(environment, number);
   }
 
-  /// Opens files that a version has: all or none.
-  ///
-  /// @throws CorruptionException when one is damaged or not the one that the version means
-  /// @throws IOException when the device refuses
-  Map<Long, BlobReader> open(List<BlobFile> known) throws IOException {
-    Map<Long, BlobReader> readers = new HashMap<>();
-    try {
-      for (BlobFile blob : known) {
-        readers.put(blob.number(), open(blob));
-      }
-      return readers;
-    } catch (Throwable failure) {
-      release(readers);
-      throw failure;
-    }
-  }
-
-  static void release(Map<Long, BlobReader> readers) throws IOException {
-    for (BlobReader reader : readers.values()) {
-      reader.release();
-    }
+  /// Returns a file of a version, not yet open, whose values will be cached.
+  SharedFile<BlobReader> share(BlobFile known) {
+    numbers.add(known.number());
+    return new SharedFile<>(() -> open(known).cachedIn(cache), BlobReader::release);
   }
 
   /// Reads files as they are on the device now, and reports each problem; answers how many bytes

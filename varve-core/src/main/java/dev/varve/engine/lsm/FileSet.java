@@ -1,7 +1,9 @@
 package dev.varve.engine.lsm;
 
+import dev.varve.base.Bytes;
 import dev.varve.engine.lsm.blob.BlobReader;
 import dev.varve.engine.lsm.blob.BlobReference;
+import dev.varve.engine.lsm.blob.BlobWindow;
 import dev.varve.engine.lsm.sstable.SstableLookup;
 import dev.varve.engine.lsm.sstable.SstableReader;
 import dev.varve.engine.lsm.version.SstableMeta;
@@ -13,38 +15,50 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A version with its sstables open.
+/// A version with its files.
 ///
 /// @threads safe
 /// @lifetime until the last holder has called [#release]; whoever makes it is the first
 final class FileSet {
   private final VersionSet.@Nullable Pin pin;
   private final Version version;
-  private final Map<Long, SstableReader> readers;
-  private final Map<Long, BlobReader> blobs;
+  private final Map<Long, SharedFile<SstableReader>> readers;
+  private final Map<Long, SharedFile<BlobReader>> blobs;
 
   /** In the order in which a key is looked for: level 0, newest first, then the deeper levels. */
   private final SstableRun[] runs;
 
   /// Open files, by their numbers.
-  record Opened(Map<Long, SstableReader> sstables, Map<Long, BlobReader> blobs) {
+  record Opened(
+      Map<Long, SharedFile<SstableReader>> sstables, Map<Long, SharedFile<BlobReader>> blobs) {
     static final Opened NONE = new Opened(Map.of(), Map.of());
 
     /// Gives back a reference to each.
     ///
     /// @throws IOException when the operating system refuses to close a file
     void release() throws IOException {
-      for (SstableReader reader : sstables.values()) {
-        reader.release();
+      IOException failure = null;
+      List<SharedFile<?>> all = new ArrayList<>(sstables.values());
+      all.addAll(blobs.values());
+      for (SharedFile<?> file : all) {
+        try {
+          file.release();
+        } catch (IOException e) {
+          failure = e;
+        }
       }
-      BlobFiles.release(blobs);
+      if (failure != null) {
+        throw failure;
+      }
     }
   }
 
@@ -59,9 +73,7 @@ final class FileSet {
     this.levelZeroRuns =
         (int) version.level(0).stream().mapToLong(SstableMeta::largestSequence).distinct().count();
     List<SstableRun> found = new ArrayList<>();
-    for (SstableMeta newest : version.level(0)) {
-      found.add(run(List.of(newest)));
-    }
+    levelZero(version).forEach(group -> found.add(run(group)));
     for (int level = 1; level < Version.LEVELS; level++) {
       if (!version.level(level).isEmpty()) {
         found.add(run(version.level(level)));
@@ -71,19 +83,28 @@ final class FileSet {
   }
 
   private SstableRun run(List<SstableMeta> metas) {
-    SstableReader[] open = new SstableReader[metas.size()];
-    for (int i = 0; i < open.length; i++) {
-      open[i] = reader(readers, metas.get(i).number());
-    }
-    return new SstableRun(metas.toArray(new SstableMeta[0]), open);
+    return new SstableRun(metas, metas.stream().map(meta -> file(readers, meta.number())).toList());
   }
 
-  private static SstableReader reader(Map<Long, SstableReader> readers, long number) {
-    SstableReader reader = readers.get(number);
-    if (reader == null) {
-      throw new IllegalStateException("sstable " + number + " is not open");
+  /// Returns level 0 as runs, newest first. The files that one commit has adopted form one.
+  private static List<List<SstableMeta>> levelZero(Version version) {
+    Map<Long, List<SstableMeta>> groups = new LinkedHashMap<>();
+    for (SstableMeta meta : version.level(0)) {
+      groups
+          .computeIfAbsent(
+              meta.ingestedAt() != 0 ? meta.ingestedAt() : -meta.number(), _ -> new ArrayList<>())
+          .add(meta);
     }
-    return reader;
+    groups.values().forEach(group -> group.sort((a, b) -> Bytes.compare(a.from(), b.from())));
+    return List.copyOf(groups.values());
+  }
+
+  private static <R> SharedFile<R> file(Map<Long, SharedFile<R>> files, long number) {
+    SharedFile<R> file = files.get(number);
+    if (file == null) {
+      throw new IllegalStateException("file " + number + " is not in the set");
+    }
+    return file;
   }
 
   /// No files.
@@ -94,53 +115,39 @@ final class FileSet {
   /// The pinned version, and beside it those files of `before` that `beside` names. Takes over
   /// `pin` and `opened`, and shares the rest with `before`.
   static FileSet of(VersionSet.Pin pin, FileSet before, Opened opened, Set<Long> beside) {
-    Map<Long, SstableReader> readers = new HashMap<>();
+    Map<Long, SharedFile<SstableReader>> readers = new HashMap<>();
     for (SstableMeta sstable : pin.version().all()) {
-      SstableReader reader = opened.sstables.get(sstable.number());
+      SharedFile<SstableReader> reader = opened.sstables.get(sstable.number());
       if (reader == null) {
-        reader = again(reader(before.readers, sstable.number()));
+        reader = file(before.readers, sstable.number()).share();
       }
       readers.put(sstable.number(), reader);
     }
     for (long number : beside) {
       if (!readers.containsKey(number)) {
-        readers.put(number, again(reader(before.readers, number)));
+        readers.put(number, file(before.readers, number).share());
       }
     }
-    Map<Long, BlobReader> blobs = new HashMap<>();
+    Map<Long, SharedFile<BlobReader>> blobs = new HashMap<>();
     for (BlobFile blob : pin.version().blobs()) {
-      BlobReader reader = opened.blobs.get(blob.number());
-      blobs.put(blob.number(), reader == null ? again(before, blob.number()) : reader);
+      SharedFile<BlobReader> reader = opened.blobs.get(blob.number());
+      blobs.put(blob.number(), reader == null ? file(before.blobs, blob.number()).share() : reader);
     }
     return new FileSet(pin, pin.version(), new Opened(readers, blobs));
   }
 
   /// The same version, with files open beside it. Takes over `more`.
   static FileSet withMore(FileSet before, Map<Long, SstableReader> more) {
-    Map<Long, SstableReader> readers = new HashMap<>(more);
-    before.readers.forEach((number, reader) -> readers.put(number, again(reader)));
-    Map<Long, BlobReader> blobs = new HashMap<>();
+    Map<Long, SharedFile<SstableReader>> readers = new HashMap<>();
+    more.forEach((number, reader) -> readers.put(number, SharedFile.of(reader)));
+    before.readers.forEach((number, reader) -> readers.put(number, reader.share()));
+    Map<Long, SharedFile<BlobReader>> blobs = new HashMap<>();
     for (long number : before.blobs.keySet()) {
-      blobs.put(number, again(before, number));
+      blobs.put(number, file(before.blobs, number).share());
     }
     VersionSet.Pin held = before.pin;
     return new FileSet(
         held == null ? null : held.hold(), before.version, new Opened(readers, blobs));
-  }
-
-  private static BlobReader again(FileSet before, long number) {
-    BlobReader reader = before.blobs.get(number);
-    if (reader == null || !reader.acquire()) {
-      throw new IllegalStateException("blob file " + number + " is not open");
-    }
-    return reader;
-  }
-
-  private static SstableReader again(SstableReader reader) {
-    if (!reader.acquire()) {
-      throw new IllegalStateException("sstable " + reader.info().number() + " is closed");
-    }
-    return reader;
   }
 
   Version version() {
@@ -153,14 +160,14 @@ final class FileSet {
   }
 
   /// An open sstable with a reference for the caller, or null.
-  @Nullable SstableReader acquire(long number) {
-    SstableReader reader = readers.get(number);
+  @Nullable SstableReader acquire(long number) throws IOException {
+    SstableReader reader = readers.containsKey(number) ? file(readers, number).get() : null;
     return reader != null && reader.acquire() ? reader : null;
   }
 
   /// An open blob file with a reference for the caller, or null.
-  @Nullable BlobReader acquireBlob(long number) {
-    BlobReader reader = blobs.get(number);
+  @Nullable BlobReader acquireBlob(long number) throws IOException {
+    BlobReader reader = blobs.containsKey(number) ? file(blobs, number).get() : null;
     return reader != null && reader.acquire() ? reader : null;
   }
 
@@ -179,24 +186,25 @@ final class FileSet {
   ///
   /// @throws CorruptionException when it is damaged, or there is no such file
   /// @throws IOException when the device refuses
-  byte[] blob(BlobReference reference) throws IOException {
-    BlobReader reader = blobs.get(reference.file());
+  byte[] blob(BlobReference reference, @Nullable BlobWindow window) throws IOException {
+    SharedFile<BlobReader> reader = blobs.get(reference.file());
     if (reader == null) {
       throw corrupt("blob file " + reference.file(), "an entry that refers to it, but no file");
     }
-    return reader.get(reference);
+    return reader.get().get(reference, window);
   }
 
-  /** There is an sstable where there is an entry. */
+  /** There is an open sstable where there is an entry. */
   private CorruptionException corrupt(String expected, String found) {
-    Path sstable = readers.values().iterator().next().path();
+    Path sstable =
+        readers.values().stream()
+            .map(SharedFile::ifOpen)
+            .filter(Objects::nonNull)
+            .findAny()
+            .orElseThrow()
+            .path();
     Path directory = sstable.getParent();
     return new CorruptionException(directory == null ? sstable : directory, 0, expected, found);
-  }
-
-  /// All sstables.
-  List<SstableReader> all() {
-    return List.copyOf(readers.values());
   }
 
   /// All sstables: each of level 0, newest first, then the levels below.
@@ -212,8 +220,9 @@ final class FileSet {
   /// What indexes and filters take in memory.
   long memoryBytes() {
     long sum = 0;
-    for (SstableReader reader : readers.values()) {
-      sum += reader.memoryBytes();
+    for (SharedFile<SstableReader> file : readers.values()) {
+      SstableReader reader = file.ifOpen();
+      sum += reader == null ? 0 : reader.memoryBytes();
     }
     return sum;
   }
@@ -234,27 +243,8 @@ final class FileSet {
     if (holders.decrementAndGet() > 0) {
       return;
     }
-    @Nullable IOException failure = null;
-    for (SstableReader reader : readers.values()) {
-      try {
-        reader.release();
-      } catch (IOException e) {
-        failure = e;
-      }
-    }
-    for (BlobReader reader : blobs.values()) {
-      try {
-        reader.release();
-      } catch (IOException e) {
-        failure = e;
-      }
-    }
-    VersionSet.Pin own = pin;
-    if (own != null) {
-      own.close();
-    }
-    if (failure != null) {
-      throw failure;
+    try (VersionSet.Pin _ = pin) {
+      new Opened(readers, blobs).release();
     }
   }
 

@@ -46,6 +46,7 @@ final class LsmCompaction implements CompactionEnvironment {
   private final SpaceReclaimer reclaimer;
   private volatile boolean squeezing;
   private final long targetFileBytes;
+  private final int blobThreshold;
   private final Duration tombstoneAge;
   private final ReadLoad load = new ReadLoad(this::readsGrew);
 
@@ -64,6 +65,7 @@ final class LsmCompaction implements CompactionEnvironment {
     this.context = context;
     this.state = state;
     this.files = files;
+    this.blobThreshold = settings.blobThreshold();
     this.targetFileBytes = settings.compaction().targetFileBytes();
     this.tombstoneAge = settings.compaction().tombstoneAge();
     this.scheduler = new CompactionScheduler(this, settings.compaction(), settings.limits());
@@ -225,6 +227,11 @@ final class LsmCompaction implements CompactionEnvironment {
   @Override
   public Superseded superseded(long inputBytes) {
     return NewerWrites.forJob(context, state, inputBytes);
+  }
+
+  @Override
+  public int blobThreshold() {
+    return blobThreshold;
   }
 
   @Override

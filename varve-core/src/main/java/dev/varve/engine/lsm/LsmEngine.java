@@ -302,7 +302,8 @@ public final class LsmEngine implements Engine {
         return null;
       }
       return lookup.kind() == Stamp.BLOB && read
-          ? set.blob(set.reference(lookup.valueArray(), lookup.valueOffset(), lookup.valueLength()))
+          ? set.blob(
+              set.reference(lookup.valueArray(), lookup.valueOffset(), lookup.valueLength()), null)
           : lookup.value();
     } catch (IOException e) {
       throw unreadable(e);

@@ -7,7 +7,6 @@ import dev.varve.engine.lsm.blob.BlobReader;
 import dev.varve.engine.lsm.blob.BlobWriter;
 import dev.varve.engine.lsm.memtable.Memtable;
 import dev.varve.engine.lsm.sstable.SstableEnvironment;
-import dev.varve.engine.lsm.sstable.SstableInfo;
 import dev.varve.engine.lsm.sstable.SstableOptions;
 import dev.varve.engine.lsm.sstable.SstableReader;
 import dev.varve.engine.lsm.sstable.SstableWriter;
@@ -44,6 +43,9 @@ final class LsmFiles {
    * bring back: while a new manifest is not in the catalog yet, the one before counts. A file that
    * could not be deleted is an orphan; those are deleted before the first file is written after an
    * open. */
+
+  /// Opening a store takes the same time and memory with more files than this.
+  private static final int OPENED_AT_START = 32;
 
   private final EngineContext context;
   private final SstableEnvironment environment;
@@ -120,7 +122,7 @@ final class LsmFiles {
       throw missing(e, context.directory().resolve(manifestName(pointer.number())));
     }
     try {
-      Opened files = open(opened.current().all(), opened.current().blobs());
+      Opened files = open(opened.current().all(), opened.current().blobs(), OPENED_AT_START);
       versions = opened;
       install(opened, files, List.of(), List.of());
     } catch (NoSuchFileException e) {
@@ -154,18 +156,46 @@ final class LsmFiles {
     return StoreFileName.manifest(context.keyspace(), number);
   }
 
-  private Opened open(List<SstableMeta> sstables, List<BlobFile> withBlobs) throws IOException {
-    Opened opened = new Opened(new HashMap<>(), blobs.open(withBlobs));
+  /// Opens some files of each kind, and those with range tombstones. It checks only the size of the
+  /// others, and leaves them to their first read.
+  private Opened open(List<SstableMeta> sstables, List<BlobFile> withBlobs, int atOnce)
+      throws IOException {
+    Opened opened = new Opened(new HashMap<>(), new HashMap<>());
     try {
+      for (BlobFile blob : withBlobs) {
+        SharedFile<BlobReader> file = blobs.share(blob);
+        opened.blobs().put(blob.number(), file);
+        if (opened.blobs().size() <= atOnce
+            || context.fileSystem().size(blobs.path(blob.number())) != blob.fileBytes()) {
+          var _ = file.get();
+        }
+      }
       for (SstableMeta sstable : sstables) {
-        SstableReader reader =
-            SstableReader.open(environment, sstable.number(), sstable.ingestedAt(), options);
-        opened.sstables().put(sstable.number(), reader);
-        sstable.requireFile(environment.path(sstable.number()), reader.info());
+        SharedFile<SstableReader> file =
+            new SharedFile<>(() -> openChecked(sstable), SstableReader::release);
+        opened.sstables().put(sstable.number(), file);
+        if (opened.sstables().size() <= atOnce
+            || sstable.counts().rangeTombstones() > 0
+            || context.fileSystem().size(environment.path(sstable.number()))
+                != sstable.fileBytes()) {
+          var _ = file.get();
+        }
       }
       return opened;
     } catch (Throwable failure) {
       opened.release();
+      throw failure;
+    }
+  }
+
+  private SstableReader openChecked(SstableMeta sstable) throws IOException {
+    SstableReader reader =
+        SstableReader.open(environment, sstable.number(), sstable.ingestedAt(), options);
+    try {
+      sstable.requireFile(environment.path(sstable.number()), reader.info());
+      return reader;
+    } catch (Throwable failure) {
+      reader.release();
       throw failure;
     }
   }
@@ -220,9 +250,7 @@ final class LsmFiles {
   /// @throws IOException when the device refuses
   SstableReader open(SstableMeta sstable) throws IOException {
     SstableReader open = state.find(sstable.number());
-    return open == null
-        ? SstableReader.open(environment, sstable.number(), sstable.ingestedAt(), options)
-        : open;
+    return open == null ? openChecked(sstable) : open;
   }
 
   /// An sstable that belongs to no version, by its number alone.
@@ -362,7 +390,7 @@ final class LsmFiles {
       }
     }
     try {
-      return open(added, addedBlobs);
+      return open(added, addedBlobs, Integer.MAX_VALUE);
     } catch (IOException e) {
       throw new StoreIoException(
           "a new file of keyspace '" + context.name() + "' cannot be read", e);
@@ -531,7 +559,7 @@ final class LsmFiles {
       for (SstableMeta sstable : sstables) {
         read += sstable.fileBytes();
         try {
-          verify(sstable, files);
+          verify(sstable);
           onFile.accept(sstable.fileBytes());
         } catch (CorruptionException e) {
           problems.accept(String.valueOf(e.getMessage()));
@@ -545,16 +573,10 @@ final class LsmFiles {
   }
 
   /** As the file is on the device now, not as it was when it was opened. */
-  private void verify(SstableMeta sstable, FileSet files) throws IOException {
-    SstableReader open = files.acquire(sstable.number());
-    if (open == null) {
-      throw new IllegalStateException(sstable + " is not open");
-    }
-    SstableInfo known = open.info();
-    open.release();
+  private void verify(SstableMeta sstable) throws IOException {
     SstableReader fresh;
     try {
-      fresh = SstableReader.open(environment, known, options);
+      fresh = SstableReader.open(environment, sstable.number(), options);
     } catch (NoSuchFileException e) {
       throw missing(e, environment.path(sstable.number()));
     }

@@ -75,7 +75,7 @@ final class LsmState {
   }
 
   /// An open sstable with a reference for the caller, or null.
-  @Nullable SstableReader find(long number) {
+  @Nullable SstableReader find(long number) throws IOException {
     int token = epochs.enter();
     try {
       return state.files().acquire(number);
@@ -85,7 +85,7 @@ final class LsmState {
   }
 
   /// An open blob file with a reference for the caller, or null.
-  @Nullable BlobReader findBlob(long number) {
+  @Nullable BlobReader findBlob(long number) throws IOException {
     int token = epochs.enter();
     try {
       return state.files().acquireBlob(number);

@@ -4,6 +4,7 @@ import dev.varve.base.Bytes;
 import dev.varve.engine.EmptyRanges;
 import dev.varve.engine.EngineCursor;
 import dev.varve.engine.lsm.blob.BlobReference;
+import dev.varve.engine.lsm.blob.BlobWindow;
 import dev.varve.engine.lsm.memtable.Coverage;
 import dev.varve.engine.lsm.memtable.Memtable;
 import dev.varve.kv.ByteSlice;
@@ -49,6 +50,7 @@ final class MergingCursor implements EngineCursor {
   /** The range tombstones around the last key that was checked. */
   private @Nullable Coverage coverage;
 
+  private @Nullable BlobWindow window;
   private boolean forward;
   private boolean closed;
 
@@ -381,7 +383,8 @@ final class MergingCursor implements EngineCursor {
     EntrySource own = own();
     if (own.isBlob()) {
       try {
-        return files.blob(reference(own));
+        window = window == null ? new BlobWindow() : window;
+        return files.blob(reference(own), window);
       } catch (IOException e) {
         throw new StoreIoException("the files of keyspace '" + name + "' cannot be read", e);
       }

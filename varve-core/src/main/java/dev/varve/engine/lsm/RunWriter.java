@@ -48,7 +48,7 @@ final class RunWriter implements AutoCloseable {
 
   private SstableWriter current() throws IOException {
     SstableWriter own = writer;
-    if (own != null && own.estimatedSize() >= fileBytes) {
+    if (own != null && own.hasReached(fileBytes)) {
       cut(own);
       own = null;
     }

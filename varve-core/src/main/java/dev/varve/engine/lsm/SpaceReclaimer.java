@@ -171,7 +171,7 @@ final class SpaceReclaimer {
     long netDeletes = Math.max(0, 2 * stats.tombstones() - stats.entries());
     double share =
         Math.min(1, (netDeletes + covered(ranges, files)) / Math.max(1, stored.entries()));
-    double freed = share * files.version().bytes();
+    double freed = Math.max(share * files.version().bytes(), HiddenBlobs.bytes(ranges, files));
     return freed >= freedBytesMin && (share * COST_FACTOR >= 1 || freed >= memtableBytes);
   }
 
@@ -183,11 +183,11 @@ final class SpaceReclaimer {
       for (int file = 0; file < runs[run].size(); file++) {
         SstableMeta meta = runs[run].meta(file);
         double deleted =
-            meta.counts().tombstones()
-                + covered(runs[run].reader(file).rangeTombstones().all(), files);
-        if (deleted > 0
+            meta.counts().tombstones() + covered(runs[run].rangeTombstones(file).all(), files);
+        double hidden = HiddenBlobs.bytes(runs[run].rangeTombstones(file).all(), files);
+        if (deleted + hidden > 0
             && isWorthCompacting(
-                meta, deleted, blobBytes, Arrays.copyOfRange(runs, run, runs.length))) {
+                meta, deleted, blobBytes, hidden, Arrays.copyOfRange(runs, run, runs.length))) {
           found.add(meta.number());
         }
       }
@@ -197,7 +197,11 @@ final class SpaceReclaimer {
 
   /** Weighs the space of {@code deleted} entries against rewriting a file and those beneath it. */
   private boolean isWorthCompacting(
-      SstableMeta file, double deleted, double blobBytes, SstableRun[] runs) {
+      SstableMeta file,
+      double deleted,
+      double blobBytes,
+      double hiddenBlobBytes,
+      SstableRun[] runs) {
     double cost = 0;
     double values = 0;
     for (SstableRun run : runs) {
@@ -208,7 +212,10 @@ final class SpaceReclaimer {
         values += run.meta(i).counts().entries() - run.meta(i).counts().tombstones();
       }
     }
-    double freed = Math.min(1, deleted / Math.max(1, values)) * (cost + values * blobBytes);
+    double freed =
+        Math.max(
+            hiddenBlobBytes,
+            Math.min(1, deleted / Math.max(1, values)) * (cost + values * blobBytes));
     return freed >= freedBytesMin && freed * COST_FACTOR >= cost;
   }
 

@@ -2,19 +2,21 @@ package dev.varve.engine.lsm;
 
 import dev.varve.base.Bytes;
 import dev.varve.engine.lsm.memtable.Coverage;
+import dev.varve.engine.lsm.sstable.RangeTombstones;
 import dev.varve.engine.lsm.sstable.SstableReader;
 import dev.varve.engine.lsm.version.SstableMeta;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Open sstables whose keys follow each other: a level below 0, or one file of level 0.
+/// Sstables whose keys follow each other: a level below 0, or a flush or load at level 0.
 ///
 /// @threads immutable
 final class SstableRun {
   private final SstableMeta[] metas;
-  private final SstableReader[] readers;
+  private final List<SharedFile<SstableReader>> readers;
   private final long largestSequence;
   private final boolean hasRanges;
 
@@ -24,7 +26,12 @@ final class SstableRun {
   /// @param metas in the order of their keys
   /// @param readers the same files, open
   SstableRun(SstableMeta[] metas, SstableReader[] readers) {
-    this.metas = metas;
+    this(List.of(metas), Arrays.stream(readers).map(SharedFile::of).toList());
+  }
+
+  /// @param readers of which those with range tombstones are open
+  SstableRun(List<SstableMeta> sorted, List<SharedFile<SstableReader>> readers) {
+    this.metas = sorted.toArray(new SstableMeta[0]);
     this.readers = readers;
     this.largestSequence =
         Arrays.stream(metas).mapToLong(SstableMeta::largestSequence).max().orElse(0);
@@ -40,7 +47,7 @@ final class SstableRun {
   }
 
   int size() {
-    return readers.length;
+    return metas.length;
   }
 
   long largestSequence() {
@@ -63,13 +70,17 @@ final class SstableRun {
     }
     if (file >= 0) {
       coverage.beginAt(from(file));
-      coverage.cover(
-          readers[file].rangeTombstones().covering(key, 0, key.length, sequence, coverage));
+      coverage.cover(rangeTombstones(file).covering(key, 0, key.length, sequence, coverage));
     }
   }
 
-  SstableReader reader(int file) {
-    return readers[file];
+  SstableReader reader(int file) throws IOException {
+    return readers.get(file).get();
+  }
+
+  RangeTombstones rangeTombstones(int file) {
+    SstableReader open = readers.get(file).ifOpen();
+    return open == null ? RangeTombstones.NONE : open.rangeTombstones();
   }
 
   /// Sums `measure` over the files, each weighted by the fraction of its entries in a non-empty
@@ -83,8 +94,8 @@ final class SstableRun {
         i < size() && metas[i].overlaps(from, to);
         i++) {
       double begin =
-          from == null || Bytes.compare(from, from(i)) <= 0 ? 0 : readers[i].shareBefore(from);
-      double end = to == null || metas[i].isBefore(to) ? 1 : readers[i].shareBefore(to);
+          from == null || Bytes.compare(from, from(i)) <= 0 ? 0 : reader(i).shareBefore(from);
+      double end = to == null || metas[i].isBefore(to) ? 1 : reader(i).shareBefore(to);
       sum += (end - begin) * measure.applyAsDouble(metas[i]);
     }
     return sum;

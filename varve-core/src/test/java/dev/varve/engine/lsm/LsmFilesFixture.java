@@ -110,12 +110,13 @@ final class LsmFilesFixture implements AutoCloseable {
 
   /// A cursor over all levels. Reads are counted anew.
   MergingCursor cursor(KeyRange range, long sequence) {
+    Map<Long, SharedFile<SstableReader>> shared = new HashMap<>();
     for (SstableReader reader : readers.values()) {
       boolean _ = reader.acquire();
+      shared.put(reader.info().number(), SharedFile.of(reader));
     }
     FileSet files =
-        FileSet.of(
-            versions.pin(), FileSet.empty(), new FileSet.Opened(readers, Map.of()), Set.of());
+        FileSet.of(versions.pin(), FileSet.empty(), new FileSet.Opened(shared, Map.of()), Set.of());
     ReadState state = new ReadState(new Memtable(1, budget), List.of(), List.of(), files);
     reads.clear();
     return new MergingCursor(

@@ -1,5 +1,6 @@
 package dev.varve.engine.lsm.blob;
 
+import dev.varve.cache.BlockCache;
 import dev.varve.format.Envelope;
 import dev.varve.format.FileKind;
 import dev.varve.fs.OpenMode;
@@ -13,7 +14,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// An open blob file. What is read is checked each time.
+/// An open blob file. A value is checked each time that it is read from the file.
 ///
 /// @threads safe
 /// @lifetime until as many [#release] as there were openings and [#acquire]
@@ -22,6 +23,10 @@ public final class BlobReader {
   private final BlobInfo info;
   private final BlobFooter footer;
   private final AtomicInteger references = new AtomicInteger(1);
+
+  private @Nullable BlockCache cache;
+  private long cacheId;
+  private volatile boolean hasCached;
 
   private BlobReader(BlobSource source, BlobInfo info, BlobFooter footer) {
     this.source = source;
@@ -124,6 +129,9 @@ public final class BlobReader {
       throw new IllegalStateException("released more often than acquired");
     }
     if (left == 0) {
+      if (cache != null && hasCached) {
+        cache.removeAll(cacheId);
+      }
       source.file().close();
     }
   }
@@ -134,23 +142,64 @@ public final class BlobReader {
   /// @throws FormatException when its codec is unknown
   /// @throws IOException when the device refuses
   public byte[] get(BlobReference reference) throws IOException {
+    return read(reference, new BlobWindow());
+  }
+
+  /// Lets the `get` with a window use a cache. Called before the reader is shared.
+  public BlobReader cachedIn(BlockCache values) {
+    cache = values;
+    cacheId = values.newFile();
+    return this;
+  }
+
+  /// Like the other `get`, through the cache.
+  ///
+  /// @param window null unless a cursor reads
+  /// @throws IOException if an I/O error occurs
+  public byte[] get(BlobReference reference, @Nullable BlobWindow window) throws IOException {
+    BlockCache values = reference.valueLength() <= BlobWindow.BYTES_MAX ? cache : null;
+    byte[] cached = values == null ? null : values.get(cacheId, reference.offset());
+    if (cached != null) {
+      return cached.clone();
+    }
+    byte[] value = read(reference, window == null ? new BlobWindow() : window);
+    if (values != null
+        && (window == null || window.isShortScan())
+        && values.admits(cacheId, reference.offset(), 2L * value.length)) {
+      hasCached = true;
+      values.put(cacheId, reference.offset(), value.clone());
+    }
+    return value;
+  }
+
+  private byte[] read(BlobReference reference, BlobWindow window) throws IOException {
     long offset = reference.offset();
     if (reference.file() != info.number()
         || offset < Envelope.SIZE
         || reference.recordBytes() > source.end() - offset) {
       throw source.damaged(offset, "a record within the file", reference.toString());
     }
-    byte[] front = new byte[BlobHeader.BYTES + reference.keyLength()];
-    source.read(offset, front, 0, front.length);
-    BlobHeader header = BlobHeader.read(front, 0, source.envelopeChecksum(), offset);
-    int checksum = BlobHeader.checksumAt(front, 0);
+    int frontBytes = BlobHeader.BYTES + reference.keyLength();
+    boolean whole = reference.recordBytes() <= BlobWindow.BYTES_MAX;
+    int at = whole ? window.read(source, offset, (int) reference.recordBytes()) : 0;
+    byte[] front = whole ? window.array() : new byte[frontBytes];
+    if (!whole) {
+      source.read(offset, front, 0, frontBytes);
+    }
+    BlobHeader header = BlobHeader.read(front, at, source.envelopeChecksum(), offset);
+    int checksum = BlobHeader.checksumAt(front, at);
     if (header == null || !header.reference(info.number(), offset, checksum).equals(reference)) {
       throw source.damaged(
           offset,
           "the record with checksum " + Envelope.hex(reference.checksum()),
           header == null ? "none" : "another one");
     }
-    return source.value(header, offset, Arrays.copyOfRange(front, BlobHeader.BYTES, front.length));
+    int body = at + frontBytes;
+    return source.value(
+        header,
+        offset,
+        Arrays.copyOfRange(front, at + BlobHeader.BYTES, body),
+        whole ? Arrays.copyOfRange(front, body, body + header.storedLength()) : null);
   }
 
   /// Walks over the records. It takes no reference: whoever calls keeps one meanwhile.

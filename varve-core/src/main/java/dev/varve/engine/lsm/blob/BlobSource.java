@@ -54,6 +54,12 @@ record BlobSource(
   /// @throws FormatException when its codec is unknown
   /// @throws IOException when the device refuses
   byte[] value(BlobHeader header, long offset, byte[] key) throws IOException {
+    return value(header, offset, key, null);
+  }
+
+  /// Likewise, given the stored value if it has been read.
+  byte[] value(BlobHeader header, long offset, byte[] key, byte @Nullable [] known)
+      throws IOException {
     BlockCodec codec = BlockCodecs.forReading(header.codec());
     if (codec == null) {
       throw new FormatException(
@@ -77,8 +83,11 @@ record BlobSource(
           "a value that " + header.storedLength() + " bytes can hold",
           "one of " + header.valueLength());
     }
-    byte[] stored = new byte[header.storedLength()];
-    read(offset + BlobHeader.BYTES + key.length, stored, 0, stored.length);
+    byte[] stored = known;
+    if (stored == null) {
+      stored = new byte[header.storedLength()];
+      read(offset + BlobHeader.BYTES + key.length, stored, 0, stored.length);
+    }
     checkBody(header, offset, Checksum.of(key, 0, key.length, stored, 0, stored.length));
     if (cipher != null) {
       stored = authentic(cipher.value(offset, header, stored), offset);

@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Moves the values that a slice keeps out of blob files that are due.
+/// Moves the values that a slice keeps out of blob files that are due, and the long values of bulk
+/// loads out of their sstables.
 ///
 /// @threads one at a time
 /// @lifetime until [#close], which leaves no unfinished file
@@ -20,12 +21,14 @@ final class BlobMoves implements AutoCloseable {
   private final CompactionEnvironment environment;
   private final SliceTally tally;
   private final Set<Long> due;
+  private final int threshold;
   private final Map<Long, BlobReader> readers = new HashMap<>();
   private final BlobOutputs outputs;
 
   BlobMoves(JobPlan plan, SliceTally tally) {
     this.environment = plan.environment();
     this.tally = tally;
+    this.threshold = environment.blobThreshold();
     this.due =
         BlobPolicy.fitting(
             plan.version(),
@@ -44,6 +47,18 @@ final class BlobMoves implements AutoCloseable {
   /// @throws dev.varve.kv.CorruptionException when the value is damaged
   /// @throws IOException when the device refuses
   byte @Nullable [] move(SstableCursor entry) throws IOException {
+    if (entry.kind() == Stamp.VALUE && entry.valueLength() >= threshold) {
+      return outputs
+          .add(
+              entry.keyArray(),
+              0,
+              entry.keyLength(),
+              entry.sequence(),
+              entry.valueArray(),
+              entry.valueOffset(),
+              entry.valueLength())
+          .encode();
+    }
     if (due.isEmpty() || entry.kind() != Stamp.BLOB) {
       return null;
     }

@@ -85,6 +85,11 @@ public interface CompactionEnvironment {
     return false;
   }
 
+  /// Returns the size from which a value belongs in a blob file.
+  default int blobThreshold() {
+    return Integer.MAX_VALUE;
+  }
+
   /// Returns the space by which blob files are due.
   default BlobPolicy.Space space() {
     return isDiskShort() ? BlobPolicy.Space.SHORT : BlobPolicy.Space.AMPLE;

@@ -29,6 +29,8 @@ public final class CompactionPolicy {
   /** How many looks into an sstable cost as much as one entry of a merge. */
   private static final int LOOKS_PER_ENTRY = 10;
 
+  private static final int BLOB_FACTOR_MAX = 8;
+
   private CompactionPolicy() {}
 
   /// What the policy looks at besides the version.
@@ -87,7 +89,16 @@ public final class CompactionPolicy {
     }
     return level == 0
         ? (double) version.level(0).size() / options.levelZeroTrigger()
-        : (double) version.bytes(level) / options.levelBytesMax(level);
+        : (double) version.bytes(level) / options.levelBytesMax(level) * blobFactor(version);
+  }
+
+  /// Flushes that write mostly blobs leave small sstables. The levels shrink in proportion, or each
+  /// few of those would rewrite a level 1 that is made for whole memtables.
+  private static double blobFactor(Version version) {
+    double blobs = (double) version.blobs().stream().mapToLong(Version.BlobFile::fileBytes).sum();
+    return blobs == 0
+        ? 1
+        : Math.min(BLOB_FACTOR_MAX, 1 + blobs / Math.max(1, (double) version.bytes() - blobs));
   }
 
   /// The next thing to do.
@@ -156,7 +167,7 @@ public final class CompactionPolicy {
       return new Nothing();
     }
     CompactionDecision move =
-        isCovered(version, upper.getFirst())
+        upper.getFirst().ingestedAt() == 0 && isCovered(version, upper.getFirst())
             ? new Nothing()
             : moveOf(version, options, around, 0, upper.getFirst());
     return move instanceof Move ? move : mergeOf(version, around, reason, 0, upper);

@@ -4,6 +4,7 @@ import dev.varve.base.Bytes;
 import dev.varve.engine.lsm.sstable.SstableCursor;
 import dev.varve.engine.lsm.sstable.SstableInfo;
 import dev.varve.engine.lsm.sstable.SstableWriter;
+import dev.varve.engine.lsm.sstable.Stamp;
 import dev.varve.engine.lsm.version.SstableMeta;
 import dev.varve.engine.lsm.version.Version;
 import java.io.IOException;
@@ -36,6 +37,9 @@ final class Outputs implements AutoCloseable {
   /** The key before which it ends at the latest; null for no limit. */
   private byte @Nullable [] cut;
 
+  /// An output also ends here, so that the next files of a bulk load can move past it unread.
+  private byte @Nullable [] loadEnd;
+
   private @Nullable SstableWriter writer;
 
   /** The number of the file of {@link #writer}. */
@@ -50,6 +54,14 @@ final class Outputs implements AutoCloseable {
     int next = plan.merge().outputLevel() + 1;
     this.grandparents = next < Version.LEVELS ? plan.version().level(next) : List.of();
     this.tally = tally;
+    List<SstableMeta> loaded =
+        plan.merge().upper().stream().filter(each -> each.ingestedAt() != 0).toList();
+    this.loadEnd =
+        loaded.isEmpty()
+                || plan.merge().reason() == CompactionDecision.Reason.MANUAL
+                || plan.merge().lower().isEmpty()
+            ? null
+            : KeySpan.of(loaded).to();
     this.to = slice.to();
     this.begin = slice.from();
     this.cut = cutAfter(begin);
@@ -80,12 +92,17 @@ final class Outputs implements AutoCloseable {
       cutAt(limit);
       limit = cut;
     }
-    if (writer != null && writer.estimatedSize() >= options.targetFileBytes()) {
+    boolean leavesLoad =
+        loadEnd != null && Bytes.compare(loadEnd, 0, loadEnd.length, key, 0, length) <= 0;
+    if (leavesLoad) {
+      loadEnd = null;
+    }
+    if (writer != null && (leavesLoad || writer.hasReached(options.targetFileBytes()))) {
       cutAt(Arrays.copyOf(key, length));
     }
   }
 
-  /// Keeps an entry, with another value unless that is null.
+  /// Keeps an entry, with a reference into a blob file unless that is null.
   ///
   /// @throws IOException when the device refuses
   void add(SstableCursor entry, byte @Nullable [] value) throws IOException {
@@ -94,7 +111,7 @@ final class Outputs implements AutoCloseable {
         entry.keyArray(),
         0,
         entry.keyLength(),
-        entry.stamp(),
+        value == null ? entry.stamp() : Stamp.of(entry.sequence(), Stamp.BLOB),
         value == null ? entry.valueArray() : value,
         value == null ? entry.valueOffset() : 0,
         value == null ? entry.valueLength() : value.length);

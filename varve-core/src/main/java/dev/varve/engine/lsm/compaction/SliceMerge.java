@@ -74,7 +74,8 @@ final class SliceMerge {
         long hash = hash(entry, entry.stamp());
         if (decide(entry, hash, elsewhere)) {
           byte[] moved = blobs.move(entry);
-          tally.keptContent += moved == null ? hash : hash(entry.stamp(), moved);
+          tally.keptContent +=
+              moved == null ? hash : hash(Stamp.of(entry.sequence(), Stamp.BLOB), moved);
           outputs.add(entry, moved);
         }
         pass(entry.keyLength() + entry.valueLength());

@@ -66,10 +66,34 @@ final class BlockStore {
     return block;
   }
 
-  /// As [#get], for the data block at a position.
-  byte[] data(SstableIndex.Position position, boolean keep) throws IOException {
+  /// Opens the data block at a position for a lookup.
+  void open(SstableIndex.Position position, SstableLookup lookup) throws IOException {
     byte[] block = cachedData(position);
-    return block == null ? loadData(position, keep) : block;
+    if (block != null) {
+      lookup.block.openToSearch(block, 0, block.length - BlockSeal.BYTES);
+    } else {
+      openMissing(position, lookup);
+    }
+  }
+
+  private void openMissing(SstableIndex.Position position, SstableLookup lookup)
+      throws IOException {
+    if (lookup.uncached.reopen(file, position.offset(), lookup.block)) {
+      return;
+    }
+    long size = position.size();
+    boolean keep = admits(position);
+    if (keep || size < BlockSeal.BYTES || size > UncachedBlock.BYTES_MAX) {
+      byte[] block = loadData(position, keep);
+      lookup.block.open(block, 0, block.length - BlockSeal.BYTES);
+    } else {
+      lookup.uncached.read(source, file, position.offset(), (int) size, lookup.block);
+    }
+  }
+
+  /// See [BlockCache#admits]. A compressed block takes several times its size.
+  boolean admits(SstableIndex.Position position) {
+    return cache.admits(file, position.offset(), 8 * position.size());
   }
 
   /// The data block at a position when it is in the cache, else null.

@@ -149,7 +149,7 @@ final class CursorBlocks {
           return;
         }
       }
-      bytes = blocks.loadData(position, keep);
+      bytes = blocks.loadData(position, keep && blocks.admits(position));
     }
     // A short scan needs only the start of the block after the one that it searched.
     boolean searched = afterSearch;

@@ -127,7 +127,7 @@ final class EntryBlock {
     if (!parse(block, from, to)) {
       return "parts that do not fit it";
     }
-    if (keyLength != 0 && valueLength >= 0 && hasValidGroups()) {
+    if (keyLength != 0 && hasValidGroups() && (valueLength >= 0 || hasValidValues())) {
       return Invariants.ENABLED ? disorder() : null;
     }
     int at = 0;
@@ -189,6 +189,16 @@ final class EntryBlock {
       at += keyLength + others * (keyLength - prefix(group));
     }
     return at == stamps - keys && keyLength <= dev.varve.kv.Limits.KEY_BYTES_MAX;
+  }
+
+  private boolean hasValidValues() {
+    int signs = 0;
+    for (int i = 0, before = 0; i < count; i++) {
+      int end = offset(valueEnds, i);
+      signs |= end | (end - before);
+      before = end;
+    }
+    return signs >= 0;
   }
 
   private int groupCount() {

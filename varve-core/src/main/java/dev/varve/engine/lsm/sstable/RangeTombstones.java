@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @threads immutable
 public final class RangeTombstones {
   /// None.
-  static final RangeTombstones NONE = new RangeTombstones(List.of());
+  public static final RangeTombstones NONE = new RangeTombstones(List.of());
 
   private final List<RangeTombstone> tombstones;
 

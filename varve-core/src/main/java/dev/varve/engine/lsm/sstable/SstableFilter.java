@@ -5,14 +5,16 @@ import dev.varve.filter.KeyHash;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// The filter of one file: in memory as a whole when it is small, else page by page through the
-/// block cache.
+/// The filter of one file: in memory as a whole, or page by page through the block cache. A filter
+/// of many pages is loaded only once lookups use it, which they never do in most indexes.
 ///
 /// @threads safe
 final class SstableFilter {
   private static final int PAGE_LINES = SstableWriter.FILTER_PAGE_LINES;
   private static final int PAGE_BYTES = PAGE_LINES * FilterShape.LINE_BYTES;
   private static final int ARRAY_BYTES = 16;
+  private static final int EAGER_PAGES = 16;
+  private static final int RETRY_LOOKUPS = 1024;
 
   private final BlockStore blocks;
   private final long firstSeed;
@@ -21,21 +23,24 @@ final class SstableFilter {
   private final int lines;
   private final int probes;
 
-  /// Readers may see [#page] late, which is harmless.
-  private byte @Nullable [] resident;
+  private final ResidentLimit limit;
+  private volatile byte @Nullable [] resident;
+
+  /// The lookups until the next attempt to load the filter. Lost updates are harmless.
+  private int untilLoad;
+
+  private boolean staysPaged;
 
   private SstableFilter(
-      BlockStore blocks,
-      SstableFooter footer,
-      SstableProperties properties,
-      byte @Nullable [] resident) {
+      BlockStore blocks, SstableFooter footer, SstableProperties properties, ResidentLimit limit) {
     this.blocks = blocks;
     this.firstSeed = KeyHash.first(footer.seed());
     this.secondSeed = KeyHash.second(footer.seed());
     this.begin = footer.filter();
     this.lines = properties.filterLines();
     this.probes = properties.filterProbes();
-    this.resident = resident;
+    this.limit = limit;
+    this.untilLoad = lines / PAGE_LINES;
   }
 
   /// Reads the filter of a file; null for a file without one.
@@ -57,17 +62,30 @@ final class SstableFilter {
     if (lines == 0) {
       return null;
     }
-    if (!limit.allows(bytes)) {
-      return new SstableFilter(blocks, footer, properties, null);
+    SstableFilter filter = new SstableFilter(blocks, footer, properties, limit);
+    if (pages <= EAGER_PAGES && limit.allows(bytes)) {
+      filter.resident = filter.readAll();
     }
-    byte[] all = new byte[(int) bytes];
-    for (int page = 0; page < pages; page++) {
-      long offset = pageOffset(blocks, footer.filter(), page);
+    return filter;
+  }
+
+  private synchronized void loadIfAllowed() throws IOException {
+    untilLoad = RETRY_LOOKUPS;
+    if (resident == null && !staysPaged && limit.allows((long) lines * FilterShape.LINE_BYTES)) {
+      resident = readAll();
+      limit.budget().keep(memoryBytes());
+    }
+  }
+
+  private byte[] readAll() throws IOException {
+    byte[] all = new byte[lines * FilterShape.LINE_BYTES];
+    for (int page = 0; page * PAGE_LINES < lines; page++) {
+      long offset = pageOffset(blocks, begin, page);
       byte[] block = blocks.source().load(BlockType.FILTER, offset, pageSize(blocks, page, lines));
       requireSize(blocks, offset, block, pageSize(blocks, page, lines));
       System.arraycopy(block, 0, all, page * PAGE_BYTES, block.length - BlockSeal.BYTES);
     }
-    return new SstableFilter(blocks, footer, properties, all);
+    return all;
   }
 
   private static void requireSize(BlockStore blocks, long offset, byte[] block, long size) {
@@ -91,6 +109,7 @@ final class SstableFilter {
   synchronized long page() {
     long freed = memoryBytes();
     resident = null;
+    staysPaged = true;
     return freed;
   }
 
@@ -109,6 +128,9 @@ final class SstableFilter {
     byte[] own = resident;
     if (own != null) {
       return FilterShape.mayContain(own, line * FilterShape.LINE_BYTES, hash, probes);
+    }
+    if (--untilLoad < 0) {
+      loadIfAllowed();
     }
     int page = line / PAGE_LINES;
     long pageBegin = pageOffset(blocks, begin, page);

@@ -10,6 +10,7 @@ import java.util.Arrays;
 public final class SstableLookup {
   final SstableIndex.Position position = new SstableIndex.Position();
   final EntryBlock block = new EntryBlock();
+  final UncachedBlock uncached = new UncachedBlock();
 
   private final ReadCounts counts = new ReadCounts();
 

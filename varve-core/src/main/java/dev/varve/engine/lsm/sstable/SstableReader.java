@@ -393,9 +393,8 @@ public final class SstableReader {
   }
 
   private void open(SstableIndex.Position position, SstableLookup lookup) throws IOException {
-    byte[] bytes = blocks.data(position, true);
+    blocks.open(position, lookup);
     lookup.counts().add(ReadCounts.BLOCKS);
-    lookup.block.openToSearch(bytes, 0, bytes.length - BlockSeal.BYTES);
   }
 
   /// A cursor for reads: what it loads near a seek is put into the cache.

@@ -32,6 +32,8 @@ public final class SstableWriter implements AutoCloseable {
   /** A quarter more than is written out at once, for the block that comes on top. */
   private static final int OUT_SPARE = 4;
 
+  private static final int UNTRIED_MAX = 16;
+
   static final int FILTER_PAGE_LINES = 64;
 
   private final SstableEnvironment environment;
@@ -79,6 +81,11 @@ public final class SstableWriter implements AutoCloseable {
   private byte[] leafSeparator = new byte[0];
 
   private long leafStamp = Stamp.MAX;
+
+  /// The attempts in a row that did not compress, and the blocks to store without another.
+  private int failures;
+
+  private int untried;
   private long leavesBytes;
   private boolean finished;
 
@@ -205,6 +212,16 @@ public final class SstableWriter implements AutoCloseable {
     return written + outLength + data.size() + (filter == null ? 0 : filter.byteSize()) + index;
   }
 
+  /// Returns whether [#estimatedSize] is at least `bytes`, and is faster while that is far off.
+  public boolean hasReached(long bytes) {
+    long filterBytesMax = tally.entries() * Long.BYTES + FilterShape.LINE_BYTES;
+    boolean isFar =
+        data.count() > 1
+            && written + outLength + leavesBytes + filterBytesMax + 2L * options.blockBytes()
+                < bytes;
+    return !isFar && estimatedSize() >= bytes;
+  }
+
   /** What separates the block that begins with this key from the one before. */
   private void beginDataBlock(
       byte[] key, int keyOffset, int keyLength, long stamp, boolean continues) {
@@ -250,8 +267,14 @@ public final class SstableWriter implements AutoCloseable {
   /** Appends the block in {@link #plain}, compressed if that pays. */
   private void appendCompressed(int length) throws IOException {
     reserve(codec.compressedSizeMax(length));
-    int compressed = codec.compress(plain, 0, length, out, outLength);
-    if (compressed <= length - length / SAVING_MIN) {
+    boolean attempts = untried-- == 0;
+    int compressed = attempts ? codec.compress(plain, 0, length, out, outLength) : length + 1;
+    boolean pays = compressed <= length - length / SAVING_MIN;
+    if (attempts) {
+      failures = pays ? 0 : failures + 1;
+      untried = Math.min(failures / 2, UNTRIED_MAX);
+    }
+    if (pays) {
       seal(BlockType.DATA, compressed, codec.id(), length);
     } else {
       System.arraycopy(plain, 0, out, outLength, length);

@@ -9,7 +9,9 @@ import dev.varve.fs.FileSystem;
 import dev.varve.kv.CorruptionException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /// A file of edits, of which the first makes a whole version of none and each other one the next.
 ///
@@ -86,13 +88,19 @@ public final class Manifest implements AutoCloseable {
   public static Content read(Place place, EditFile.Pointer pointer) throws IOException {
     Reading reading = new Reading(place.path(pointer.number()));
     EditFile.Content file = EditFile.read(place.file(pointer.number()), pointer.edits(), reading);
-    return new Content(reading.version, file);
+    return new Content(reading.version(), file);
   }
 
   /** Makes a version of what is read. */
   private static final class Reading implements EditFile.Visitor {
+    private static final int PENDING_MAX = 256;
+
     private final Path path;
     private Version version = Version.EMPTY;
+
+    /// The edits that the version lacks, by position. Building one takes time for each of its
+    /// files.
+    private final Map<Long, VersionEdit> pending = new LinkedHashMap<>();
 
     Reading(Path path) {
       this.path = path;
@@ -104,7 +112,23 @@ public final class Manifest implements AutoCloseable {
       if (!last) {
         throw new CorruptionException(path, begin, "an edit in one part", "one in several");
       }
-      VersionEdit edit = EditCodec.decode(path, array, from, to, position);
+      pending.put(begin, EditCodec.decode(path, array, from, to, position));
+      if (pending.size() == PENDING_MAX) {
+        var _ = version();
+      }
+    }
+
+    Version version() {
+      try {
+        version = version.applyAll(List.copyOf(pending.values()));
+      } catch (IllegalArgumentException _) {
+        pending.forEach(this::applyOrReport);
+      }
+      pending.clear();
+      return version;
+    }
+
+    private void applyOrReport(long begin, VersionEdit edit) {
       try {
         version = version.apply(edit);
       } catch (IllegalArgumentException e) {

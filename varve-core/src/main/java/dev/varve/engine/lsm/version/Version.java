@@ -156,9 +156,12 @@ public final class Version {
   /// end.
   public List<SstableMeta> overlapping(int level, byte @Nullable [] from, byte @Nullable [] to) {
     List<SstableMeta> found = new ArrayList<>();
-    for (SstableMeta sstable : levels.get(level)) {
-      if (sstable.overlaps(from, to)) {
-        found.add(sstable);
+    List<SstableMeta> all = levels.get(level);
+    for (int i = level == 0 || from == null ? 0 : firstNotBefore(all, from); i < all.size(); i++) {
+      if (all.get(i).overlaps(from, to)) {
+        found.add(all.get(i));
+      } else if (level > 0) {
+        break;
       }
     }
     return found;
@@ -178,32 +181,42 @@ public final class Version {
   ///
   /// @throws IllegalArgumentException when the edit does not fit this version
   public Version apply(VersionEdit edit) {
+    return applyAll(List.of(edit));
+  }
+
+  /// Like [#apply(VersionEdit)] for several edits, without building the versions between them.
+  Version applyAll(List<VersionEdit> edits) {
     List<List<SstableMeta>> next = new ArrayList<>();
     for (List<SstableMeta> level : levels) {
       next.add(new ArrayList<>(level));
     }
-    for (VersionEdit.Removed removed : edit.removed()) {
-      if (!next.get(removed.level()).removeIf(s -> s.number() == removed.number())) {
-        throw new IllegalArgumentException(
-            "there is no sstable " + removed.number() + " at level " + removed.level());
+    NavigableMap<Long, BlobFile> nextBlobs = new TreeMap<>(blobs);
+    long number = nextNumber;
+    long through = flushedThrough;
+    for (VersionEdit edit : edits) {
+      for (VersionEdit.Removed removed : edit.removed()) {
+        if (!next.get(removed.level()).removeIf(s -> s.number() == removed.number())) {
+          throw new IllegalArgumentException(
+              "there is no sstable " + removed.number() + " at level " + removed.level());
+        }
       }
-    }
-    long number = Math.max(nextNumber, edit.nextNumber());
-    for (VersionEdit.Added added : edit.added()) {
-      next.get(added.level()).add(added.sstable());
-      number = Math.max(number, added.sstable().number() + 1);
+      number = Math.max(number, edit.nextNumber());
+      through = Math.max(through, edit.flushedThrough());
+      for (VersionEdit.Added added : edit.added()) {
+        next.get(added.level()).add(added.sstable());
+        number = Math.max(number, added.sstable().number() + 1);
+      }
+
+      for (BlobChange change : edit.blobs()) {
+        number = Math.max(number, change.number() + 1);
+        apply(nextBlobs, change);
+      }
     }
     for (int level = 0; level < LEVELS; level++) {
       next.get(level).sort(level == 0 ? NEWEST_FIRST : BY_KEY);
       next.set(level, List.copyOf(next.get(level)));
     }
-    NavigableMap<Long, BlobFile> nextBlobs = new TreeMap<>(blobs);
-    for (BlobChange change : edit.blobs()) {
-      number = Math.max(number, change.number() + 1);
-      apply(nextBlobs, change);
-    }
-    Version version =
-        new Version(next, nextBlobs, Math.max(flushedThrough, edit.flushedThrough()), number);
+    Version version = new Version(next, nextBlobs, through, number);
     List<String> problems = version.problems();
     if (!problems.isEmpty()) {
       throw new IllegalArgumentException(problems.getFirst());
