@@ -3,6 +3,9 @@ package dev.varve.kv;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -129,6 +132,21 @@ public interface Keyspace extends KeyspaceView {
   /// Reads what a deletion of `range` needs, without blocking anyone. A commit does this itself;
   /// call it first if you will hold a lock of your own during that commit.
   default void prepareDeleteRange(KeyRange range) {}
+
+  /// Has a `BTREE` keyspace [switch][Store#switchEngine] to an LSM tree in the background, once it
+  /// outgrows the memory budget. The request lasts until the store closes. It has no effect on
+  /// other engines, on a store that is read-only or in memory, or without
+  /// [StoreOptions#engineMoves].
+  ///
+  /// @param randomAccess returns the disjoint ranges that must fit in the cache. Data that is only
+  ///   appended and scanned may be left out. It is called on a background thread
+  /// @throws UsageException if `lsm` names another engine
+  default void moveWhenOutgrown(KeyspaceOptions lsm, Supplier<List<KeyRange>> randomAccess) {}
+
+  /// Returns the move that is running or waiting.
+  default Optional<EngineMove> engineMove() {
+    return Optional.empty();
+  }
 
   /// Deletes every key in one commit.
   default void clear() {

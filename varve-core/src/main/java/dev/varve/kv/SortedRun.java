@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// A run may exceed memory. Unless it was adopted, its disk space is released when it is closed, or
-/// after a crash. After a [DiskFullException] or a [StoreIoException] in writing, it is closed.
+/// after a crash. After a [DiskFullException] or a [StoreIoException] in writing, it is closed. If
+/// its keyspace [switches engines][Store#switchEngine], its entries are written again.
 ///
 /// @threads one at a time until [#finish]; then any number may read
 /// @lifetime until [#close]. An adopted run stays readable, and meanwhile its keyspace releases no

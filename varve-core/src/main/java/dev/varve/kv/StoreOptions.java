@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// @param history log retention for change feeds (`history-bytes`, `history-age`, `history-held`)
 /// @param disk the largest size of the store's directory (`disk`, at least 8 MiB, default 0 for the
 ///   space of the volume). The log and the engines' files are sized to fit either
+/// @param engineMoves whether a keyspace [moves][Keyspace#moveWhenOutgrown] to the LSM tree by
+///   itself, as that of SQL's default tables does (`engine-moves`, default true)
 public record StoreOptions(
     Durability durability,
     int groupBatchMax,
@@ -51,7 +53,8 @@ public record StoreOptions(
     Duration snapshotAge,
     ByteSize snapshotBytes,
     HistoryOptions history,
-    ByteSize disk) {
+    ByteSize disk,
+    boolean engineMoves) {
 
   private static final List<String> NAMES =
       List.of(
@@ -71,7 +74,8 @@ public record StoreOptions(
           "history-bytes",
           "history-age",
           "history-held",
-          "disk");
+          "disk",
+          "engine-moves");
 
   /// The system property that lowers the default [#memory].
   private static final String MEMORY_PROPERTY = "varve.memory";
@@ -133,6 +137,42 @@ public record StoreOptions(
       checkpointAfter =
           memory.compareTo(SMALL_MEMORY) <= 0 ? SMALL_CHECKPOINT_AFTER : DEFAULT_CHECKPOINT_AFTER;
     }
+  }
+
+  /// Creates options with [#engineMoves].
+  public StoreOptions(
+      Durability durability,
+      int groupBatchMax,
+      Duration groupWait,
+      Duration periodicInterval,
+      ByteSize memory,
+      ByteSize segment,
+      int lanes,
+      ByteSize checkpointAfter,
+      EngineKind defaultEngine,
+      boolean createIfMissing,
+      boolean leakDetection,
+      Duration snapshotAge,
+      ByteSize snapshotBytes,
+      HistoryOptions history,
+      ByteSize disk) {
+    this(
+        durability,
+        groupBatchMax,
+        groupWait,
+        periodicInterval,
+        memory,
+        segment,
+        lanes,
+        checkpointAfter,
+        defaultEngine,
+        createIfMissing,
+        leakDetection,
+        snapshotAge,
+        snapshotBytes,
+        history,
+        disk,
+        true);
   }
 
   /// Creates options without a [#disk] bound.
@@ -305,12 +345,13 @@ public record StoreOptions(
       case "history-age" -> withHistory(history.withAge(OptionText.duration(name, value)));
       case "history-held" -> withHistory(history.withHeldMax(ByteSize.parse(value)));
       case "disk" -> withDisk(ByteSize.parse(value));
+      case "engine-moves" -> withEngineMoves(OptionText.bool(name, value));
       default -> throw OptionText.unknown("option", name, NAMES);
     };
   }
 
-  /// The text form: one `name=value` a line. It names every option but an unset `disk`, which
-  /// earlier releases could not parse.
+  /// The text form: one `name=value` a line. It names every option but an unset `disk` or
+  /// `engine-moves`, which earlier releases could not parse.
   public String toText() {
     // Values in place of functions: each of those is a class that every opening would make.
     List<Object> values =
@@ -335,7 +376,9 @@ public record StoreOptions(
     for (int i = 0; i < values.size(); i++) {
       text.append(NAMES.get(i)).append('=').append(values.get(i)).append('\n');
     }
-    return disk.bytes() == 0 ? text.toString() : text + "disk=" + disk + "\n";
+    return text
+        + (disk.bytes() == 0 ? "" : "disk=" + disk + "\n")
+        + (engineMoves ? "" : "engine-moves=false\n");
   }
 
   /// The names of all options, in the order of the text form.
@@ -470,6 +513,13 @@ public record StoreOptions(
     return copy.options();
   }
 
+  /// Returns a copy with the given [#engineMoves].
+  public StoreOptions withEngineMoves(boolean engineMoves) {
+    Copy copy = new Copy();
+    copy.engineMoves = engineMoves;
+    return copy.options();
+  }
+
   private final class Copy {
     Durability durability = durability();
     int groupBatchMax = groupBatchMax();
@@ -486,6 +536,7 @@ public record StoreOptions(
     ByteSize snapshotBytes = snapshotBytes();
     HistoryOptions history = history();
     ByteSize disk = disk();
+    boolean engineMoves = engineMoves();
 
     StoreOptions options() {
       return new StoreOptions(
@@ -503,7 +554,8 @@ public record StoreOptions(
           snapshotAge,
           snapshotBytes,
           history,
-          disk);
+          disk,
+          engineMoves);
     }
   }
 }

@@ -139,19 +139,19 @@ final class Adoption {
     keyspaces.forEach(
         (keyspace, known) -> {
           List<IngestedFile> files = new ArrayList<>();
-          known.values().forEach(part -> part.run.data.describe(keyspace, record, files));
+          known.values().forEach(part -> part.run.data().describe(keyspace, record, files));
           if (!files.isEmpty()) {
             record.ingest(keyspace, files);
           }
         });
     record.addAll(others);
-    parts.forEach(part -> part.run.data.handOver());
+    parts.forEach(part -> part.run.data().handOver());
     try {
       return store.pipeline().commit(0, record, durability, freesSpace);
     } catch (RuntimeException e) {
       // A commit that fails after it has reached the log fails the store.
       if (!store.failure().isFailed()) {
-        parts.forEach(part -> part.run.data.takeBack());
+        parts.forEach(part -> part.run.data().takeBack());
       }
       throw e;
     }
@@ -168,7 +168,7 @@ final class Adoption {
       bytes +=
           logged
               ? 2 * part.run.bytes() + ENTRY_BYTES * part.run.entries()
-              : part.run.data.ingestBytes(part.changed, counted, limit);
+              : part.run.data().ingestBytes(part.changed, counted, limit);
       if (bytes > limit) {
         throw new LimitException(
             "the sorted runs of this batch "

@@ -9,6 +9,7 @@ import dev.varve.kv.ChangeFeed;
 import dev.varve.kv.Counter;
 import dev.varve.kv.DiskFullException;
 import dev.varve.kv.Durability;
+import dev.varve.kv.EngineMove;
 import dev.varve.kv.Entry;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
@@ -32,10 +33,13 @@ import dev.varve.store.state.KeyspaceState;
 import dev.varve.store.state.Moments;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -310,6 +314,17 @@ final class StoreKeyspace extends EngineView implements Keyspace {
     store.pipeline().requireUsable();
     requireReadable();
     return new StoreBulkLoad(this);
+  }
+
+  @Override
+  public void moveWhenOutgrown(KeyspaceOptions lsm, Supplier<List<KeyRange>> randomAccess) {
+    requireReadable();
+    store.moves().request(keyspace(), lsm, randomAccess);
+  }
+
+  @Override
+  public Optional<EngineMove> engineMove() {
+    return store.moves().of(keyspace());
   }
 
   @Override

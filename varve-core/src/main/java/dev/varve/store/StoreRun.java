@@ -11,10 +11,11 @@ import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.StoreIoException;
 import dev.varve.kv.UsageException;
 import dev.varve.store.commit.StoreCore;
-import dev.varve.store.state.KeyspaceState;
 import dev.varve.store.state.LeakDetector;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /// A sorted run of an open store: checks its input, and keeps it within the disk and memory
@@ -25,10 +26,17 @@ final class StoreRun implements SortedRun {
   /// The budgets are checked once for this much input.
   private static final int STEP_BYTES = 256 << 10;
 
-  final EngineRun data;
+  /// A B+Tree's long value takes 200 bytes, of a share that is a quarter of the cache's.
+  private static final int LONG_VALUE_WEIGHT = 800;
+
   private final StoreKeyspace keyspace;
   private final StoreCore store;
-  private final KeyspaceState state;
+  private final long longValueBytes;
+
+  /// The files for each engine that the keyspace has had. Open scans may read the earlier ones.
+  private final List<RunFiles> copies;
+
+  private volatile RunFiles files;
   private final LeakDetector.Handle handle;
   private byte[] first = {};
   private byte[] last = new byte[64];
@@ -36,6 +44,10 @@ final class StoreRun implements SortedRun {
   private long entries;
   private long bytes;
   private long admittedBytes;
+
+  /// The size that counts toward a move between engines.
+  private long cachedBytes;
+
   private boolean synced;
   private boolean adopted;
   private volatile boolean finished;
@@ -44,16 +56,15 @@ final class StoreRun implements SortedRun {
   StoreRun(StoreKeyspace keyspace) {
     this.keyspace = keyspace;
     store = keyspace.store();
-    state = keyspace.keyspace();
-    EngineRun made = state.engine().newRun();
+    longValueBytes = keyspace.options().blobThreshold().bytes();
+    RunFiles made = RunFiles.start(keyspace.keyspace());
     if (made == null) {
-      throw new UsageException(
-          "the engine "
-              + state.engine().kind()
-              + " keeps its entries in memory and has no sorted runs; use a WriteBatch");
+      throw noRuns();
     }
-    data = made;
-    handle = store.leaks().track(this, "a sorted run", made::close);
+    files = made;
+    List<RunFiles> all = new CopyOnWriteArrayList<>(List.of(made));
+    copies = all;
+    handle = store.leaks().track(this, "a sorted run", () -> all.forEach(RunFiles::close));
   }
 
   @Override
@@ -74,10 +85,11 @@ final class StoreRun implements SortedRun {
     }
     long size = (long) key.length() + value.length();
     if (bytes + size > admittedBytes) {
+      followSwitch();
       admit(Math.max(size, Math.min(STEP_BYTES, bytes + 4096)));
     }
     try {
-      data.append(key, value);
+      data().append(key, value);
     } catch (IOException | RuntimeException e) {
       throw broken(e);
     }
@@ -89,6 +101,7 @@ final class StoreRun implements SortedRun {
     }
     lastLength = key.copyTo(last, 0);
     bytes += size;
+    cachedBytes += value.length() < longValueBytes ? size : LONG_VALUE_WEIGHT;
   }
 
   boolean endsBefore(ByteSlice key) {
@@ -103,11 +116,66 @@ final class StoreRun implements SortedRun {
       throw broken(e);
     }
     admittedBytes = bytes + more;
+    files.entry().measure(first, cachedBytes);
+    store.moves().wrote(more);
+  }
+
+  private UsageException noRuns() {
+    return new UsageException(
+        "the engine "
+            + keyspace.options().engine()
+            + " keeps its entries in memory and has no sorted runs; use a WriteBatch");
+  }
+
+  EngineRun data() {
+    return files.data();
+  }
+
+  /// Writes the entries again if the keyspace has another engine by now.
+  private void followSwitch() {
+    RunFiles old = files;
+    if (adopted || !old.state().isSucceeded()) {
+      return;
+    }
+    RunFiles next = RunFiles.start(old.state());
+    if (next == null) {
+      throw noRuns();
+    }
+    copies.add(next);
+    try {
+      if (!finished) {
+        old.data().finish();
+      }
+      copy(old.data(), next.data());
+      if (finished) {
+        next.data().finish();
+      } else if (copies.remove(old)) {
+        old.close();
+      }
+    } catch (IOException | RuntimeException e) {
+      throw broken(e);
+    }
+    files = next;
+    synced = false;
+  }
+
+  private void copy(EngineRun from, EngineRun to) throws IOException {
+    try (Scan scan = from.scan(KeyRange.all(), false)) {
+      for (long credit = 0; scan.next(); ) {
+        ByteSlice value = scan.value();
+        credit -= (long) scan.key().length() + value.length();
+        if (credit < 0) {
+          store.disk().admitUnlogged(STEP_BYTES - credit);
+          credit = STEP_BYTES;
+        }
+        to.append(scan.key(), value);
+      }
+    }
   }
 
   private RuntimeException broken(Exception cause) {
     close();
-    requireEngine();
+    keyspace.requireReadable();
     store.pipeline().requireUsable();
     return switch (cause) {
       case NoSpaceException full -> store.disk().full(full);
@@ -121,15 +189,7 @@ final class StoreRun implements SortedRun {
     if (closed) {
       throw new StoreClosedException("the sorted run is closed; start another one");
     }
-    requireEngine();
-  }
-
-  private void requireEngine() {
     keyspace.requireReadable();
-    if (state.isSucceeded()) {
-      throw new UsageException(
-          "the engine of keyspace '" + keyspace.name() + "' was switched; write the run again");
-    }
   }
 
   @Override
@@ -156,7 +216,7 @@ final class StoreRun implements SortedRun {
     requireOpen();
     if (!finished) {
       try {
-        data.finish();
+        data().finish();
       } catch (IOException | RuntimeException e) {
         throw broken(e);
       }
@@ -167,11 +227,12 @@ final class StoreRun implements SortedRun {
   @Override
   public void sync() {
     finish();
+    followSwitch();
     if (!synced && entries > 0) {
       try {
-        data.sync();
-        if (data.needsCatalog()) {
-          store.flusher().nameFiles(state);
+        data().sync();
+        if (data().needsCatalog()) {
+          store.flusher().nameFiles(files.state());
         }
       } catch (IOException | RuntimeException e) {
         throw broken(e);
@@ -188,26 +249,27 @@ final class StoreRun implements SortedRun {
     }
   }
 
-  /// Returns whether commits also go to an engine that cannot read the run.
+  /// Returns whether commits go to an engine that cannot read the run.
   boolean isSwitching() {
-    return state.next() != null;
+    return files.state().next() != null || files.state().isSucceeded();
   }
 
   void markAdopted() {
     adopted = true;
+    files.entry().measure(first, 0);
   }
 
   @Override
   public byte @Nullable [] get(byte[] key) {
     Limits.checkKey(key);
     finish();
-    return data.get(key);
+    return data().get(key);
   }
 
   @Override
   public Scan scan(KeyRange range, boolean reverse) {
     finish();
-    Scan scan = data.scan(range, reverse);
+    Scan scan = data().scan(range, reverse);
     return new Scan() {
       private boolean ended = range.isEmpty();
 

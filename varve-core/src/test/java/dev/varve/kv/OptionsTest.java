@@ -40,6 +40,7 @@ final class OptionsTest {
       {"history-age", "7ms"},
       {"history-held", "6MiB"},
       {"disk", "64MiB"},
+      {"engine-moves", "false"},
     };
     assertEquals(StoreOptions.names().size(), examples.length);
     for (String[] example : examples) {

@@ -507,4 +507,28 @@ final class SortedRunTest {
       assertStore(store);
     }
   }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BTREE", "LSM"})
+  void open_runs_follow_a_switch_of_engines(EngineKind engine) {
+    try (Store store = open(disk);
+        SortedRun done = run(create(store, engine), 0, 500, model);
+        SortedRun growing = run(done.keyspace(), 2000, 10, model);
+        SortedRun.Scan scan = done.scan(KeyRange.all(), false)) {
+      done.sync();
+      store.switchEngine(
+          done.keyspace(), engine == EngineKind.LSM ? EngineKind.BTREE : EngineKind.LSM);
+      growing.append(key(3000), new byte[300_000]);
+      long logged = store.stats().log().bytes();
+      store.write(new WriteBatch().adopt(done).adopt(growing));
+      assertTrue(store.stats().log().bytes() < logged + 100_000);
+      assertTrue(scan.next());
+      assertArrayEquals(new byte[300_000], done.keyspace().get(key(3000)));
+      done.keyspace().delete(key(3000));
+      assertStore(store);
+    }
+    try (Store store = open(disk)) {
+      assertStore(store);
+    }
+  }
 }

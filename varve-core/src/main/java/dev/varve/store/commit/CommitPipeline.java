@@ -83,6 +83,7 @@ public final class CommitPipeline {
   private final MemoryBudget budget;
   private final WriteBuffers buffers;
   private final DiskBudget disk;
+  private final EngineMoves moves;
   private final MutationWriter[] scratch;
   private final Flusher flusher;
   private final CatalogFile catalog;
@@ -115,6 +116,7 @@ public final class CommitPipeline {
       MemoryBudget budget,
       WriteBuffers buffers,
       DiskBudget disk,
+      EngineMoves moves,
       Flusher flusher,
       CatalogFile catalog,
       MutationApplier applier,
@@ -131,6 +133,7 @@ public final class CommitPipeline {
     this.budget = budget;
     this.buffers = buffers;
     this.disk = disk;
+    this.moves = moves;
     this.flusher = flusher;
     this.catalog = catalog;
     this.applier = applier;
@@ -400,6 +403,7 @@ public final class CommitPipeline {
       recent.endLate(clock.nanos());
     }
     snapshotLimits.wrote(writer.byteSize());
+    moves.wrote(writer.byteSize());
     if (freesSpace) {
       disk.freed();
     }

@@ -47,6 +47,10 @@ public final class EngineSwitch {
 
   private static final int PART_ENTRIES = 256;
   private static final int PART_BYTES = 1 << 18;
+  private static final int SNAPSHOT_PARTS = 64;
+
+  /// The start of the task's name in reports of the copy.
+  static final String TASK = "switch ";
 
   /** For how long others wait while a part is copied, unless one entry takes longer. */
   private static final long TURN_NANOS = 500_000;
@@ -62,12 +66,14 @@ public final class EngineSwitch {
   private final ProgressListener listener;
   private final long begun;
 
+  private final MutationWriter part = new MutationWriter(PART_BYTES);
   private final MutationWriter again = new MutationWriter(PART_BYTES);
   private final MutationReader reader = new MutationReader();
 
   // Of the attempt that is under way.
   private KeyspaceState from;
   private @Nullable NextEngine next;
+  private long copied;
   private boolean done;
 
   public EngineSwitch(
@@ -136,9 +142,8 @@ public final class EngineSwitch {
   private void attempt(KeyspaceState made) {
     NextEngine target = new NextEngine(made);
     try {
-      try (Moments.Pin pin = begin(target)) {
-        copy(target, pin.sequence());
-      }
+      begin(target);
+      copy(target);
       if (!target.isOutdated()) {
         flush();
       }
@@ -161,7 +166,7 @@ public final class EngineSwitch {
   }
 
   /** From here on the new engine is told of each commit. */
-  private Moments.Pin begin(NextEngine target) {
+  private void begin(NextEngine target) {
     CommitPipeline pipeline = store.pipeline();
     pipeline.lockAll();
     try {
@@ -174,7 +179,6 @@ public final class EngineSwitch {
       from.setNext(target);
       next = target;
       store.keyspaceTable().add(from);
-      return store.moments().pinForJob();
     } finally {
       pipeline.unlockAll();
     }
@@ -197,35 +201,62 @@ public final class EngineSwitch {
     store.spareEngines().discard(target.state(), target.isBound());
   }
 
-  private void copy(NextEngine target, long moment) {
-    MutationWriter part = new MutationWriter(PART_BYTES);
-    long copied = 0;
-    try (EngineCursor cursor = from.engine().cursor(KeyRange.all(), moment)) {
-      boolean valid = cursor.seekToFirst();
-      while (valid) {
-        part.clear();
-        while (valid && part.count() < PART_ENTRIES && part.byteSize() < PART_BYTES) {
-          part.put(from.id(), cursor.key(), cursor.value());
-          valid = cursor.next();
-        }
-        put(target, part);
-        copied += part.count();
-        report(copied);
-        if (target.isOutdated()) {
-          return;
-        }
+  /// An ordered engine is copied from a series of snapshots. Few keys then change during each, and
+  /// none keeps old revisions for long. The last one ends the copy even if writers append faster.
+  private void copy(NextEngine target) {
+    long renewable = from.options().engine().isOrdered() ? 2 * from.engine().count() : 0;
+    copied = 0;
+    for (KeyRange rest = KeyRange.all(); rest != null; ) {
+      try (Moments.Pin pin = pin(target);
+          EngineCursor cursor = from.engine().cursor(rest, pin.sequence())) {
+        rest = copy(target, cursor, copied < renewable ? SNAPSHOT_PARTS : Long.MAX_VALUE);
       }
     }
     if (copied == 0) {
-      report(0);
+      report();
     }
   }
 
-  private void report(long copied) {
+  private Moments.Pin pin(NextEngine target) {
+    store.pipeline().lockLanes();
+    try {
+      store.requireReadable(from.latest());
+      target.forgetWrites();
+      return store.moments().pinForJob();
+    } finally {
+      store.pipeline().unlockAll();
+    }
+  }
+
+  /// Copies up to a number of parts, and returns the keys that remain, or null.
+  private @Nullable KeyRange copy(NextEngine target, EngineCursor cursor, long parts) {
+    boolean valid = cursor.seekToFirst();
+    for (long left = parts; valid && !target.isOutdated(); left--) {
+      if (left == 0) {
+        return KeyRange.atLeast(cursor.key());
+      }
+      part.clear();
+      while (valid && part.count() < PART_ENTRIES && part.byteSize() < PART_BYTES) {
+        byte[] key = cursor.key();
+        if (target.mayBeWritten(key, 0, key.length)) {
+          // It will be read again between commits, and should be cached by then.
+          var _ = from.engine().contains(key, Engine.LATEST);
+        }
+        part.put(from.id(), key, cursor.value());
+        valid = cursor.next();
+      }
+      put(target, part);
+      copied += part.count();
+      report();
+    }
+    return null;
+  }
+
+  private void report() {
     store.requireReadable(from.latest());
     long total = Math.max(copied, from.engine().count());
     Duration elapsed = Duration.ofNanos(store.clock().nanos() - begun);
-    String task = "switch " + from.name() + " to " + options.engine();
+    String task = TASK + from.name() + " to " + options.engine();
     if (!listener.onProgress(new Progress(task, "entries", copied, total, elapsed))) {
       throw new CancellationException("stopped: " + task);
     }

@@ -95,7 +95,10 @@ public final class SpareEngines {
       long oldest = store.moments().readable()[0];
       unread =
           leaving.stream()
-              .filter(each -> oldest >= each.made.since() || each.made.latest().isDropped())
+              .filter(
+                  each ->
+                      (oldest >= each.made.since() && each.old.runs().isEmpty())
+                          || each.made.latest().isDropped())
               .toList();
       leaving.removeAll(unread);
       unread.forEach(each -> ending.add(each.old));

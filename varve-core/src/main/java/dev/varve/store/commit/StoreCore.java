@@ -70,6 +70,7 @@ public final class StoreCore {
   private final KeyspaceCatalog catalog = new KeyspaceCatalog(this, keyspaces);
   private final MutationApplier applier = new MutationApplier(keyspaces, catalog::apply);
   private final SpareEngines spares = new SpareEngines(this);
+  private final EngineMoves moves = new EngineMoves(this);
   private final LockTable locks;
   private final RecentCommits recent;
   private final SnapshotLimits snapshotLimits;
@@ -159,6 +160,7 @@ public final class StoreCore {
             budget,
             lease.buffers(),
             disk,
+            moves,
             newFlusher,
             file,
             applier,
@@ -368,6 +370,11 @@ public final class StoreCore {
     return spares;
   }
 
+  /// Returns the automatic switches of engines.
+  public EngineMoves moves() {
+    return moves;
+  }
+
   public LogEnvironment logEnvironment() {
     return new LogEnvironment(fileSystem(), directory, id, clock(), logWork, failure);
   }
@@ -439,6 +446,7 @@ public final class StoreCore {
       return;
     }
     closed = true;
+    moves.close();
     disk.close();
     if (!isReadOnly()) {
       LastFlush.run(this);

@@ -24,6 +24,7 @@ public final class KeyspaceState {
   private final String name;
   private final KeyspaceOptions options;
   private final Engine engine;
+  private final OpenRuns runs = new OpenRuns();
 
   /** The commit that made it; moments before know nothing of it. */
   private final long createdAt;
@@ -91,6 +92,10 @@ public final class KeyspaceState {
 
   public Engine engine() {
     return engine;
+  }
+
+  public OpenRuns runs() {
+    return runs;
   }
 
   public long createdAt() {

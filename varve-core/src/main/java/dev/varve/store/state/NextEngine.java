@@ -4,6 +4,7 @@ import dev.varve.base.Checksum;
 import dev.varve.engine.CommitMemory;
 import dev.varve.engine.Engine;
 import dev.varve.kv.MutationReader;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// The engine that a keyspace is being switched to: what is committed goes to it, too.
@@ -94,7 +95,13 @@ public final class NextEngine {
     return Checksum.of(array, offset, length) & FILTER_BITS - 1;
   }
 
-  /// Whether a key may have been written since this began.
+  /// Forgets the writes so far, because the copy continues from a newer snapshot.
+  public void forgetWrites() {
+    Arrays.fill(written, 0);
+    allWritten = false;
+  }
+
+  /// Whether a key may have been written since the copy's snapshot. Without all lanes it is a hint.
   public boolean mayBeWritten(byte[] array, int offset, int length) {
     int bit = bit(array, offset, length);
     return allWritten || (written[bit / Long.SIZE] & 1L << bit) != 0;
