@@ -120,6 +120,37 @@ final class SqlClusterTest {
   }
 
   @Test
+  void every_node_moves_tables_that_outgrow_its_memory() throws Exception {
+    SqlNodes nodes = new SqlNodes(root);
+    List<ClusterNode> running = new ArrayList<>();
+    try {
+      ALL.forEach(node -> running.add(SqlNodes.start(nodes.path(node), nodes.ports.get(node))));
+      ALL.forEach(node -> awaitVoters(nodes, node));
+      nodes.onLeader("CREATE TABLE IF NOT EXISTS t (id int PRIMARY KEY, n int, s text)");
+      nodes.onLeader(
+          "TRUNCATE t; INSERT INTO t SELECT g, 0, repeat('x', 3000) FROM generate_series(1, 24000)"
+              + " g");
+      lead(nodes, (nodes.awaitLeader(ALL) + 1) % ALL.size());
+      nodes.onLeader(
+          "UPDATE t SET n = 1 WHERE id <= 200; UPDATE t SET s = repeat('y', 4000) WHERE id <= 100");
+      for (int node : ALL) {
+        Nodes.await(
+            () -> "node " + node + " keeps its B+Tree",
+            () ->
+                on(
+                        nodes,
+                        node,
+                        "varve",
+                        "SELECT engine FROM information_schema.tables WHERE table_name = 't'")
+                    .equals("lsm"));
+        assertEquals("72100200", on(nodes, node, "varve", "SELECT sum(length(s) + n) FROM t"));
+      }
+    } finally {
+      running.parallelStream().forEach(ClusterNode::close);
+    }
+  }
+
+  @Test
   void the_copy_of_a_template_follows_the_leader() throws Exception {
     SqlNodes nodes = new SqlNodes(root);
     List<ClusterNode> running = new ArrayList<>();

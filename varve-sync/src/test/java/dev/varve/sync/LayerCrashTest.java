@@ -9,9 +9,11 @@ import dev.varve.fs.FaultFileSystem;
 import dev.varve.fs.FileOperation;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.sql.session.Database;
+import dev.varve.sql.storage.DefaultTables;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
@@ -33,7 +35,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// The crash harness for the layers together. One transaction changes a column table, a time series
 /// with a roll-up and a table with search indexes, through a staged commit, while all three are
-/// synced. The power is cut at the device's file operations, and again during some recoveries.
+/// synced and change their engine. The power is cut at the device's file operations, and again
+/// during some recoveries.
 @Tag("slow")
 class LayerCrashTest {
   private static final CrashImage.Mode[] MODES = CrashImage.Mode.values();
@@ -46,11 +49,18 @@ class LayerCrashTest {
   private static final String[] TABLES = {"facts", "heat", "notes"};
   private static final Map<Threshold, Integer> FORCED =
       Map.of(
-          Threshold.STAGED_BYTES, 4096,
-          Threshold.STAGED_STEP_KEYS, 24,
-          Threshold.APPENDED_ROWS, 8,
-          Threshold.GATHERED_ROWS, 6,
-          Threshold.SEGMENT_ROWS, 16);
+          Threshold.STAGED_BYTES,
+          4096,
+          Threshold.SEPARATE_BYTES,
+          2,
+          Threshold.STAGED_STEP_KEYS,
+          24,
+          Threshold.APPENDED_ROWS,
+          8,
+          Threshold.GATHERED_ROWS,
+          6,
+          Threshold.SEGMENT_ROWS,
+          16);
 
   private static final String SUMMARY =
       "SELECT time_bucket('1 hour', ts) slot, count(*) c, sum(v) s, max(v) m FROM heat GROUP BY 1";
@@ -134,6 +144,12 @@ class LayerCrashTest {
         device.run(MAINTENANCE.get(random.nextInt(MAINTENANCE.size())));
         if (random.nextBoolean()) {
           sync(device, base);
+        }
+        if (step % 3 == 2) {
+          device.store.switchEngine(
+              DefaultTables.keyspace(device.store).orElseThrow(),
+              Storage.options(step % 2 == 0 ? "lsm" : "btree"),
+              ProgressListener.NONE);
         }
         if (step % 6 == 0) {
           device.store.flush();

@@ -145,7 +145,10 @@ final class ShardMachine extends StateMachineAdapter {
         return;
       } catch (LimitException | DiskFullException e) {
         LOG.log(System.Logger.Level.WARNING, "Retrying log entry " + index + ": " + e.getMessage());
-        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+        // A move that began after the entry was admitted prevents the adoption of its runs.
+        do {
+          LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+        } while (!maySplit && data.isMoving());
       }
     }
     if (maySplit) {

@@ -16,6 +16,7 @@ import dev.varve.kv.Store;
 import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.WriteBatch;
 import dev.varve.server.cluster.Cluster;
+import dev.varve.sql.storage.DefaultTables;
 import dev.varve.sql.storage.Storage;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -97,6 +98,7 @@ public final class ShardStore implements AutoCloseable {
     charter = readCharter();
     applied = Disk.number(position.get(APPLIED), 0);
     members = readMembers();
+    DefaultTables.watch(store);
   }
 
   public static Path directory(Path shard) {
@@ -279,6 +281,14 @@ public final class ShardStore implements AutoCloseable {
     return space.availableBytes();
   }
 
+  /// Returns whether the default tables are being copied to another engine.
+  public boolean isMoving() {
+    return DefaultTables.keyspace(store)
+        .flatMap(Keyspace::engineMove)
+        .filter(move -> move.obstacle() == null)
+        .isPresent();
+  }
+
   public boolean isNearlyFull() {
     return nearlyFull;
   }
@@ -353,14 +363,17 @@ public final class ShardStore implements AutoCloseable {
     }
     // The server creates its tables at startup, but does not run during an offline recovery.
     String[] parts = name.substring(LAYER_PREFIX.length()).split(":", 2);
-    return store.layerKeyspace(
-        parts[0],
-        parts[1],
-        parts[0].equals(Storage.LAYER)
-            ? Storage.options(parts[1])
-            : name.equals(ReplicatedRuns.CHUNKS)
-                ? ReplicatedRuns.OPTIONS
-                : KeyspaceOptions.of(EngineKind.LSM));
+    Keyspace found =
+        store.layerKeyspace(
+            parts[0],
+            parts[1],
+            parts[0].equals(Storage.LAYER)
+                ? Storage.options(parts[1])
+                : name.equals(ReplicatedRuns.CHUNKS)
+                    ? ReplicatedRuns.OPTIONS
+                    : KeyspaceOptions.of(EngineKind.LSM));
+    DefaultTables.watch(store);
+    return found;
   }
 
   /// Returns the keyspaces that are equal on all replicas, sorted by name.

@@ -2,7 +2,6 @@ package dev.varve.sql.catalog;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.sql.type.SqlType;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -61,7 +60,7 @@ final class ReleasedTableRecord {
   private Space space() {
     int id = number();
     int code = number();
-    return new Space(id, EngineKind.ofCode(code & ~COLUMNAR), (code & COLUMNAR) != 0);
+    return new Space(id, TableEngine.ofCode(code & ~COLUMNAR), (code & COLUMNAR) != 0);
   }
 
   private Column column() {

@@ -1,14 +1,12 @@
 package dev.varve.sql.catalog;
 
-import dev.varve.kv.EngineKind;
-
 /// The key range that holds one table's rows or one index's entries. All spaces of an engine share
 /// a keyspace, in which the id is the key prefix.
 ///
 /// @param columnar whether it holds the rows of a column table or time series, in segments
-public record Space(int id, EngineKind engine, boolean columnar) {
+public record Space(int id, TableEngine engine, boolean columnar) {
   /// Creates a space with one entry for each row.
-  public Space(int id, EngineKind engine) {
+  public Space(int id, TableEngine engine) {
     this(id, engine, false);
   }
 

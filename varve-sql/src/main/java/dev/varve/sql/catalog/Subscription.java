@@ -1,6 +1,5 @@
 package dev.varve.sql.catalog;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.sql.type.Names;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +70,7 @@ public record Subscription(
 
   @Override
   public List<Space> spaces() {
-    return List.of(new Space(id, EngineKind.BTREE));
+    return List.of(new Space(id, TableEngine.DEFAULT));
   }
 
   /// Leaves out the password.

@@ -3,7 +3,6 @@ package dev.varve.sql.catalog;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Lsn;
 import dev.varve.sql.type.NameType;
@@ -224,7 +223,7 @@ public final class SystemTable {
         new Table(
             0,
             namespace.name() + "." + name,
-            new Space(0, EngineKind.RBTREE),
+            new Space(0, TableEngine.RBTREE),
             columns,
             columns.size(),
             List.of(),

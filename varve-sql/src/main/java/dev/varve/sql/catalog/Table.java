@@ -120,6 +120,11 @@ public record Table(
     return -1;
   }
 
+  /// Returns the `engine` option, unless the table has the default.
+  public Map<String, String> engineOption() {
+    return engineName().equals("default") ? Map.of() : Map.of("engine", engineName());
+  }
+
   /// Returns the value of the `engine` option.
   public String engineName() {
     return space.columnar() && series == null

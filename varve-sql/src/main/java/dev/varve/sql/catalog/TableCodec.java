@@ -1,6 +1,5 @@
 package dev.varve.sql.catalog;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.TaggedRecord.Reader;
 import dev.varve.sql.catalog.TaggedRecord.Writer;
 import java.util.ArrayList;
@@ -118,7 +117,7 @@ public final class TableCodec {
   }
 
   static Space readSpace(Reader in) {
-    return new Space(in.integer(1), EngineKind.ofCode(in.integer(2)), in.flag(3));
+    return new Space(in.integer(1), TableEngine.ofCode(in.integer(2)), in.flag(3));
   }
 
   private static void writeColumn(Writer out, Column column) {

@@ -2,13 +2,13 @@ package dev.varve.sql.ddl;
 
 import static dev.varve.sql.ddl.DdlContext.error;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Ancestry;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.ReplicaIdentity;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.storage.PieceWriter;
 import dev.varve.sql.syntax.Ddl;
@@ -235,7 +235,7 @@ final class AlterTable {
   private void setOptions(Map<String, String> options) {
 
     TableDraft draft = draft();
-    EngineKind engine = TableOptions.engine(options, draft.space.engine());
+    TableEngine engine = TableOptions.engine(ddl, options, draft.space.engine());
     TableOptions.applyAutoIncrement(draft, options);
     draft.hint(options);
     draft.series = SeriesOptions.alter(draft, options);

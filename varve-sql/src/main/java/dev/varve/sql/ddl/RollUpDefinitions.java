@@ -2,7 +2,6 @@ package dev.varve.sql.ddl;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
@@ -10,6 +9,7 @@ import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.RowSecurity;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.exec.RollUpWriter;
 import dev.varve.sql.function.Buckets;
@@ -81,7 +81,7 @@ record RollUpDefinitions(DdlContext ddl) {
           SqlState.FEATURE_NOT_SUPPORTED, "the state of a roll-up cannot be temporary");
     }
     String stateName = wanted == null ? freeName(view) : takeName(namespace, wanted);
-    Space space = ddl.editor().newSpace(EngineKind.BTREE, true);
+    Space space = ddl.editor().newSpace(TableEngine.DEFAULT, true);
     TableDraft draft =
         new TableDraft(
             ddl,

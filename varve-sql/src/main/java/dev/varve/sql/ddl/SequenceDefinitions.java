@@ -2,12 +2,12 @@ package dev.varve.sql.ddl;
 
 import static dev.varve.sql.ddl.DdlContext.error;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.function.SequenceAccess.Position;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
@@ -39,7 +39,7 @@ record SequenceDefinitions(DdlContext ddl) {
       SqlType type,
       SequenceOptions options,
       @Nullable Dependency owner) {
-    Space space = ddl.editor().newSpace(EngineKind.BTREE);
+    Space space = ddl.editor().newSpace(TableEngine.DEFAULT);
     Sequence sequence =
         configure(
             new Sequence(
@@ -77,7 +77,7 @@ record SequenceDefinitions(DdlContext ddl) {
   /// Saves a sequence with a new position, whose next value is `first`.
   void restart(Sequence sequence, long first) {
     requireInRange(sequence, "RESTART", first);
-    Sequence fresh = sequence.withSpace(ddl.editor().newSpace(EngineKind.BTREE));
+    Sequence fresh = sequence.withSpace(ddl.editor().newSpace(TableEngine.DEFAULT));
     ddl.put(ddl.schema().entry(sequence.id()).with(fresh));
     ddl.editor().start(fresh, first, false);
   }

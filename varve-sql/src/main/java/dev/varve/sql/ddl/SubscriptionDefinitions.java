@@ -1,11 +1,11 @@
 package dev.varve.sql.ddl;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Subscription;
 import dev.varve.sql.catalog.Subscription.Option;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.Options;
 import dev.varve.sql.storage.OpenTables;
@@ -76,7 +76,7 @@ record SubscriptionDefinitions(DdlContext ddl, DatabaseObjects objects) {
     boolean copies = options.flag("copy_data", connects);
     Subscription subscription =
         new Subscription(
-            ddl.editor().newSpace(EngineKind.BTREE).id(),
+            ddl.editor().newSpace(TableEngine.DEFAULT).id(),
             objects.newName(name),
             objects.database(),
             edited(List.of(), Edit.SET, create.publications()),

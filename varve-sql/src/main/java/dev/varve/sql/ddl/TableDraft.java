@@ -2,7 +2,6 @@ package dev.varve.sql.ddl;
 
 import static dev.varve.sql.ddl.DdlContext.error;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Ancestry;
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
@@ -15,6 +14,7 @@ import dev.varve.sql.catalog.PartitionBound;
 import dev.varve.sql.catalog.PartitionKey;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.catalog.UserCollation;
 import dev.varve.sql.exec.RowExpression;
@@ -178,11 +178,11 @@ final class TableDraft {
   }
 
   /// Saves the table with empty spaces for its rows and indexes.
-  Table saveEmpty(EngineKind engine) {
+  Table saveEmpty(TableEngine engine) {
     return saveEmpty(engine, false);
   }
 
-  Table saveEmpty(EngineKind engine, boolean restartCounter) {
+  Table saveEmpty(TableEngine engine, boolean restartCounter) {
     long last = restartCounter ? 0 : ddl.editor().lastAutoIncrement(space);
     space = ddl.editor().newSpace(engine, columnar);
     ddl.editor().replacing(original, space);
@@ -193,14 +193,14 @@ final class TableDraft {
   }
 
   /// Saves the table and copies its rows into the new layout. Added columns get their defaults.
-  Table rewrite(EngineKind engine) {
+  Table rewrite(TableEngine engine) {
     return rewrite(engine, Set.of(), Map.of());
   }
 
-  /// Like [#rewrite(EngineKind)], and computes the columns at some positions from the old row.
+  /// Like [#rewrite(TableEngine)], and computes the columns at some positions from the old row.
   ///
   /// @param changed the positions of the old columns that get new values
-  Table rewrite(EngineKind engine, Set<Integer> changed, Map<Integer, RowExpression> conversions) {
+  Table rewrite(TableEngine engine, Set<Integer> changed, Map<Integer, RowExpression> conversions) {
     BitSet fresh = new BitSet();
     fresh.set(original.columns().size(), columns.size());
     changed.forEach(fresh::set);
@@ -359,7 +359,7 @@ final class TableDraft {
   /// A derived index stores large files and short-lived change records, which suit a B+Tree.
   Space indexSpace(String kind) {
     return ddl.editor()
-        .newSpace(ddl.statement().derivedKind(kind) != null ? EngineKind.BTREE : space.engine());
+        .newSpace(ddl.statement().derivedKind(kind) != null ? TableEngine.DEFAULT : space.engine());
   }
 
   /// Describes a column for an error message.

@@ -1,8 +1,8 @@
 package dev.varve.sql.ddl;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -49,7 +49,7 @@ final class TableOptions {
   }
 
   /// Rejects unknown options, and returns the engine that the options name.
-  static EngineKind engine(Map<String, String> options, EngineKind absent) {
+  static TableEngine engine(DdlContext ddl, Map<String, String> options, TableEngine absent) {
     for (String option : withoutHints(options).keySet()) {
       if (!OPTIONS.contains(option) && !option.matches(TIMESCALE)) {
         throw new SqlException(
@@ -61,9 +61,14 @@ final class TableOptions {
       }
     }
     return switch (options.getOrDefault("engine", absent.name()).toLowerCase(Locale.ROOT)) {
-      case "btree", Table.COLUMNAR -> EngineKind.BTREE;
-      case "lsm" -> EngineKind.LSM;
-      case "rbtree" -> EngineKind.RBTREE;
+      case "default", Table.COLUMNAR -> TableEngine.DEFAULT;
+      // A node of release 0.3.0 does not tell the two apart.
+      case "btree" ->
+          ddl.statement().transaction().store().storage.hasVersion4()
+              ? TableEngine.BTREE
+              : TableEngine.DEFAULT;
+      case "lsm" -> TableEngine.LSM;
+      case "rbtree" -> TableEngine.RBTREE;
       default ->
           throw new SqlException(
               SqlState.INVALID_PARAMETER_VALUE,
@@ -82,7 +87,7 @@ final class TableOptions {
   static Space newSpace(DdlContext ddl, Map<String, String> options) {
     return ddl.editor()
         .newSpace(
-            engine(options, EngineKind.BTREE),
+            engine(ddl, options, TableEngine.DEFAULT),
             SeriesOptions.isSeries(options) || isColumnar(options, false));
   }
 

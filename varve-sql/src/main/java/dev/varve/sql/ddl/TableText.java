@@ -88,7 +88,7 @@ public final class TableText {
         + (table.isPartitioned() ? " PARTITION BY " + partitions.key(table) : "")
         + SeriesOptions.text(table)
         + Distributing.text(table)
-        + options(Map.of("engine", table.engineName()))
+        + options(table.engineOption())
         + ";"
         + after;
   }

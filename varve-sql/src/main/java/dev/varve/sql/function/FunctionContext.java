@@ -1,5 +1,6 @@
 package dev.varve.sql.function;
 
+import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Rights;
@@ -82,6 +83,11 @@ public interface FunctionContext extends TypeContext {
   /// Estimates the size of the committed keys and values in a space.
   default long estimateBytes(Space space) {
     return 0;
+  }
+
+  /// Returns the engine that holds a space now.
+  default EngineKind engineOf(Space space) {
+    throw new UnsupportedOperationException("no tables are available here");
   }
 
   /// Like [#estimateBytes], with the rows that other shards have of a distributed table.

@@ -73,7 +73,9 @@ final class TypeModifierFunctions {
         "_pg_table_engine(bigint) text",
         a -> {
           Table found = a.context().schema().findTable(Oids.id(a.integer(0)));
-          return found == null ? null : found.space().engine().name().toLowerCase(Locale.ROOT);
+          return found == null
+              ? null
+              : a.context().engineOf(found.space()).name().toLowerCase(Locale.ROOT);
         },
         STABLE);
   }

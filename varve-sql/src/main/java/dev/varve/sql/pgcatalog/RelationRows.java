@@ -150,9 +150,7 @@ final class RelationRows {
         options.put("max_size", new ByteSize(series.maxBytes()).toString());
       }
     }
-    if (!table.engineName().equals("btree")) {
-      options.put("engine", table.engineName());
-    }
+    options.putAll(table.engineOption());
     if (table.distribution() instanceof Distribution(int column)) {
       options.put(
           column < 0 ? "replicated" : "distribute_by",

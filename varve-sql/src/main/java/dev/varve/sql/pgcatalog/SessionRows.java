@@ -1,6 +1,7 @@
 package dev.varve.sql.pgcatalog;
 
 import dev.varve.kv.CacheStats;
+import dev.varve.kv.Keyspace;
 import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Oids;
@@ -11,6 +12,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.setting.Setting;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
+import dev.varve.sql.storage.DefaultTables;
 import dev.varve.sql.storage.LiveState;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.txn.Activities;
@@ -40,6 +42,7 @@ final class SessionRows {
             DatabaseSettings.all(rows.schema().catalog()).forEach(each -> database(rows, each)));
     catalog.live(
         "pg_stat_progress_copy", rows -> all(rows).all().forEach(each -> copy(rows, each)));
+    catalog.live("pg_stat_progress_engine_move", SessionRows::engineMove);
     catalog.live("pg_locks", SessionRows::locks);
     catalog.live("pg_prepared_statements", SessionRows::prepared);
     catalog.live("pg_cursors", SessionRows::cursors);
@@ -60,6 +63,20 @@ final class SessionRows {
     return database != null
         ? database.name()
         : session.database() == DatabaseSettings.ID ? Parser.DATABASE : null;
+  }
+
+  private static void engineMove(Rows rows) {
+    DefaultTables.keyspace(rows.context().transaction().store().storage.store())
+        .flatMap(Keyspace::engineMove)
+        .ifPresent(
+            move ->
+                rows.add(
+                    "engine phase entries_done entries_total waiting_for",
+                    move.target().name().toLowerCase(Locale.ROOT),
+                    move.obstacle() == null ? "copying" : "waiting",
+                    move.entriesDone(),
+                    move.entriesTotal(),
+                    move.obstacle()));
   }
 
   private static void copy(Rows rows, Activity session) {

@@ -1,6 +1,5 @@
 package dev.varve.sql.storage;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.kv.Entry;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
@@ -9,11 +8,13 @@ import dev.varve.kv.Snapshot;
 import dev.varve.kv.VarveException;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.storage.borrow.Borrowing;
 import dev.varve.sql.storage.borrow.Borrowings;
 import dev.varve.sql.storage.borrow.LatestView;
 import dev.varve.sql.storage.borrow.Separation;
 import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.type.SqlException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -72,21 +73,22 @@ final class BorrowedSpaces implements Separation.Host {
     }
     current = new Borrowings(all);
     for (Entry record : records(catalog, OWNERLESS)) {
-      var _ = store.reserveIds(idOf(record));
+      var _ = store.reserveIds(PieceReference.ownerOf(idOf(record)));
       mayHaveGarbage = true;
     }
   }
 
   private void noteCopy(int id) {
-    int first = Math.min(firstCopy, id);
-    int last = Math.max(lastCopy, id);
+    int first = Math.min(firstCopy, PieceReference.ownerOf(id));
+    int last = Math.max(lastCopy, PieceReference.ownerOf(id));
     firstCopy = first;
     lastCopy = last;
   }
 
   /// Returns false if a space borrows at no snapshot.
   boolean mayBorrow(Space space) {
-    return space.id() <= lastCopy && space.id() >= firstCopy;
+    int id = PieceReference.ownerOf(space.id());
+    return id <= lastCopy && id >= firstCopy;
   }
 
   /// Returns a space's entries at a snapshot, given its keyspace at that snapshot.
@@ -221,7 +223,7 @@ final class BorrowedSpaces implements Separation.Host {
     for (Entry record : records(store.catalog().keyspace, OWNERLESS)) {
       int id = idOf(record);
       if (record.value()[0] == FORMAT && !uncommitted.contains(id) && current.from(id).isEmpty()) {
-        Space space = new Space(id, EngineKind.ofCode(record.value()[1]));
+        Space space = new Space(id, TableEngine.ofCode(record.value()[1]));
         batch.deleteRange(keyspace(space), Keys.all(space));
         batch.delete(store.catalog().keyspace, record.key());
         Optional.ofNullable(current.of(id)).ifPresent(ended::add);

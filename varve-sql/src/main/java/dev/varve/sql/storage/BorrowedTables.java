@@ -10,6 +10,7 @@ import dev.varve.sql.storage.borrow.Borrowing;
 import dev.varve.sql.storage.borrow.EntryForm;
 import dev.varve.sql.storage.column.SeriesView;
 import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -74,12 +75,11 @@ public final class BorrowedTables implements Participant {
   }
 
   private boolean canLend(Table table, StatementContext snapshot) {
-    if (!store.storage.hasLatestVersion()
-        || store.hasPieces(table.space())
-        || !snapshot.tuning().allows(Shortcut.BORROWED_TABLES)) {
+    if (!store.storage.hasLatestVersion() || !snapshot.tuning().allows(Shortcut.BORROWED_TABLES)) {
+
       return false;
     }
-    for (Space space : table.spaces()) {
+    for (Space space : store.withPieces(Set.copyOf(table.spaces()))) {
       SpaceState state = store.find(space);
       if (state == null
           || state.lastCommit > snapshot.view.commit
@@ -132,6 +132,12 @@ public final class BorrowedTables implements Participant {
       to.rows = from.rows;
       to.lastRowId.set(from.lastRowId.get());
       copies.add(to.space);
+      if (store.hasPieces(from.space)) {
+        SpaceState source = store.open(PieceReference.spaceOf(from.space));
+        SpaceState copy = store.open(PieceReference.spaceOf(to.space));
+        copy.lastRowId.set(source.lastRowId.get());
+        added.add(borrowing(pair, source.space, copy.space, EntryForm.ROWS));
+      }
       if (from.space.columnar()) {
         adjustSegments(from, to, adjustments);
       }

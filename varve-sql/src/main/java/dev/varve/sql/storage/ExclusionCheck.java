@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.storage.column.MergedEntries;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.Range;
 import dev.varve.sql.type.SqlException;
@@ -224,8 +225,17 @@ final class ExclusionCheck {
     if (stored == null) {
       return null;
     }
-    @Nullable Object[] found =
-        keys.valuesOrNulls(context, context.pieces().decode(rows.table, stored));
+    @Nullable Object[] found;
+    try {
+      found = keys.valuesOrNulls(context, context.pieces().decode(rows.table, stored));
+    } catch (SqlException e) {
+      // The row is not locked, so a commit may just have replaced it and deleted its pieces.
+      if (!RowCodec.hasReferences(stored) || Arrays.equals(stored, rows.writes.latest(rowKey))) {
+        throw e;
+      }
+      context.checkCancelled();
+      return read(context, key, rowKey);
+    }
     return Arrays.equals(key, Keys.concat(keys.prefix(found, found.length), rowKey))
         ? new Entry(key, found)
         : null;

@@ -1,11 +1,11 @@
 package dev.varve.sql.storage;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Grants;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.catalog.TaggedRecord;
 import dev.varve.sql.function.LargeObjects;
 import dev.varve.sql.storage.column.MergedEntries;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// Stores large objects in a space of their own, as `docs/format/sql.md` describes. The lock on an
 /// object's header covers its pages.
 public record LargeObjectPages(StatementContext context, int database) implements LargeObjects {
-  static final Space SPACE = new Space(Integer.MAX_VALUE, EngineKind.LSM);
+  static final Space SPACE = new Space(Integer.MAX_VALUE, TableEngine.LSM);
   private static final long OID_END = 1L << 32;
 
   private static final int HEADER = 0;

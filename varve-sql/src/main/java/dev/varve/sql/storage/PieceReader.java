@@ -4,16 +4,18 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.storage.row.RowCodec;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.StreamedBytes;
+import dev.varve.sql.type.ValueCodec;
 import org.jspecify.annotations.Nullable;
 
-/// Turns the [PieceReference]s in a statement's rows into values. They become arrays, unless the
-/// statement's plan accepts [StreamedBytes].
+/// Turns the [PieceReference]s in a statement's rows into values. A long `bytea` stays
+/// [StreamedBytes] if the statement's plan accepts that.
 public final class PieceReader {
   private final StatementContext context;
 
@@ -56,11 +58,15 @@ public final class PieceReader {
       return count == piece.length ? piece : range(piece, from % PIECE_BYTES, count);
     }
 
-    /// A writer reads rows that are newer than its statement and its snapshot.
+    /// A writer reads rows that are newer than its statement and its snapshot, and a sample reads
+    /// rows that its transaction has deleted.
     private byte @Nullable [] find(byte[] key) {
       WriteSet own = context.transaction.findWrites(space);
       WriteSet.Version version = own == null ? null : own.visible(key, statement);
-      byte[] piece = version != null ? version.value() : context.view.get(space, key);
+      byte[] piece =
+          version != null && version.value() != null
+              ? version.value()
+              : context.view.get(space, key);
       if (piece != null) {
         return piece;
       }
@@ -83,9 +89,25 @@ public final class PieceReader {
         || table.foreignKeys().stream().anyMatch(key -> key.columns().contains(column));
   }
 
+  /// Returns whether a writer may need a column of a row that it has not locked.
+  static boolean isConstrained(Table table, int column) {
+    return table.indexes().stream()
+            .anyMatch(index -> index.unique() && index.columns().contains(column))
+        || table.foreignKeys().stream().anyMatch(key -> key.columns().contains(column));
+  }
+
   private Object value(Table table, int column, PieceReference reference, boolean streams) {
     Stored value = new Stored(context.unforked(), PieceReference.spaceOf(table.space()), reference);
-    if (!streams || isKey(table, column)) {
+    SqlType type = table.columns().get(column).type();
+    if (type.kind() != SqlType.Kind.BYTES) {
+      context.chargeScratch(2L * reference.length());
+      byte[] bytes =
+          reference.pieces() == 1 ? StreamedBytes.piece(value, 0) : StreamedBytes.whole(value);
+      return ValueCodec.fromBytes(type, bytes, 0, bytes.length);
+    }
+    if (!streams
+        || reference.length() < context.tuning().get(Threshold.STREAMED_BYTES)
+        || isKey(table, column)) {
       return load(value);
     }
     context.chargeScratch(reference.length(0));
@@ -93,7 +115,7 @@ public final class PieceReader {
   }
 
   /// Replaces the references among the decoded columns of a row.
-  void resolve(Table table, int[] columns, @Nullable Object[] row, int offset) {
+  public void resolve(Table table, int[] columns, @Nullable Object[] row, int offset) {
     for (int i = 0; i < columns.length; i++) {
       if (row[offset + i] instanceof PieceReference reference) {
         row[offset + i] = value(table, columns[i], reference, context.streamsValues());
@@ -103,7 +125,7 @@ public final class PieceReader {
 
   /// Replaces the references in the first rows of a vector.
   void resolve(Table table, int column, ColumnVector vector, int rows) {
-    if (vector.type.kind() == SqlType.Kind.BYTES && !vector.isEncoded()) {
+    if (PieceReference.mayBeIn(table, column) && !vector.isEncoded()) {
       for (int row = 0; row < rows; row++) {
         if (!vector.nulls[row] && vector.objects[row] instanceof PieceReference reference) {
           vector.objects[row] = value(table, column, reference, context.streamsValues());
@@ -118,6 +140,18 @@ public final class PieceReader {
     Object[] row = RowCodec.decode(table, stored);
     if (RowCodec.hasReferences(stored)) {
       stream(table, row);
+    }
+    return row;
+  }
+
+  /// Decodes a row for its unique and foreign keys alone. Other columns keep their references,
+  /// whose pieces a concurrent commit may have deleted.
+  public Object[] decodeKeys(Table table, byte[] stored) {
+    Object[] row = RowCodec.decode(table, stored);
+    for (int i = 0; i < row.length; i++) {
+      if (row[i] instanceof PieceReference reference && isConstrained(table, i)) {
+        row[i] = value(table, i, reference, false);
+      }
     }
     return row;
   }

@@ -1,29 +1,31 @@
 package dev.varve.sql.storage;
 
-import dev.varve.kv.ByteSlice;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.WriteSet;
+import dev.varve.sql.type.JsonbType;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.StreamedBytes;
+import dev.varve.sql.type.ValueCodec;
+import dev.varve.sql.type.Values;
+import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Stores a table's long `bytea` values in pieces, and deletes them with their rows.
+/// Stores a table's long values in pieces, and deletes them with their rows.
 ///
-/// Pieces are ordinary writes of the transaction, which the row's lock covers. New ones go to its
-/// sink, so they leave memory as sorted runs and are written once.
+/// Pieces are ordinary writes of the transaction, which the row's lock covers. Those of a load or a
+/// streamed value go to its sink, so they leave memory as sorted runs and are written once.
 ///
 /// @threads the transaction's
 public final class PieceWriter {
   private final SqlTransaction transaction;
   private final Table table;
 
-  /// The positions of the `bytea` columns.
+  /// The positions of the [separable][#isSeparable] columns.
   private final int[] columns;
 
   PieceWriter(SqlTransaction transaction, Table table, int[] columns) {
@@ -32,10 +34,22 @@ public final class PieceWriter {
     this.columns = columns;
   }
 
-  /// Returns whether a value is streamed, or long enough for pieces.
+  /// Returns whether a value is streamed, or long enough for that.
   public static boolean isLong(@Nullable Object value, Tuning tuning) {
     return value instanceof StreamedBytes
         || (value instanceof byte[] bytes && bytes.length >= tuning.get(Threshold.STREAMED_BYTES));
+  }
+
+  /// Returns whether the long values of a column are stored in pieces.
+  static boolean isSeparable(Table table, int column) {
+    SqlType type = table.columns().get(column).type();
+    boolean document =
+        switch (type.kind()) {
+          case TEXT, JSON, VECTOR -> true;
+          default -> type.definition() == JsonbType.JSONB.definition();
+        };
+    return !table.columns().get(column).isVirtual()
+        && (type.kind() == SqlType.Kind.BYTES || (document && !table.space().columnar()));
   }
 
   /// Returns a row as it is stored, with references in place of its long values.
@@ -43,43 +57,98 @@ public final class PieceWriter {
   /// @param replaced the locked row whose pieces it takes over or deletes
   @Nullable Object[] store(
       StatementContext context, @Nullable Object[] row, WriteSet.@Nullable Node replaced) {
+    List<PieceReference> old = replaced == null ? List.of() : references(replaced);
+    if (old.isEmpty() && !mayHaveLongValue(row)) {
+      return row;
+    }
     @Nullable Object[] stored = row.clone();
-    // Deletions go first, because one stops a sink that has entries.
-    for (PieceReference old : replaced == null ? List.<PieceReference>of() : references(replaced)) {
-      if (!keep(old, stored)) {
-        delete(old);
+    @Nullable Object[] unwritten = new Object[row.length];
+    for (int column : columns) {
+      Object bytes = separated(column, row[column]);
+      PieceReference kept = bytes == null ? null : find(old, bytes);
+      if (kept != null) {
+        old.remove(kept);
+        stored[column] = kept;
+      } else {
+        unwritten[column] = bytes;
       }
     }
+    // Deletions go first, because one stops a sink that has entries.
+    old.forEach(this::delete);
     for (int column : columns) {
-      Object value = stored[column];
-      if (value != null && isLong(value, context.tuning()) && takes(column, value)) {
-        stored[column] = write(context, value);
+      Object bytes = unwritten[column];
+      if (bytes != null) {
+        stored[column] = write(context, bytes);
       }
     }
     context.pieces().loadAll(stored);
     return stored;
   }
 
-  /// Rows travel between a cluster's shards as they are stored, so only a local store has pieces.
-  private boolean takes(int column, Object value) {
-    return PieceReference.isPossibleIn(table.space())
-        && transaction.store.storage.isLocal()
-        && table.distribution() == null
-        && !PieceReader.isKey(table, column)
-        && StreamedBytes.length(value) <= SqlType.VALUE_BYTES_MAX
-        && transaction.store.tuning.reaches(Threshold.STREAMED_BYTES, StreamedBytes.length(value));
-  }
-
-  private boolean keep(PieceReference old, @Nullable Object[] row) {
+  private boolean mayHaveLongValue(@Nullable Object[] row) {
     for (int column : columns) {
-      if (row[column] instanceof PieceReader.Stored value
-          && value.reference.equals(old)
-          && value.space.equals(PieceReference.spaceOf(table.space()))) {
-        row[column] = old;
+      if (mayBeLong(row[column])) {
         return true;
       }
     }
     return false;
+  }
+
+  /// Tests a value without encoding it.
+  private boolean mayBeLong(@Nullable Object value) {
+    long most =
+        value instanceof String text
+            ? 3L * text.length()
+            : value instanceof float[] vector ? 4L * vector.length : 3 * Values.size(value);
+    return most >= transaction.store.tuning.get(Threshold.SEPARATE_BYTES)
+        || isLong(value, transaction.store.tuning);
+  }
+
+  /// Returns the stored form of a value that belongs in pieces, or null. The rows of distributed
+  /// tables travel between shards as they are stored, and a cluster does not stream values.
+  private @Nullable Object separated(int column, @Nullable Object value) {
+    if (value == null
+        || !mayBeLong(value)
+        || !PieceReference.isPossibleIn(table.space())
+        || table.distribution() != null) {
+      return null;
+    }
+    SqlStore store = transaction.store;
+    boolean binary = value instanceof StreamedBytes || value instanceof byte[];
+    Object bytes = binary ? value : ValueCodec.toBytes(value);
+    int length = StreamedBytes.length(bytes);
+    boolean apart =
+        (binary && store.tuning.reaches(Threshold.STREAMED_BYTES, length))
+            ? store.storage.isLocal() && !PieceReader.isKey(table, column)
+            : !table.space().columnar()
+                && store.tuning.reaches(Threshold.SEPARATE_BYTES, length)
+                && store.storage.hasVersion4()
+                && !PieceReader.isConstrained(table, column);
+    return apart && length <= SqlType.VALUE_BYTES_MAX ? bytes : null;
+  }
+
+  /// Returns the reference whose pieces already hold a value, or null.
+  private @Nullable PieceReference find(List<PieceReference> old, Object bytes) {
+    for (PieceReference each : old) {
+      if (bytes instanceof PieceReader.Stored value
+          ? value.reference.equals(each)
+              && value.space.equals(PieceReference.spaceOf(table.space()))
+          : holds(each, bytes)) {
+        return each;
+      }
+    }
+    return null;
+  }
+
+  private boolean holds(PieceReference reference, Object bytes) {
+    WriteSet set = writes();
+    boolean equal = reference.length() == StreamedBytes.length(bytes);
+    for (int i = 0; equal && i < reference.pieces(); i++) {
+      equal =
+          Arrays.equals(
+              set.latest(reference.key(set.space.space, i)), StreamedBytes.piece(bytes, i));
+    }
+    return equal;
   }
 
   private WriteSet writes() {
@@ -95,7 +164,9 @@ public final class PieceWriter {
             set.space.lastRowId.updateAndGet(last -> Math.max(least, last + 1)),
             StreamedBytes.length(value));
     transaction.saveCounters(set);
-    transaction.expectWrites(Threshold.BULK_WRITES.standard);
+    if (isLong(value, context.tuning())) {
+      transaction.expectWrites(Threshold.BULK_WRITES.standard);
+    }
     for (int i = 0; i < reference.pieces(); i++) {
       context.checkCancelled();
       byte[] key = reference.key(set.space.space, i);
@@ -121,22 +192,15 @@ public final class PieceWriter {
 
   private List<PieceReference> references(WriteSet.Node node) {
     byte[] stored = transaction.store.hasPieces(table.space()) ? node.set.latest(node) : null;
-    if (stored == null || !RowCodec.hasReferences(stored)) {
-      return List.of();
-    }
-    Object[] values = new Object[columns.length];
-    RowCodec.decode(table, new ByteSlice().wrap(stored), null, columns, values, 0);
-    return Stream.of(values)
-        .filter(PieceReference.class::isInstance)
-        .map(PieceReference.class::cast)
-        .toList();
+    return stored == null ? List.of() : RowCodec.references(stored);
   }
 
-  /// Deletes the pieces of a column that is being dropped from a locked table.
+  /// Deletes the pieces of a `bytea` column that is being dropped from a locked table. Those of
+  /// other types go with the next change of their row, so that dropping them reads nothing.
   public static void dropColumn(StatementContext context, Table table, int column) {
     int[] only = {column};
     if (context.transaction.store.hasPieces(table.space())
-        && PieceReference.mayBeAmong(table, only)
+        && table.columns().get(column).type().kind() == SqlType.Kind.BYTES
         && !table.columns().get(column).isVirtual()) {
       PieceWriter writer = new PieceWriter(context.transaction, table, only);
       context.advance();

@@ -18,6 +18,7 @@ import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.txn.WriteSetContents;
 import dev.varve.sql.type.Names;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +95,10 @@ final class PreparedImage {
   }
 
   private MessageWriter start(int code, Space space) {
-    return start(code).number(space.id()).choice(space.engine()).flag(space.columnar());
+    return start(code)
+        .number(space.id())
+        .text(space.engine().keyspace().toUpperCase(Locale.ROOT))
+        .flag(space.columnar());
   }
 
   private void definitions() {

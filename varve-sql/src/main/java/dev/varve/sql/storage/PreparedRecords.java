@@ -1,12 +1,12 @@
 package dev.varve.sql.storage;
 
 import dev.varve.kv.Cursor;
-import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.VarveException;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.catalog.TaggedRecord;
 import dev.varve.sql.storage.PreparedTransactions.Header;
 import dev.varve.sql.storage.row.Keys;
@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 /// presence decides.
 record PreparedRecords(SqlStore store) {
   private static final byte[] PREFIX =
-      Keys.start(new Space(Integer.MAX_VALUE, EngineKind.BTREE)).toByteArray();
+      Keys.start(new Space(Integer.MAX_VALUE, TableEngine.DEFAULT)).toByteArray();
   private static final byte HEADER = 'h';
   private static final byte CHUNK = 'c';
 
@@ -33,7 +33,7 @@ record PreparedRecords(SqlStore store) {
   }
 
   private Keyspace keyspace() {
-    return store.keyspace(EngineKind.BTREE);
+    return store.keyspace(TableEngine.DEFAULT);
   }
 
   /// Returns false if nothing can have been stored.

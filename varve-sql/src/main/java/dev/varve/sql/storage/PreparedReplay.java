@@ -1,6 +1,5 @@
 package dev.varve.sql.storage;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.kv.Isolation;
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Catalog;
@@ -11,6 +10,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.shard.MessageReader;
 import dev.varve.sql.storage.row.PieceReference;
@@ -92,7 +92,7 @@ final class PreparedReplay {
   }
 
   private static Space space(MessageReader in) {
-    return new Space(in.integer(), in.choice(EngineKind.class), in.flag());
+    return new Space(in.integer(), TableEngine.ofKeyspace(in.text()), in.flag());
   }
 
   /// No other transaction sees a new space. The space of an unfinished index is gone after a

@@ -1,7 +1,6 @@
 package dev.varve.sql.storage;
 
 import dev.varve.kv.Cursor;
-import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceView;
@@ -10,6 +9,7 @@ import dev.varve.kv.UsageException;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.shard.Sequencer;
 import dev.varve.sql.storage.column.MergedEntries;
 import dev.varve.sql.storage.column.SeriesEntries;
@@ -48,7 +48,7 @@ public final class ReadView {
 
   private @Nullable Map<Space, SeriesView> series;
   private @Nullable Map<Space, KeyspaceView> copies;
-  private @Nullable EngineKind lastEngine;
+  private @Nullable TableEngine lastEngine;
   private @Nullable KeyspaceView lastView;
   private @Nullable Table lastTable;
 

@@ -160,6 +160,9 @@ public final class RowCursor implements AutoCloseable {
         batches = new BatchDecoder(table, columns, context.tuning());
       }
       count = batches.read(rows, into, max);
+      if (!batches.hasMetReferences()) {
+        return count;
+      }
     }
     for (int i = 0; pieces != null && i < columns.length; i++) {
       if (i >= deferred.length || !deferred[i]) {

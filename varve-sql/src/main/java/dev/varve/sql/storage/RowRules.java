@@ -76,8 +76,8 @@ public final class RowRules {
   /// Null unless the table is partitioned or a partition.
   public final @Nullable PartitionKeys partitionKeys;
 
-  /// The positions of the stored `bytea` columns.
-  final int[] byteColumns;
+  /// The positions of the columns whose long values are stored in pieces.
+  final int[] separable;
 
   private final Table table;
   private final boolean outdated;
@@ -124,10 +124,8 @@ public final class RowRules {
     }
     generated =
         IntStream.range(0, columns.length).filter(i -> columns[i].generatedSql() != null).toArray();
-    byteColumns =
-        IntStream.range(0, columns.length)
-            .filter(i -> columns[i].type().kind() == SqlType.Kind.BYTES && !columns[i].isVirtual())
-            .toArray();
+    separable =
+        IntStream.range(0, columns.length).filter(i -> PieceWriter.isSeparable(table, i)).toArray();
     numbered =
         IntStream.range(0, columns.length)
             .filter(i -> columns[i].sequenceId() != 0 && followsValues(columns[i]))

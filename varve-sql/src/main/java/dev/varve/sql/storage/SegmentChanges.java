@@ -91,7 +91,7 @@ final class SegmentChanges {
   /// Deletes the loose entries in a range for which a test, called in order, holds.
   void removeLoose(KeyRange span, Predicate<Cursor> obsolete) {
     // A range delete is shorter in the log, but would slow the reads of an LSM tree.
-    boolean asRanges = view.space.engine() != EngineKind.LSM;
+    boolean asRanges = keyspace.options().engine() != EngineKind.LSM;
     try (Cursor loose = view.stored.cursor(span)) {
       for (boolean valid = loose.seekToFirst(); valid; valid = valid && loose.next()) {
         byte[] first = loose.key();

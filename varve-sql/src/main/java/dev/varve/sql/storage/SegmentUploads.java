@@ -11,6 +11,7 @@ import dev.varve.kv.VarveException;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.storage.column.SegmentEncoder.Encoded;
 import dev.varve.sql.storage.column.SeriesView;
 import dev.varve.sql.storage.row.Keys;
@@ -59,7 +60,7 @@ final class SegmentUploads {
     batch.put(store.catalog().keyspace, key(space, segment.number()), record);
     // Retention releases space by how much it has logged, and an LSM run has no blob files.
     if ((table.series() == null || !table.series().hasRetention())
-        && space.engine() == EngineKind.BTREE
+        && keyspace.options().engine() == EngineKind.BTREE
         && store.staged.mayBypassLog()
         && store.tuning.reaches(Threshold.RUN_BYTES, RUN_WEIGHT * segment.outsideBytes())
         && commitAsRun(keyspace, segment, key(space, segment.number()), record)) {
@@ -146,6 +147,16 @@ final class SegmentUploads {
         .toList();
   }
 
+  /// Returns the ids of the spaces that have uploads of segments.
+  static List<Integer> columnarSpaces(KeyspaceView catalog) {
+    return catalog.entries(KeyRange.prefix(new byte[] {KIND}), Integer.MAX_VALUE).stream()
+        .map(entry -> ByteBuffer.wrap(entry.key()))
+        .filter(key -> key.getLong(5) != WHOLE_SPACE)
+        .map(key -> key.getInt(1))
+        .distinct()
+        .toList();
+  }
+
   /// Deletes the uploads of an earlier process or leader, and returns their greatest space id.
   int recover(Keyspace catalog) {
     int lastId = 0;
@@ -158,7 +169,7 @@ final class SegmentUploads {
       ByteBuffer key = ByteBuffer.wrap(entry.key());
       lastId = key.getInt(1);
       if (!store.isReadOnly()) {
-        abandon(new Space(lastId, EngineKind.ofCode(entry.value()[1]), true), key.getLong(5));
+        abandon(new Space(lastId, TableEngine.ofCode(entry.value()[1]), true), key.getLong(5));
       }
     }
     return lastId;

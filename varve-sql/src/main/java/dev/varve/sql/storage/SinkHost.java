@@ -2,6 +2,7 @@ package dev.varve.sql.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.LimitException;
 import dev.varve.kv.SortedRun;
@@ -10,6 +11,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.txn.BulkSink;
+import java.util.concurrent.locks.LockSupport;
 
 /// Tells a transaction's [BulkSink] where its runs may go.
 record SinkHost(SqlTransaction transaction, SqlStore store) implements BulkSink.Host {
@@ -26,6 +28,16 @@ record SinkHost(SqlTransaction transaction, SqlStore store) implements BulkSink.
   @Override
   public SortedRun newRun(Keyspace keyspace) {
     return store.storage.newRun(keyspace);
+  }
+
+  @Override
+  public void awaitMove(Keyspace keyspace, long loadBytes) {
+    while (loadBytes > budget() / 16
+        && keyspace.engineMove().filter(move -> move.obstacle() == null).isPresent()
+        && keyspace.estimate(KeyRange.all()).bytes() < 16 * loadBytes) {
+      transaction.interrupts.check();
+      LockSupport.parkNanos(10_000_000);
+    }
   }
 
   /// A staged commit's deletes would hide the new keys, and a run cannot use the reserve of a full

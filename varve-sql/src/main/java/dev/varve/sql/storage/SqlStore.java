@@ -2,7 +2,6 @@ package dev.varve.sql.storage;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.kv.Isolation;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceView;
@@ -17,6 +16,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardRole;
@@ -34,7 +34,6 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -50,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 public final class SqlStore {
-  private static final Space CATALOG = new Space(0, EngineKind.RBTREE);
+  private static final Space CATALOG = new Space(0, TableEngine.RBTREE);
 
   public final ExportedSnapshots exportedSnapshots = new ExportedSnapshots();
   public final Storage storage;
@@ -97,7 +96,7 @@ public final class SqlStore {
   final BorrowedSpaces borrowed = new BorrowedSpaces(this);
   private final SqlMemory memory;
 
-  private final Map<EngineKind, Keyspace> keyspaces = new ConcurrentHashMap<>();
+  private final Map<TableEngine, Keyspace> keyspaces = new ConcurrentHashMap<>();
   private final Map<Space, SpaceState> spaces = new ConcurrentHashMap<>();
   private final Map<String, IndexKind> indexKinds = new ConcurrentHashMap<>();
   final WorkerPool workers = new WorkerPool();
@@ -411,11 +410,13 @@ public final class SqlStore {
     return indexKinds.get(name);
   }
 
-  public Keyspace keyspace(EngineKind engine) {
+  public Keyspace keyspace(TableEngine engine) {
     Keyspace known = keyspaces.get(engine);
-    return known != null
-        ? known
-        : keyspaces.computeIfAbsent(engine, _ -> keyspace(engine.name().toLowerCase(Locale.ROOT)));
+    if (known == null) {
+      known = keyspaces.computeIfAbsent(engine, _ -> keyspace(engine.keyspace()));
+      DefaultTables.watch(storage.store());
+    }
+    return known;
   }
 
   /// Returns the latest stored entries of a space, with those that it borrows.
@@ -517,7 +518,7 @@ public final class SqlStore {
     return withPieces(unused);
   }
 
-  private Set<Space> withPieces(Set<Space> some) {
+  Set<Space> withPieces(Set<Space> some) {
     Set<Space> all = new HashSet<>(some);
     for (Space space : some) {
       if (hasPieces(space)) {

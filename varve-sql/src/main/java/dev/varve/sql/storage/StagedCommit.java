@@ -2,7 +2,6 @@ package dev.varve.sql.storage;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.kv.Isolation;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
@@ -12,6 +11,7 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.StagedWrites;
@@ -82,7 +82,7 @@ public final class StagedCommit {
     }
     List<Space> spaces = new ArrayList<>();
     for (int count = in.getInt(); count > 0; count--) {
-      spaces.add(new Space(in.getInt(), EngineKind.ofCode(in.get()), in.get() != 0));
+      spaces.add(new Space(in.getInt(), TableEngine.ofCode(in.get()), in.get() != 0));
     }
     long[] undone = new long[in.remaining() / Long.BYTES];
     in.asLongBuffer().get(undone);

@@ -4,13 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.Cursor;
-import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.MemoryReservation;
 import dev.varve.kv.VarveException;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.Spill;
 import dev.varve.sql.txn.StagedWrites;
@@ -196,7 +196,7 @@ public final class StagedCommits {
   }
 
   private void requireMemory(long bytes) {
-    long used = store.keyspace(EngineKind.RBTREE).stats().memoryBytes();
+    long used = store.keyspace(TableEngine.RBTREE).stats().memoryBytes();
     try (MemoryReservation trial = store.storage.store().memoryReservation()) {
       if (used + bytes > (store.storage.isLocal() ? budget / 4 * 3 : budget / 8)
           || !trial.awaitReserve(bytes)) {

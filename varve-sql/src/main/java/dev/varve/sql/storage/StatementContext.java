@@ -3,6 +3,7 @@ package dev.varve.sql.storage;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.ByteSlice;
+import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.Store;
@@ -195,6 +196,11 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   @Override
   public void checkDomain(DomainType domain, @Nullable Object value) {
     transaction.interrupts.names.domains.check(this, domain, domain, value);
+  }
+
+  @Override
+  public EngineKind engineOf(Space space) {
+    return transaction().store().keyspace(space.engine()).options().engine();
   }
 
   @Override
@@ -660,7 +666,11 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
 
   @Override
   public long estimateBytes(Space space) {
-    return view.of(space).estimate(Keys.all(space)).bytes()
+    boolean lsm = engineOf(space) == EngineKind.LSM;
+    if (lsm && space.columnar()) {
+      return view.series(space).size();
+    }
+    return (lsm ? SpaceSizes.bytes(view, space) : view.of(space).estimate(Keys.all(space)).bytes())
         + (transaction.store.hasPieces(space) ? estimateBytes(PieceReference.spaceOf(space)) : 0);
   }
 

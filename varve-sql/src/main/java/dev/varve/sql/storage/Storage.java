@@ -1,5 +1,6 @@
 package dev.varve.sql.storage;
 
+import dev.varve.kv.ByteSize;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
@@ -32,8 +33,9 @@ public interface Storage {
   static KeyspaceOptions options(String name) {
     return switch (name) {
       // Rows and index entries are small, and each leaf costs memory even when it is not cached.
-      case "btree" -> KeyspaceOptions.of(EngineKind.BTREE).withOrder(256);
-      case "lsm" -> KeyspaceOptions.of(EngineKind.LSM);
+      case "btree", "named-btree" -> KeyspaceOptions.of(EngineKind.BTREE).withOrder(256);
+      // Compactions would copy a longer row about ten times, which costs more than a second read.
+      case "lsm" -> KeyspaceOptions.of(EngineKind.LSM).withBlobThreshold(ByteSize.ofBytes(768));
       // Most staged entries are read once and in order, so compacting them early is wasted work.
       case StagedCommits.KEYSPACE -> KeyspaceOptions.of(EngineKind.LSM).withLevelZeroFiles(24);
       default -> KeyspaceOptions.of(EngineKind.RBTREE);

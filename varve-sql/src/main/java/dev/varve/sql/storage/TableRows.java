@@ -47,7 +47,7 @@ public final class TableRows {
   private final int timeColumn;
   private final RowCodec codec = new RowCodec();
 
-  /// Null unless the table has a `bytea` column.
+  /// Null if the table can have no values in pieces.
   private final @Nullable PieceWriter pieces;
 
   private @Nullable AppendedRows appended;
@@ -74,15 +74,26 @@ public final class TableRows {
     rules = RowRules.of(table, SpaceState.of(writes), transaction.store, schema);
     secondary = rules.secondary;
     pieces =
-        rules.byteColumns.length == 0
+        rules.separable.length == 0 && !transaction.store.hasPieces(table.space())
             ? null
-            : new PieceWriter(transaction, table, rules.byteColumns);
+            : new PieceWriter(transaction, table, rules.separable);
     watcher = transaction.store.watch(transaction, table, writes);
   }
 
   /// Returns whether a batch of this size is worth appending.
   public static boolean isBulk(Tuning tuning, int rows) {
     return tuning.reaches(Threshold.APPENDED_ROWS, rows);
+  }
+
+  /// Returns whether encoded rows are too short to have a value that belongs in pieces.
+  public boolean areShort(ByteStrings stored) {
+    int limit = transaction.store.tuning.get(Threshold.SEPARATE_BYTES);
+    for (int i = 0; pieces != null && i < stored.count(); i++) {
+      if (stored.length(i) > limit) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /// Returns the key of the row that was stored last.

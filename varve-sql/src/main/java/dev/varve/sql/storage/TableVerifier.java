@@ -10,15 +10,16 @@ import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.PieceReference;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Compares every index and foreign key with its table's rows, on one snapshot and in constant
 /// memory.
@@ -141,17 +142,23 @@ public final class TableVerifier {
   private void checkPieces(Table table) {
     int[] columns =
         Arrays.stream(table.allColumns())
-            .filter(
-                i ->
-                    table.columns().get(i).type().kind() == SqlType.Kind.BYTES
-                        && !table.columns().get(i).isVirtual())
+            .filter(i -> PieceReference.mayBeIn(table, i) && !table.columns().get(i).isVirtual())
             .toArray();
 
     Space space = PieceReference.spaceOf(table.space());
     long difference = 0;
     try (RowCursor cursor = context.scan(table, columns).withReferences()) {
       while (cursor.next()) {
-        for (Object value : cursor.row()) {
+        List<@Nullable Object> values = new ArrayList<>(Arrays.asList(cursor.row()));
+        if (!table.space().columnar()) {
+          // A dropped column may have kept its pieces.
+          for (PieceReference any : RowCodec.references(cursor.stored())) {
+            if (!values.contains(any) && context.read(space, any.key(space, 0)) != null) {
+              values.add(any);
+            }
+          }
+        }
+        for (Object value : values) {
           for (int i = 0;
               value instanceof PieceReference reference && i < reference.pieces();
               i++) {

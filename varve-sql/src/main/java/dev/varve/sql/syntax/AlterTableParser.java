@@ -116,7 +116,7 @@ final class AlterTableParser {
       options.replaceAll(
           (name, _) ->
               switch (name) {
-                case "engine" -> "btree";
+                case "engine" -> "default";
                 case "distribute_by" -> "";
                 case "replicated" -> "false";
                 default -> "none";

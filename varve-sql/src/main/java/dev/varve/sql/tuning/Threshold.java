@@ -73,7 +73,10 @@ public enum Threshold {
   STAGED_STEP_KEYS(16_384, 1),
   /// The entries at which a transaction of a concurrent index build ends.
   BACKFILL_ENTRIES(8192, 1),
-  /// The size of a `bytea` that is stored in pieces, outside its row.
+  /// The size of a value that a row table stores outside its row.
+  SEPARATE_BYTES(2 << 10, 1),
+
+  /// The size of a `bytea` that any table stores outside its row, and reads a piece at a time.
   STREAMED_BYTES(1 << 20, 1),
   /// The inserted rows that are appended to the column store as a segment.
   APPENDED_ROWS(256, 1),

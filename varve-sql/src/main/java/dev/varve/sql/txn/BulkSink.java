@@ -38,6 +38,9 @@ public final class BulkSink {
     /// Starts a run that the commit may adopt. Any thread may call it.
     SortedRun newRun(Keyspace keyspace);
 
+    /// Waits for a running move between engines, if that is faster than staging a load.
+    void awaitMove(Keyspace keyspace, long loadBytes);
+
     /// Returns whether the commit could now adopt runs into a space.
     boolean mayAdopt(Space space);
 
@@ -61,7 +64,8 @@ public final class BulkSink {
   /// Final runs grow with a load up to this size.
   private static final long RUN_BYTES_MAX = 32 << 20;
 
-  /// An LSM run keeps its values inline, where compactions would copy larger ones again and again.
+  /// An LSM run keeps its values inline, so a larger one would make a block that slows its
+  /// neighbours.
   private static final int LSM_ENTRY_BYTES_MAX = 16 << 10;
 
   /// An existing key among the new ones can make a commit hold a leaf and its copies in memory.
@@ -97,7 +101,7 @@ public final class BulkSink {
     if (stopped
         || bulk.stopped
         || bulk.entries.packed.isFull(keys.count())
-        || !(areSmall(set.space.space, keys, values) || host.holdsPieces(set.space.space))
+        || !(areSmall(set.space, keys, values) || host.holdsPieces(set.space.space))
         || (unique && set.space.lastCommit > lastSeen)) {
       return false;
     }
@@ -125,7 +129,7 @@ public final class BulkSink {
     return true;
   }
 
-  private static boolean areSmall(Space space, ByteStrings keys, ByteStrings values) {
+  private static boolean areSmall(SharedSpace space, ByteStrings keys, ByteStrings values) {
     int limit =
         space.engine() == EngineKind.LSM ? LSM_ENTRY_BYTES_MAX : PackedWrites.ENTRY_BYTES_MAX;
     for (int i = keys.size() + values.size() > limit ? 0 : keys.count(); i < keys.count(); i++) {
@@ -177,7 +181,7 @@ public final class BulkSink {
 
   /// Returns whether a B+Tree has so many keys in a range that it could not merge a run with them.
   private boolean isCrowded(SharedSpace space, byte[] first, byte[] last) {
-    if (space.space.engine() != EngineKind.BTREE) {
+    if (space.engine() != EngineKind.BTREE) {
       return false;
     }
     long allowed = host.budget() / BUDGET_PER_EXISTING_KEY;
@@ -315,7 +319,20 @@ public final class BulkSink {
         stages |= bulk.entries.hasRuns();
       }
     }
+    followMoves();
     return stages;
+  }
+
+  /// While a keyspace changes its engine, runs go through the log. A load that has caused the
+  /// change is faster if it waits, and then has its first runs written again.
+  private void followMoves() {
+    long bytes = spaces.stream().mapToLong(each -> each.bytes).sum();
+    for (BulkWrites bulk : uncommitted()) {
+      if (bulk.adopted != null) {
+        host.awaitMove(bulk.set.space.keyspace, bytes);
+        bulk.adopted.forEach(SortedRun::sync);
+      }
+    }
   }
 
   /// Returns whether some entries would go into the batch after [#prepare].

@@ -63,6 +63,11 @@ public abstract class SharedSpace {
     return Arrays.compareUnsigned(key, ceiling) > 0 ? null : latest().get(key);
   }
 
+  /// Returns the engine that the keyspace has now.
+  public final EngineKind engine() {
+    return keyspace.options().engine();
+  }
+
   /// Notes a key that is about to be committed.
   public void raiseCeiling(byte[] key) {
     if (Arrays.compareUnsigned(key, ceiling) > 0) {
@@ -223,7 +228,7 @@ public abstract class SharedSpace {
   /// Returns whether ascending keys have no stored key among them. On an LSM, that search could
   /// pass any number of deletions.
   private boolean fitGap(ByteStrings keys) {
-    if (space.engine() != EngineKind.BTREE || space.columnar() || hasStagedCommit()) {
+    if (engine() != EngineKind.BTREE || space.columnar() || hasStagedCommit()) {
       return false;
     }
     try (Cursor stored =

@@ -14,6 +14,7 @@ import static dev.varve.sql.tuning.Threshold.MERGED_BYTES_PER_CHANGE;
 import static dev.varve.sql.tuning.Threshold.RUN_BYTES;
 import static dev.varve.sql.tuning.Threshold.SEGMENT_ROWS;
 import static dev.varve.sql.tuning.Threshold.SENT_LIST_ROWS;
+import static dev.varve.sql.tuning.Threshold.SEPARATE_BYTES;
 import static dev.varve.sql.tuning.Threshold.SHARED_GROUPS;
 import static dev.varve.sql.tuning.Threshold.SPILL_BYTES;
 import static dev.varve.sql.tuning.Threshold.STAGED_BYTES;
@@ -36,6 +37,13 @@ import org.jspecify.annotations.NullMarked;
 enum Configuration {
   /// Each fast path starts at its minimum. A new threshold belongs to this one.
   MINIMUM(fastPaths()),
+  /// Every text, document and vector is stored outside its row, on an LSM tree.
+  SEPARATE(Map.of(SEPARATE_BYTES, 1)),
+
+  /// Default tables change their engine before each change, also within transactions and their
+  /// loads.
+  ENGINES(Map.of(BULK_WRITES, 1, RUN_BYTES, 1, STAGED_BYTES, 2000)),
+
   SMALL_BATCHES(with(fastPaths(), Map.of(BATCH_ROWS, 2))),
   /// An operator has memory for one or two rows.
   SPILLS(Map.of(SPILL_BYTES, 64, BATCH_ROWS, 1, BACKLOG_BYTES, 1, INDEX_SORT_BYTES, 200)),
@@ -99,6 +107,7 @@ enum Configuration {
     EnumSet<Threshold> others =
         EnumSet.of(
             BATCH_ROWS,
+            SEPARATE_BYTES,
             SPILL_BYTES,
             BACKLOG_BYTES,
             INDEX_SORT_BYTES,

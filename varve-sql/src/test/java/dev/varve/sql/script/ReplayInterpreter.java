@@ -1,10 +1,14 @@
 package dev.varve.sql.script;
 
 import dev.varve.Varve;
+import dev.varve.kv.EngineKind;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.setting.Settings;
+import dev.varve.sql.storage.DefaultTables;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.tuning.Tuning;
 import java.sql.SQLException;
@@ -94,8 +98,20 @@ class ReplayInterpreter extends VarveInterpreter {
       reopen(storage);
       return result;
     }
+    if (isChange(step)) {
+      DefaultTables.keyspace(storage.store).ifPresent(this::moveIfDue);
+    }
     hasSessionState |= SESSION_STATE.matcher(step.call()).find();
     return super.run(step.with(configuration.rewrite(step.call())));
+  }
+
+  private void moveIfDue(Keyspace tables) {
+    boolean moved = tables.options().engine() == EngineKind.LSM;
+    if (configuration == Configuration.ENGINES
+        || (configuration == Configuration.SEPARATE && !moved)) {
+      storage.store.switchEngine(
+          tables, Storage.options(moved ? "btree" : "lsm"), ProgressListener.NONE);
+    }
   }
 
   final String runAsGiven(Script.Step step) throws SQLException {

@@ -20,6 +20,7 @@ import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Scripts;
 import dev.varve.sql.session.Session;
@@ -145,7 +146,8 @@ class BorrowedTablesTest {
   }
 
   private static long storedEntries(Store of) {
-    return Stream.of("btree", "lsm")
+    return Stream.of(TableEngine.values())
+        .map(TableEngine::keyspace)
         .flatMap(name -> of.findLayerKeyspace(Storage.LAYER, name).stream())
         .mapToLong(keyspace -> keyspace.count(KeyRange.all()))
         .sum();
@@ -190,7 +192,7 @@ class BorrowedTablesTest {
 
   /// The reference has `rbtree` tables, whose rows are copied at once.
   @ParameterizedTest
-  @ValueSource(strings = {"btree", "lsm", "columnar"})
+  @ValueSource(strings = {"'default'", "btree", "lsm", "columnar"})
   @Tag("slow")
   void random_changes_of_copies_and_templates_stay_apart(String engine) {
     Random random = new Random(Long.getLong("varve.seed", 1) + engine.length());

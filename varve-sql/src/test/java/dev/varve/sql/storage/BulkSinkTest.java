@@ -319,7 +319,7 @@ class BulkSinkTest {
 
   @Test
   void a_feed_that_opens_during_a_load_gets_every_row() {
-    create(session, "btree");
+    create(session, "'default'");
     List.of("BEGIN", rows(1, 1000, 1)).forEach(sql -> run(session, sql));
     long puts = 0;
     try (ChangeFeed feed =
@@ -363,7 +363,7 @@ class BulkSinkTest {
   @Test
   @Tag("slow")
   void a_retained_log_gets_a_new_table_once_and_a_power_cut_leaves_all_of_it_or_no_key() {
-    create(session, "btree");
+    create(session, "'default'");
     store.backup(
         Path.of("backups"), BackupOptions.defaults().withEveryCommit(true), ProgressListener.NONE);
     run(session, "INSERT INTO h VALUES (1)");

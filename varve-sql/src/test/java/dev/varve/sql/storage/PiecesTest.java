@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -43,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Compares tables whose `bytea` values are in pieces with tables that keep them in their rows.
+/// Compares tables whose long values are in pieces with tables that keep them in their rows.
 class PiecesTest {
   private static final String STATE =
       "SELECT id, n, md5(a), md5(b) FROM t UNION ALL SELECT id, -1, md5(a), '' FROM h ORDER BY 1,"
@@ -154,6 +155,26 @@ class PiecesTest {
       })
   @Tag("slow")
   void random_transactions_equal_those_without_pieces(String definition) {
+    compare(definition, Threshold.STREAMED_BYTES, sql -> sql);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        ", PRIMARY KEY (id))",
+        ", UNIQUE (id)) WITH (engine = lsm); CREATE INDEX ON t (md5(a))",
+        ", PRIMARY KEY (id)); ALTER TABLE h ADD FOREIGN KEY (id) REFERENCES t ON UPDATE CASCADE ON"
+            + " DELETE CASCADE"
+      })
+  @Tag("slow")
+  void random_transactions_on_text_equal_those_without_pieces(String definition) {
+    compare(
+        definition,
+        Threshold.SEPARATE_BYTES,
+        sql -> sql.replace("bytea", "text").replace("convert_to(", "concat("));
+  }
+
+  private void compare(String definition, Threshold path, UnaryOperator<String> typed) {
     random.setSeed(random.nextLong() + definition.hashCode());
     Map<Threshold, Integer> forced =
         Map.of(
@@ -172,12 +193,12 @@ class PiecesTest {
             Threshold.SPILL_BYTES,
             2000);
     try (Store memory = Varve.inMemory();
-        Database reference = database(memory, Map.of());
+        Database reference = database(memory, Map.of(Threshold.SEPARATE_BYTES, Integer.MAX_VALUE));
         Database database = database(store, forced)) {
       Session expected = reference.session();
       Session session = database.session();
       for (Session each : List.of(expected, session)) {
-        run(each, "CREATE TABLE h (id int, a bytea)");
+        run(each, typed.apply("CREATE TABLE h (id int, a bytea)"));
         run(
             each,
             "CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN INSERT INTO h"
@@ -188,10 +209,15 @@ class PiecesTest {
                  + " bytea"
                     + definition)
                 .split(";", -1)) {
-          run(each, sql.contains("TIMESERIES") ? sql.replace("VIRTUAL", "STORED") : sql);
+          run(
+              each,
+              sql.contains("TIMESERIES") ? sql.replace("VIRTUAL", "STORED") : typed.apply(sql));
         }
       }
-      Consumer<String> both = sql -> assertEquals(brief(expected, sql), brief(session, sql), sql);
+      Consumer<String> both =
+          sql ->
+              assertEquals(
+                  brief(expected, typed.apply(sql)), brief(session, typed.apply(sql)), sql);
       for (int round = Integer.getInteger("rounds", Samples.size(12, 200)); round > 0; round--) {
         List.of(statement(4), "BEGIN", "SAVEPOINT s").forEach(both);
         for (int step = random.nextInt(12); step >= 0; step--) {
@@ -212,8 +238,7 @@ class PiecesTest {
             .forEach(both);
         assertEquals(List.of(), database.verify().problems());
       }
-      assertTrue(
-          session.runStatement(StatementContext::tuning).marks.wasHit(Threshold.STREAMED_BYTES));
+      assertTrue(session.runStatement(StatementContext::tuning).marks.wasHit(path));
       run(session, "DROP TABLE h, t");
     }
     assertEquals(0, storedEntries());
@@ -269,6 +294,63 @@ class PiecesTest {
                   assertArrayEquals(frame, StreamedBytes.whole(value));
                 }
               });
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"text", "varchar(9999)", "json", "jsonb", "vector", "bytea"})
+  void a_counter_is_logged_without_the_long_value_beside_it(String type) {
+    try (Database database = database(store, Map.of())) {
+      Session session = database.session();
+      run(session, "CREATE TABLE t (id int PRIMARY KEY, n int, v " + type + ")");
+      run(
+          session,
+          "INSERT INTO t SELECT g, 0, ('[' || repeat('12,', 800) || g || ']')::"
+              + type
+              + " FROM generate_series(1, 300) g");
+      String digest = "SELECT md5(string_agg(v::text, '' ORDER BY id)) FROM t";
+      String before = run(session, digest);
+      logged.set(0);
+      run(session, "UPDATE t SET n = n + 1");
+      run(
+          session,
+          "INSERT INTO t SELECT * FROM t ON CONFLICT (id) DO UPDATE SET n = 7, v = excluded.v");
+      assertTrue(logged.get() < 600 * 100, logged::toString);
+      assertEquals(before, run(session, digest));
+      run(session, "ALTER TABLE t DROP v");
+      assertEquals(List.of(), database.verify().problems());
+      run(session, "UPDATE t SET n = 0");
+      assertEquals(300, storedEntries());
+    }
+  }
+
+  @Test
+  void a_copy_borrows_the_pieces_of_its_template() {
+    try (Database database = database(store, Map.of())) {
+      Session session = database.session();
+      List.of(
+              "CREATE DATABASE a",
+              "USE a",
+              "CREATE TABLE t AS SELECT g AS id, repeat(g::text, 3000) AS s FROM generate_series(1,"
+                  + " 4) g",
+              "USE varve",
+              "CREATE DATABASE b TEMPLATE a")
+          .forEach(sql -> run(session, sql));
+      assertEquals(8, storedEntries());
+      List.of("USE a", "DELETE FROM t WHERE id = 1", "USE b", "DROP DATABASE a")
+          .forEach(sql -> run(session, sql));
+    }
+    try (Database database = database(store, Map.of())) {
+      Session session = database.session();
+      List.of(
+              "USE b",
+              "UPDATE t SET s = s || 'x' WHERE id = 2",
+              "DELETE FROM t WHERE id = 3",
+              "CREATE TABLE u AS TABLE t")
+          .forEach(sql -> run(session, sql));
+      assertEquals("1x4", run(session, "SELECT string_agg(right(s, 1), '' ORDER BY id) FROM u"));
+      assertTrue(session.schema().findTable("u").id() < 1000);
+      assertEquals(List.of(), database.verify().problems());
     }
   }
 

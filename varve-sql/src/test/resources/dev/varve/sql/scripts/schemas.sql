@@ -218,6 +218,7 @@ CREATE SCHEMA s => ok
 CREATE TABLE t (n int UNIQUE) => ok
 CREATE TABLE s.t (n int PRIMARY KEY) => ok
 INSERT INTO t SELECT generate_series(1, 500) => ok 500
+# Not under SEPARATE, ENGINES: it shows the current engine.
 SHOW TABLES => @varve s.t|BASE TABLE|btree; t|BASE TABLE|btree
 SHOW INDEXES FROM s.t => @varve s.t|t_pkey|btree|n|YES|YES
 # Not under COLUMNS, SEGMENTS: a segment is compressed.

@@ -141,6 +141,7 @@ SELECT constraint_name FROM information_schema.key_column_usage WHERE table_sche
 SELECT schema_name FROM information_schema.schemata WHERE schema_name !~ '^pg_t' ORDER BY 1 => information_schema; pg_catalog; public
 SELECT count(*) FROM information_schema.sequences => 0
 SELECT count(*) FROM information_schema.columns WHERE table_name = 'pg_am' => 4
+# Not under SEPARATE, ENGINES: it shows the current engine.
 SHOW TABLES => @varve closed.shut|BASE TABLE|btree; open|BASE TABLE|btree; partly|BASE TABLE|btree; shut|BASE TABLE|btree
 RESET ROLE => ok
 DROP OWNED BY onlooker => ok

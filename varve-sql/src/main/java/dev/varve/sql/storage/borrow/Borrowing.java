@@ -3,9 +3,9 @@ package dev.varve.sql.storage.borrow;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.Cursor;
-import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -70,7 +70,7 @@ public final class Borrowing {
       throw unreadable();
     }
     ByteBuffer in = ByteBuffer.wrap(record).position(1);
-    EngineKind engine = EngineKind.ofCode(in.get());
+    TableEngine engine = TableEngine.ofCode(in.get());
     Side from = new Side(new Space(in.getInt(), engine), in.getInt());
     Side to = new Side(new Space(copy, engine), in.getInt());
     int masks = in.getInt();

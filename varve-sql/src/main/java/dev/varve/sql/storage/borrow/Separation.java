@@ -10,10 +10,12 @@ import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.SortedRun;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.storage.row.Keys;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Makes keys of copies independent of their sources. Its writes change nothing that a reader sees,
@@ -23,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class Separation {
   private static final int BATCH_KEYS = 512;
   private static final byte[] EMPTY = {};
+  private static final List<String> KEYSPACES =
+      Stream.of(TableEngine.values()).map(TableEngine::keyspace).toList();
 
   /// The store in which it works.
   public interface Host {
@@ -89,7 +93,7 @@ public final class Separation {
   }
 
   private @Nullable Space find(String keyspace, byte[] key) {
-    boolean ofTables = keyspace.endsWith(":btree") || keyspace.endsWith(":lsm");
+    boolean ofTables = KEYSPACES.contains(keyspace.substring(keyspace.lastIndexOf(':') + 1));
     Space space = ofTables ? borrowings.find(Keys.spaceId(key)) : null;
     return space != null && host.keyspace(space).name().equals(keyspace) ? space : null;
   }

@@ -1,11 +1,11 @@
 package dev.varve.sql.storage.changes;
 
 import dev.varve.kv.Cursor;
-import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.VarveException;
 import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.catalog.TaggedRecord;
 import dev.varve.sql.function.SlotAccess;
 import dev.varve.sql.shard.ShardRole;
@@ -99,7 +99,7 @@ public final class ChangeLog implements SlotSource {
   }
 
   Keyspace keyspace() {
-    return store.keyspace(EngineKind.LSM);
+    return store.keyspace(TableEngine.LSM);
   }
 
   /// Returns the end of the last commit, once no crash can undo that. It is 0 until the log is

@@ -2,9 +2,9 @@ package dev.varve.sql.storage.changes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.storage.row.Keys;
 import java.nio.ByteBuffer;
 
@@ -22,7 +22,7 @@ enum LogKey {
   COMMIT('t');
 
   private static final byte[] SPACE =
-      Keys.start(new Space(Integer.MAX_VALUE - 1, EngineKind.LSM)).toByteArray();
+      Keys.start(new Space(Integer.MAX_VALUE - 1, TableEngine.LSM)).toByteArray();
 
   private final char letter;
 

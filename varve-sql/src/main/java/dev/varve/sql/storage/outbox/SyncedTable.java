@@ -1,12 +1,12 @@
 package dev.varve.sql.storage.outbox;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.storage.SpaceState;
 import dev.varve.sql.storage.SqlStore;
@@ -175,7 +175,7 @@ public final class SyncedTable {
 
   /// Entries count up from 1, so their outboxes count down from the greatest id.
   public static Space space(int table) {
-    return new Space(Integer.MAX_VALUE - table, EngineKind.BTREE);
+    return new Space(Integer.MAX_VALUE - table, TableEngine.DEFAULT);
   }
 
   /// Adds to a commit what follows from its changes of tables. The caller holds the commit lock.
@@ -200,7 +200,7 @@ public final class SyncedTable {
         // The sync ids stay, so that a later sync recognizes the rows.
         byte[] prefix = Keys.start(space(table.id())).toByteArray();
         KeyRange keys = KeyRange.of(prefix, Keys.concat(prefix, new byte[] {RUN}));
-        batch.deleteRange(store.keyspace(EngineKind.BTREE), keys);
+        batch.deleteRange(store.keyspace(TableEngine.DEFAULT), keys);
         deleteStaged(store, batch, table, keys, decision);
       } else if (wasSynced && !RowIdentity.isSame(table, (Table) after.definition())) {
         throw keyChanged(table);

@@ -30,6 +30,7 @@ public final class BatchDecoder {
   private final boolean mayRefer;
 
   private long referred;
+  private boolean metReferences;
 
   /// The number of rows in the buffer, and the offset after the last.
   private int gathered;
@@ -67,6 +68,7 @@ public final class BatchDecoder {
       decode(count, into, total);
       total += count;
       size += ends[count - 1] + referred;
+      metReferences |= referred > 0;
       if (count == ends.length && count < CHUNK_ROWS) {
         firsts = new int[4 * count];
         starts = new int[4 * count];
@@ -74,6 +76,11 @@ public final class BatchDecoder {
       }
     }
     return total;
+  }
+
+  /// Returns whether any batch so far may have had a [PieceReference].
+  public boolean hasMetReferences() {
+    return metReferences;
   }
 
   /// Decodes one chunk, and returns its rows. At least one column must be read.

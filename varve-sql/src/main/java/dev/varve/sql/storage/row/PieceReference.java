@@ -1,8 +1,8 @@
 package dev.varve.sql.storage.row;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.StreamedBytes;
 import java.nio.ByteBuffer;
@@ -20,6 +20,9 @@ public record PieceReference(long id, int length) {
   /// Higher ids belong to the outboxes of sync.
   private static final int SPACES = 1 << 28;
 
+  /// The id after those of the spaces with pieces.
+  public static final int END_OF_SPACES = FIRST_SPACE + SPACES;
+
   static PieceReference read(byte[] bytes, int at) {
     ByteBuffer in = ByteBuffer.wrap(bytes, at, BYTES);
     return new PieceReference(in.getLong(), in.getInt());
@@ -35,20 +38,35 @@ public record PieceReference(long id, int length) {
     return rows.id() < SPACES && !rows.engine().isResident();
   }
 
-  /// Returns the space of a table's pieces. A B+Tree never copies them once they are written.
+  /// Returns the space of a table's pieces.
   public static Space spaceOf(Space rows) {
-    return new Space(FIRST_SPACE + rows.id(), EngineKind.BTREE);
+    return new Space(FIRST_SPACE + rows.id(), TableEngine.DEFAULT);
   }
 
   /// Returns whether a space holds pieces.
   public static boolean isSpace(Space space) {
-    return space.id() >= FIRST_SPACE && space.id() < FIRST_SPACE + SPACES;
+    return space.id() >= FIRST_SPACE && space.id() < END_OF_SPACES;
   }
 
-  /// Returns whether any of these positions is that of a `bytea` column.
+  /// Returns the id of the rows' space for that of their pieces, and any other id unchanged.
+  public static int ownerOf(int id) {
+    return id >= FIRST_SPACE && id < END_OF_SPACES ? id - FIRST_SPACE : id;
+  }
+
+  /// Returns whether a column may have references. Its type can have changed since they were
+  /// written.
+  public static boolean mayBeIn(Table table, int column) {
+    SqlType type = column < 0 ? null : table.columns().get(column).type();
+    return type != null
+        && (table.space().columnar()
+            ? type.kind() == SqlType.Kind.BYTES
+            : type.layout() == SqlType.Layout.OBJECT);
+  }
+
+  /// Likewise for any of some columns.
   public static boolean mayBeAmong(Table table, int[] columns) {
     for (int column : columns) {
-      if (column >= 0 && table.columns().get(column).type().kind() == SqlType.Kind.BYTES) {
+      if (mayBeIn(table, column)) {
         return true;
       }
     }

@@ -304,6 +304,17 @@ public final class RowCodec {
     return row[0] == VERSION_WITH_PIECES;
   }
 
+  /// Returns all references of a row, also those of dropped columns, in a new list.
+  public static List<PieceReference> references(byte[] row) {
+    List<PieceReference> found = new ArrayList<>();
+    for (int at = 1; hasReferences(row) && at < row.length; at = skip(row, at)) {
+      if (isReference(row, at)) {
+        found.add(reference(row, at));
+      }
+    }
+    return found;
+  }
+
   /// Returns the length of a row, which may be empty, with the values that it refers to.
   public static long fullLength(byte[] row) {
     return fullLength(new ByteSlice().wrap(row));

@@ -2,7 +2,6 @@ package dev.varve.sql.storage.schema;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.DatabaseSettings;
@@ -16,6 +15,7 @@ import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableCodec;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.Sequencer;
 import dev.varve.sql.shard.ShardAccess;
@@ -138,12 +138,12 @@ public final class SchemaEditor {
   }
 
   /// Allocates an empty space. Its id is also unique among table and index ids.
-  public Space newSpace(EngineKind engine) {
+  public Space newSpace(TableEngine engine) {
     return newSpace(engine, false);
   }
 
   /// Allocates an empty space, optionally for rows that are stored by column.
-  public Space newSpace(EngineKind engine, boolean columnar) {
+  public Space newSpace(TableEngine engine, boolean columnar) {
     return open(new Space(newId(), engine, columnar));
   }
 

@@ -2,7 +2,6 @@ package dev.varve.sql.storage.schema;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.DatabaseObject;
 import dev.varve.sql.catalog.Distribution;
@@ -13,6 +12,7 @@ import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.shard.MessageReader;
 import dev.varve.sql.shard.MessageWriter;
@@ -116,7 +116,7 @@ public final class ShardSchema {
     if (!(entry.definition() instanceof Table table) || table.distribution() != null) {
       return entry;
     }
-    Space empty = new Space(table.space().id(), EngineKind.BTREE, false);
+    Space empty = new Space(table.space().id(), TableEngine.DEFAULT, false);
     return entry
         .with(
             new Table(

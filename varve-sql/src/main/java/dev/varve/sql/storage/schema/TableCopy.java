@@ -8,6 +8,7 @@ import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableRows;
+import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.SeriesKey;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,10 @@ public record TableCopy(StatementContext context, SchemaEditor editor, Renumberi
     }
     transaction.session().zoneLags.inherit(transaction.store(), from, to);
     if (borrows) {
+      if (transaction.store().hasPieces(to.space())) {
+        transaction.saveCounters(
+            transaction.writes(transaction.state(PieceReference.spaceOf(to.space()))));
+      }
       return;
     }
 

@@ -37,7 +37,7 @@ final class EvictedSpace {
   /// store. Waits if the release before has not finished.
   void add(Space space, long bytes, long tableBytes) {
     evicted += bytes;
-    if (space.engine() == EngineKind.LSM) {
+    if (tables.keyspace(space.engine()).options().engine() == EngineKind.LSM) {
       compactable.add(space);
     }
     if (evicted < Math.max(BYTES_MIN, tableBytes / 2)) {

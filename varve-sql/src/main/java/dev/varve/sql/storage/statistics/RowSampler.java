@@ -12,6 +12,7 @@ import dev.varve.sql.storage.column.SeriesView;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.PieceReference;
+import dev.varve.sql.type.SqlType;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.SplittableRandom;
@@ -59,10 +60,17 @@ final class RowSampler {
     this.context = context;
     this.table = table;
     this.columns = columns;
-    // A reference stands for its value, which is too long to keep and unlikely to repeat.
+    // A reference stands for a `bytea`, which may be too long to keep and unlikely to repeat.
     this.visitor =
         (row, number) -> {
-          Arrays.setAll(row, i -> row[i] instanceof PieceReference value ? value.bytes() : row[i]);
+          Arrays.setAll(
+              row,
+              i ->
+                  row[i] instanceof PieceReference value
+                          && table.columns().get(columns[i]).type().kind() == SqlType.Kind.BYTES
+                      ? value.bytes()
+                      : row[i]);
+          context.pieces().resolve(table, columns, row, 0);
           visitor.visit(row, number);
         };
   }

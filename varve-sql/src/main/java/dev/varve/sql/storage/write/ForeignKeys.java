@@ -208,7 +208,7 @@ final class ForeignKeys {
         rows.writes,
         Keys.all(rows.table.space()),
         entry -> {
-          Object[] row = context.pieces().decode(rows.table, entry.value().toArray());
+          Object[] row = context.pieces().decodeKeys(rows.table, entry.value().toArray());
           if (Arrays.deepEquals(values, Keys.pick(row, key.columns()))) {
             throw new Violations(context, rows.table).noParent(key, row);
           }
@@ -511,7 +511,7 @@ final class ForeignKeys {
         Keys.all(child.table.space()),
         e -> {
           byte[] parentKey =
-              parentOf(reference, context.pieces().decode(child.table, e.value().toArray()));
+              parentOf(reference, context.pieces().decodeKeys(child.table, e.value().toArray()));
           Removal parent = parentKey == null ? null : parents.get(parentKey);
           if (parent != null) {
             lock.accept(e.key(), parent);

@@ -132,8 +132,8 @@ public final class RowLocks {
     if (strength != Strength.KEY_SHARE || now == null || then == null) {
       return true;
     }
-    Object[] newRow = context.pieces().decode(rows.table, now);
-    Object[] oldRow = context.pieces().decode(rows.table, then);
+    Object[] newRow = context.pieces().decodeKeys(rows.table, now);
+    Object[] oldRow = context.pieces().decodeKeys(rows.table, then);
     return rows.table.indexes().stream()
         .anyMatch(index -> index.isKey() && TableRows.differ(oldRow, newRow, index.columns()));
   }
@@ -143,7 +143,7 @@ public final class RowLocks {
     if (stored == null) {
       return true;
     }
-    Object[] row = context.pieces().decode(rows.table, stored);
+    Object[] row = context.pieces().decodeKeys(rows.table, stored);
     for (Index index : referenced) {
       if (!Keys.hasNull(row, index.columns())) {
         byte[] key = Keys.of(rows.table, index, row, index.columns());

@@ -149,6 +149,10 @@ public final class VectorInsert {
   private void addRows(ColumnVector[] columns, int count) {
     for (position = 0; position < count; ) {
       ByteStrings stored = codec.encode(definitions, columns, position, count);
+      if (!rows.areShort(stored)) {
+        addSingly(columns, count);
+        return;
+      }
       try {
         batches.add(stored, columns, position);
       } catch (SqlException e) {
@@ -156,6 +160,14 @@ public final class VectorInsert {
         throw e;
       }
       position += stored.count();
+    }
+  }
+
+  private void addSingly(ColumnVector[] columns, int count) {
+    for (; position < count; position++) {
+      @Nullable Object[] row = new Object[columns.length];
+      Arrays.setAll(row, i -> columns[i].get(position));
+      rows.add(context, rows.key(row, null), row, false);
     }
   }
 

@@ -1,0 +1,87 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.Store;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableEngine;
+import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.storage.row.PieceReference;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/// Has the keyspace of [TableEngine#DEFAULT] move to the LSM tree when its rows outgrow the memory.
+/// Each replica decides for itself, so this reads the store and needs no open database.
+@NullMarked
+public final class DefaultTables {
+  private DefaultTables() {}
+
+  /// Requests the move, if the store has that keyspace. Further calls have no effect.
+  public static void watch(Store store) {
+    Optional<Keyspace> found = keyspace(store);
+    if (found.isPresent()) {
+      found
+          .get()
+          .moveWhenOutgrown(Storage.options(TableEngine.LSM.keyspace()), new RowRanges(store));
+    }
+  }
+
+  /// Returns the keyspace, once a table has needed it.
+  public static Optional<Keyspace> keyspace(Store store) {
+    return store.findLayerKeyspace(Storage.LAYER, TableEngine.DEFAULT.keyspace());
+  }
+
+  /// The keys of rows, indexes and pieces. Segments and outboxes are appended, which a B+Tree does
+  /// well beyond its cache.
+  private static final class RowRanges implements Supplier<List<KeyRange>> {
+    /// A store that its user has lost must become unreachable, so that it is closed.
+    private final WeakReference<Store> store;
+
+    RowRanges(Store store) {
+      this.store = new WeakReference<>(store);
+    }
+
+    @Override
+    public List<KeyRange> get() {
+      SortedSet<Integer> ends = new TreeSet<>(Set.of(PieceReference.END_OF_SPACES));
+      Optional.ofNullable(store.get())
+          .flatMap(open -> open.findLayerKeyspace(Storage.LAYER, CatalogRecords.NAME))
+          .ifPresent(catalog -> addColumnar(catalog, ends));
+      List<KeyRange> ranges = new ArrayList<>();
+      int first = 0;
+      for (int end : ends) {
+        if (first < end) {
+          ranges.add(KeyRange.atLeast(start(first)).intersect(KeyRange.lessThan(start(end))));
+        }
+        first = end + 1;
+      }
+      return ranges;
+    }
+
+    private static void addColumnar(Keyspace catalog, Set<Integer> ids) {
+      // Uploads come first, because a commit replaces them with the table.
+      ids.addAll(SegmentUploads.columnarSpaces(catalog));
+      CatalogRecords records = new CatalogRecords(catalog);
+      for (Entry entry :
+          records.readCatalog(new AtomicInteger(records.readHeader())::incrementAndGet).entries()) {
+        if (entry.definition() instanceof Table table && table.space().columnar()) {
+          ids.add(table.space().id());
+        }
+      }
+    }
+
+    private static byte[] start(int id) {
+      return Keys.start(new Space(id, TableEngine.DEFAULT)).toByteArray();
+    }
+  }
+}
