@@ -3,7 +3,7 @@
 #
 # Needs python3 and PostgreSQL's server programs; as root, it runs them as the user postgres.
 # Variables: PG_BIN, VARVE, VARVE_OPTS, TMPDIR. A script may first define start_varve, which must
-# exec a server with the PostgreSQL port ${port[varve]}.
+# exec a server with the PostgreSQL port ${port[varve]}, and may set $buffers for PostgreSQL.
 set -euo pipefail
 
 scripts=$(cd "$(dirname "$0")" && pwd)
@@ -41,7 +41,7 @@ fi
 varve_pid=$!
 "${owner[@]}" "$bin/initdb" -N -A trust -U default -E UTF8 --no-locale postgres > /dev/null
 "${owner[@]}" "$bin/pg_ctl" -s -w -D postgres -l postgres/log start \
-  -o "-p ${port[postgres]} -h 127.0.0.1 -k '' -c shared_buffers=1GB -c max_wal_size=4GB"
+  -o "-p ${port[postgres]} -h 127.0.0.1 -k '' -c shared_buffers=${buffers:-1GB} -c max_wal_size=4GB"
 until "$bin/pg_isready" -q -h 127.0.0.1 -p "${port[varve]}" -U default; do
   kill -0 "$varve_pid"
   sleep 0.2

@@ -1,0 +1,2 @@
+\set n random(0, :rows / 20 - 1)
+SELECT * FROM orders WHERE customer = :n;
