@@ -138,6 +138,11 @@ final class ClusterService implements Cluster {
   }
 
   @Override
+  public boolean isShortOfMemory() {
+    return status.replicas().all().stream().anyMatch(Replica::isShortOfMemory);
+  }
+
+  @Override
   public boolean isBoundByQuota() {
     return replica.isBoundByQuota();
   }

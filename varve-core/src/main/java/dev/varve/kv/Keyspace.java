@@ -131,7 +131,6 @@ public interface Keyspace extends KeyspaceView {
 
   /// Reads what a deletion of `range` needs, without blocking anyone. A commit does this itself;
   /// call it first if you will hold a lock of your own during that commit.
-  default void prepareDeleteRange(KeyRange range) {}
 
   /// Has a `BTREE` keyspace [switch][Store#switchEngine] to an LSM tree in the background, once it
   /// outgrows the memory budget. The request lasts until the store closes. It has no effect on

@@ -529,11 +529,15 @@ public interface Store extends AutoCloseable {
   ExportReport importFrom(
       List<? extends ImportSource> sources, Path name, ImportMode mode, ProgressListener listener);
 
+  /// Reads the B+Tree leaves that writing a batch will need. A write does that by itself, so this
+  /// is for a caller who is about to take a lock of its own. The leaves may be evicted again.
+  default void prefetch(WriteBatch batch) {}
+
   /// Returns the current statistics.
   StoreStats stats();
 
-  /// Returns whether a write was rejected for lack of memory, and less than an eighth of the budget
-  /// has been free or reclaimable since.
+  /// Returns whether less than an eighth of the budget has been free or reclaimable since the store
+  /// was opened, or since a write was rejected for lack of memory.
   default boolean isShortOfMemory() {
     return false;
   }

@@ -44,6 +44,7 @@ import dev.varve.kv.WriteVolume;
 import dev.varve.store.advice.Advisor;
 import dev.varve.store.advice.Observation;
 import dev.varve.store.commit.AsyncSyncs;
+import dev.varve.store.commit.BeforeLane;
 import dev.varve.store.commit.CommitPipeline;
 import dev.varve.store.commit.EngineSwitch;
 import dev.varve.store.commit.StoreCore;
@@ -600,6 +601,12 @@ public final class OpenStore implements ImportJournal.Host {
   public StoreStats stats() {
     core.pipeline().requireOpen();
     return core.stats();
+  }
+
+  @Override
+  @SuppressWarnings("deprecation") // Deprecated for callers; the store has no other access.
+  public void prefetch(WriteBatch batch) {
+    BeforeLane.fetch(core, batch.encoded());
   }
 
   @Override

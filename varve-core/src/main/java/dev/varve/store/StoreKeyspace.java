@@ -304,12 +304,6 @@ final class StoreKeyspace extends EngineView implements Keyspace {
   }
 
   @Override
-  public void prepareDeleteRange(KeyRange range) {
-    requireReadable();
-    BeforeLane.fetchRange(store, keyspace(), range);
-  }
-
-  @Override
   public BulkLoad bulkLoad() {
     store.pipeline().requireUsable();
     requireReadable();

@@ -16,6 +16,7 @@ import dev.varve.kv.LimitException;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
+import dev.varve.kv.WriteBatch;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -69,7 +70,7 @@ final class BtreeBeyondMemoryTest {
     }
     try (Store store = reopened ? StoreFixture.openThreaded(fs, LITTLE) : filled()) {
       if (reopened) {
-        tree(store).prepareDeleteRange(MIDDLE);
+        store.prefetch(new WriteBatch().deleteRange(tree(store), MIDDLE));
       }
       long before = reads(store);
       tree(store).deleteRange(MIDDLE);
@@ -120,6 +121,10 @@ final class BtreeBeyondMemoryTest {
                 }
               });
       assertTrue(full.getMessage().contains("LSM"), full::getMessage);
+      assertTrue(store.isShortOfMemory());
+    }
+    try (Store store = StoreFixture.openThreaded(fs, LITTLE)) {
+      Keyspace tree = tree(store);
       assertTrue(store.isShortOfMemory());
       tree.deleteRange(MIDDLE);
       store.flush();

@@ -101,9 +101,14 @@ final class Admission {
     if (unmeasuredLeft.addAndGet(-batch.size()) > 0 && batch.runs().isEmpty()) {
       return false;
     }
-    boolean full = TreeMemory.innerBytes(store) > memoryBytes / 4;
+    boolean full = areTreesFull(store);
     unmeasuredLeft.set(full ? 0 : UNMEASURED_CHANGES_MAX);
     return full;
+  }
+
+  /// Returns whether batches that add to a B+Tree are rejected.
+  boolean areTreesFull(Store store) {
+    return TreeMemory.innerBytes(store) > memoryBytes / 4;
   }
 
   private static long residentBytes(Store store) {

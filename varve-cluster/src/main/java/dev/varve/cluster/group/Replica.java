@@ -25,6 +25,7 @@ import dev.varve.cluster.storage.Votes;
 import dev.varve.kv.Change;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.SortedRun;
+import dev.varve.kv.Store;
 import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.WriteBatch;
 import dev.varve.server.reply.CommandException;
@@ -393,6 +394,16 @@ public final class Replica implements AutoCloseable {
   /// Returns the node that this one follows, or null.
   public @Nullable PeerId leader() {
     return machine.leader;
+  }
+
+  /// Returns whether this replica's memory limits the writes to its shard.
+  public boolean isShortOfMemory() {
+    try {
+      Store store = data().store();
+      return store.isShortOfMemory() || admission.areTreesFull(store);
+    } catch (StoreClosedException e) {
+      return false; // A snapshot is replacing the store.
+    }
   }
 
   /// Returns whether the node has a [Quota] on a volume with space, so that only that can stop it.

@@ -2,6 +2,7 @@ package dev.varve.cluster.group;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -116,7 +117,9 @@ final class AdmissionTest {
     long share = tree.stats().btree().tree().innerBytes();
     Admission admission = new Admission(4 * share);
     assertDoesNotThrow(() -> admission.check(puts(tree, ENTRIES, 1, 1), store));
+    assertFalse(admission.areTreesFull(store));
     store.write(puts(tree, ENTRIES, 1, ENTRIES));
+    assertTrue(admission.areTreesFull(store));
     LimitException e =
         assertThrows(
             LimitException.class,

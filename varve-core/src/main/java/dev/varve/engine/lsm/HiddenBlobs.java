@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class HiddenBlobs {
   private static final int SEEKS_MAX = 64;
-  private static final int ENTRIES_PER_SEEK = 2048;
+  private static final int BYTES_PER_SEEK = 128 << 10;
 
   private final FileSet files;
   private int seeks;
@@ -54,11 +54,12 @@ final class HiddenBlobs {
             direction > 0
                 ? source.seek(range.from())
                 : to == null ? source.seekToLast() : source.seekBefore(to);
-        for (int left = ENTRIES_PER_SEEK; valid && left > 0; left--) {
+        for (long left = BYTES_PER_SEEK; valid && left > 0; left -= Long.BYTES) {
           if (source.deferred) {
             valid = (direction < 0 || isIn(keys, source)) && source.resolve();
           } else if (isIn(keys, source)) {
             entries++;
+            left -= (long) source.keyLength + source.valueLength;
             bytes +=
                 source.isBlob()
                     ? files

@@ -44,7 +44,7 @@ final class LsmFiles {
    * could not be deleted is an orphan; those are deleted before the first file is written after an
    * open. */
 
-  /// Opening a store takes the same time and memory with more files than this.
+  /// Opening a store reads this many files, and only checks that the others exist.
   private static final int OPENED_AT_START = 32;
 
   private final EngineContext context;

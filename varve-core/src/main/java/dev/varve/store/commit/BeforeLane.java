@@ -16,6 +16,9 @@ public final class BeforeLane {
   /** Of a longer commit the first leaves might be evicted again before the last ones are read. */
   private static final int FETCHED_MAX = 256;
 
+  /// A large budget allows more, up to a quarter of it in leaves.
+  private static final int BUDGET_PER_FETCH = 64 << 10;
+
   private BeforeLane() {}
 
   /// As [Engine#plan].
@@ -40,7 +43,7 @@ public final class BeforeLane {
   }
 
   /// Like [Engine#fetchRange].
-  public static void fetchRange(StoreCore store, KeyspaceState keyspace, KeyRange range) {
+  private static void fetchRange(StoreCore store, KeyspaceState keyspace, KeyRange range) {
     try {
       keyspace.engine().fetchRange(range);
     } catch (VarveException e) {
@@ -48,14 +51,18 @@ public final class BeforeLane {
     }
   }
 
-  /// As [Engine#fetch], for the first mutations of a commit.
+  /// As [Engine#fetch], for the first mutations of a commit and all its range deletes.
   public static void fetch(StoreCore store, MutationWriter writer) {
     if (!store.keyspaceTable().prepares()) {
       return;
     }
     MutationReader m =
         new MutationReader().reset(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end());
-    for (int i = 0; i < FETCHED_MAX && m.next(); i++) {
+    long most = Math.max(FETCHED_MAX, store.budget().bytesMax() / BUDGET_PER_FETCH);
+    for (int i = 0; m.next(); i++) {
+      if (i >= most && m.kind() != MutationReader.Kind.DELETE_RANGE) {
+        continue;
+      }
       KeyspaceState keyspace = store.keyspaceTable().find(m.keyspace());
       if (keyspace != null
           && (m.kind() == MutationReader.Kind.PUT || m.kind() == MutationReader.Kind.DELETE)) {

@@ -57,6 +57,8 @@ public final class WriteBuffers {
   /// Adds the keyspaces of a store whose engines may flush.
   public void add(KeyspaceTable store) {
     stores.add(store);
+    // It may have been full when it was closed.
+    rejected();
   }
 
   /// Removes a store that closes.

@@ -47,6 +47,11 @@ public interface Cluster {
     return false;
   }
 
+  /// Returns whether one of this node's replicas has too little memory for more data.
+  default boolean isShortOfMemory() {
+    return false;
+  }
+
   /// Returns the last known state of all replicas.
   List<ReplicaStatus> replicas();
 

@@ -382,8 +382,9 @@ public final class Service implements AutoCloseable {
     if (routing != null && !routing.cluster.isFresh()) {
       return List.of("the node has no leader or is catching up");
     }
-    if (store.isShortOfMemory()) {
-      return List.of("the memory budget is used up; delete data, or raise -Xmx and 'store.memory'");
+    if (routing == null ? store.isShortOfMemory() : routing.cluster.isShortOfMemory()) {
+      return List.of(
+          "the memory budget is used up; delete data, use LSM, or raise -Xmx and 'store.memory'");
     }
     // A node reports its own lack of space. The rejection may have been for another node's.
     boolean full = routing == null && shard.lastRejection() instanceof DiskFullException;

@@ -3,6 +3,7 @@ package dev.varve.sql.ddl;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableEngine;
+import dev.varve.sql.setting.Notice;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -48,6 +49,19 @@ final class TableOptions {
     return rest;
   }
 
+  /// A node of release 0.3.0 does not tell it from the default.
+  private static TableEngine namedTree(DdlContext ddl) {
+    if (ddl.statement().transaction().store().storage.hasVersion4()) {
+      return TableEngine.BTREE;
+    }
+    ddl.statement()
+        .notice(
+            Notice.of(
+                "the table gets the default engine, and may move to lsm; set its engine again after"
+                    + " the cluster's upgrade"));
+    return TableEngine.DEFAULT;
+  }
+
   /// Rejects unknown options, and returns the engine that the options name.
   static TableEngine engine(DdlContext ddl, Map<String, String> options, TableEngine absent) {
     for (String option : withoutHints(options).keySet()) {
@@ -62,11 +76,7 @@ final class TableOptions {
     }
     return switch (options.getOrDefault("engine", absent.name()).toLowerCase(Locale.ROOT)) {
       case "default", Table.COLUMNAR -> TableEngine.DEFAULT;
-      // A node of release 0.3.0 does not tell the two apart.
-      case "btree" ->
-          ddl.statement().transaction().store().storage.hasVersion4()
-              ? TableEngine.BTREE
-              : TableEngine.DEFAULT;
+      case "btree" -> namedTree(ddl);
       case "lsm" -> TableEngine.LSM;
       case "rbtree" -> TableEngine.RBTREE;
       default ->

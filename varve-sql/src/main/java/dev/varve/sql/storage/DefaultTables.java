@@ -11,6 +11,7 @@ import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.PieceReference;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -47,6 +48,13 @@ public final class DefaultTables {
     /// A store that its user has lost must become unreachable, so that it is closed.
     private final WeakReference<Store> store;
 
+    /// The ids of column tables' spaces, which are decoded again when the catalog has another last
+    /// id or size.
+    private final Set<Integer> columnar = new HashSet<>();
+
+    private int lastId;
+    private long entries;
+
     RowRanges(Store store) {
       this.store = new WeakReference<>(store);
     }
@@ -68,16 +76,24 @@ public final class DefaultTables {
       return ranges;
     }
 
-    private static void addColumnar(Keyspace catalog, Set<Integer> ids) {
+    private void addColumnar(Keyspace catalog, Set<Integer> ids) {
       // Uploads come first, because a commit replaces them with the table.
       ids.addAll(SegmentUploads.columnarSpaces(catalog));
       CatalogRecords records = new CatalogRecords(catalog);
-      for (Entry entry :
-          records.readCatalog(new AtomicInteger(records.readHeader())::incrementAndGet).entries()) {
-        if (entry.definition() instanceof Table table && table.space().columnar()) {
-          ids.add(table.space().id());
+      int latest = records.readHeader();
+      long count = catalog.count();
+      if (latest != lastId || count != entries) {
+        columnar.clear();
+        for (Entry entry :
+            records.readCatalog(new AtomicInteger(latest)::incrementAndGet).entries()) {
+          if (entry.definition() instanceof Table table && table.space().columnar()) {
+            columnar.add(table.space().id());
+          }
         }
+        lastId = latest;
+        entries = count;
       }
+      ids.addAll(columnar);
     }
 
     private static byte[] start(int id) {

@@ -64,6 +64,15 @@ public final class OpenTables {
     return rows;
   }
 
+  /// Reads what [#writeSeries] will need, so that it does not wait for the disk under the lock.
+  void prefetchSeries() {
+    for (TableRows rows : tables.values()) {
+      if (rows.table.space().columnar() && rows.writes.first() != null) {
+        SeriesCommit.prefetch(transaction.store, rows.writes);
+      }
+    }
+  }
+
   /// Adds the writes to the column store, whose stored form depends on the latest segments. Returns
   /// whether retention may be due.
   boolean writeSeries(WriteBatch batch, Schema schema) {

@@ -6,7 +6,6 @@ import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.WriteSet;
-import dev.varve.sql.type.JsonbType;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.StreamedBytes;
 import dev.varve.sql.type.ValueCodec;
@@ -46,7 +45,8 @@ public final class PieceWriter {
     boolean document =
         switch (type.kind()) {
           case TEXT, JSON, VECTOR -> true;
-          default -> type.definition() == JsonbType.JSONB.definition();
+          case OTHER -> type.layout() == SqlType.Layout.OBJECT;
+          default -> false;
         };
     return !table.columns().get(column).isVirtual()
         && (type.kind() == SqlType.Kind.BYTES || (document && !table.space().columnar()));

@@ -13,6 +13,7 @@ import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.txn.WriteSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -24,14 +25,24 @@ import java.util.stream.Stream;
 ///
 /// At commit they are compared between its snapshot and the latest state. If they are equal, the
 /// transaction could have run entirely at its commit. No history of other commits is needed.
+///
+/// The comparison runs before the commit lock is taken. From then on the ranges are *watched*: each
+/// commit notes those that it may write, and only they are compared again under the lock.
 final class ReadSet {
   /// Beyond this many ranges, the whole space counts as read.
   private static final int RANGES_MAX = 4096;
+
+  /// A range that needs a second comparison counts as changed if it has more entries than this.
+  private static final int ENTRIES_UNDER_LOCK_MAX = 4096;
 
   private final Map<Space, Set<KeyRange>> ranges = new HashMap<>();
   private final Set<Space> whole = new HashSet<>();
   private final Set<Space> rollUpSources = new HashSet<>();
   private final Set<Space> rollUpStates = new HashSet<>();
+
+  // Guarded by the commit lock.
+  private Map<Space, List<KeyRange>> watched = Map.of();
+  private final Map<Space, Set<KeyRange>> written = new HashMap<>();
 
   /// Notes that a roll-up was read. Its result depends on every row of its source, but not on which
   /// totals its state has stored.
@@ -77,6 +88,7 @@ final class ReadSet {
     }
     return (node != null && range.contains(node.key))
         || set.appended != null
+        || set.owner.bulkWrites() > 0
         || set.hasStagedWrites()
         || set.space.isExclusive(set.owner);
   }
@@ -117,38 +129,90 @@ final class ReadSet {
         .flatMap(table -> table.spaces().stream());
   }
 
+  /// Starts to watch the ranges, and returns false if one has already changed.
+  boolean watch(SqlStore store, ReadView view) {
+    Map<Space, List<KeyRange>> copy = new HashMap<>();
+    ranges.forEach((space, known) -> copy.put(space, List.copyOf(known)));
+    synchronized (store) {
+      watched = copy;
+      written.clear();
+      store.watchedReads.add(this);
+      awaitWriters(store);
+    }
+    return compare(store, view, ranges, Long.MAX_VALUE);
+  }
+
+  void noteWrites(SqlTransaction writer) {
+    if (writer.reads == this) {
+      return;
+    }
+    watched.forEach(
+        (space, known) -> {
+          WriteSet set = writer.findWrites(space);
+          for (int i = 0; set != null && i < known.size(); i++) {
+            if (mayWrite(set, known.get(i))) {
+              written.computeIfAbsent(space, _ -> new HashSet<>()).add(known.get(i));
+            }
+          }
+        });
+  }
+
+  /// Notes a write to unknown keys.
+  void noteWrites(Space space) {
+    written.put(space, new HashSet<>(watched.getOrDefault(space, List.of())));
+  }
+
+  /// Completes [#watch] under the commit lock.
   boolean isUnchanged(SqlStore store, ReadView view) {
+    assert store.watchedReads.contains(this);
+    awaitWriters(store);
+    return compare(store, view, written, ENTRIES_UNDER_LOCK_MAX);
+  }
+
+  private void awaitWriters(SqlStore store) {
+    ranges.forEach(
+        (space, known) -> {
+          SpaceState state = store.find(space);
+          if (state != null
+              && state.lastCommit > store.commits()
+              && (whole.contains(space) || store.pipeline.mayWrite(known))) {
+            store.pipeline.drain();
+          }
+        });
+  }
+
+  private boolean compare(
+      SqlStore store, ReadView view, Map<Space, Set<KeyRange>> compared, long entriesMax) {
     for (Space source : rollUpSources) {
       SpaceState state = store.find(source);
       if (state == null || state.lastRollUpChange > view.commit) {
         return false;
       }
     }
-    for (Map.Entry<Space, Set<KeyRange>> entry : ranges.entrySet()) {
-      SpaceState state = store.find(entry.getKey());
+    for (Space space : ranges.keySet()) {
+      SpaceState state = store.find(space);
       if (state == null || state.lastRegrouping > view.commit) {
         return false;
       }
-      if (state.lastCommit > store.commits()
-          && (whole.contains(state.space) || store.pipeline.mayWrite(entry.getValue()))) {
-        store.pipeline.drain();
-      }
+
       long lastChange =
           rollUpStates.contains(state.space) ? state.lastRollUpChange : state.lastCommit;
       if (lastChange > view.commit
           && (whole.contains(state.space)
-              || !entry.getValue().stream().allMatch(range -> same(view, state, range)))) {
+              || !compared.getOrDefault(space, Set.of()).stream()
+                  .allMatch(range -> same(view, state, range, entriesMax)))) {
         return false;
       }
     }
     return true;
   }
 
-  private static boolean same(ReadView view, SpaceState state, KeyRange range) {
+  private static boolean same(ReadView view, SpaceState state, KeyRange range, long entriesMax) {
     try (Entries then = view.entries(state.space, range, false);
         Entries now = state.committed(range)) {
-      while (then.next()) {
-        if (!now.next()
+      for (long seen = 0; then.next(); seen++) {
+        if (seen == entriesMax
+            || !now.next()
             || then.borrowKey().compareTo(now.key()) != 0
             || !state.isSameValue(view, then.value().toArray(), now.value().toArray())) {
           return false;

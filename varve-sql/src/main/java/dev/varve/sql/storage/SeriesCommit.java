@@ -7,6 +7,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.RangeEstimate;
 import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.storage.column.ReleasedSegmentWriter;
@@ -62,6 +63,59 @@ final class SeriesCommit {
                 segment.rows >= Threshold.LARGE_SEGMENT_ROWS.standard
                     ? segment.header.weight / 8
                     : 0);
+  }
+
+  /// Reads the entries that a commit is likely to need. The caller holds no lock.
+  static void prefetch(SqlStore store, WriteSet writes) {
+    Space space = writes.space.space;
+    SeriesView view = new SeriesView(store.columns, space, store.latest(space), true);
+    try (Cursor segments = view.segments()) {
+      WriteSet.Node node = writes.first();
+      while (node != null && segments.seek(SeriesKey.of(node.key).bytes(view.segmentPrefix))) {
+        Segment segment = view.segment(segments);
+        KeyRange span =
+            SeriesView.span(
+                view.rowPrefix,
+                segments.previous() ? SeriesKey.of(segments.borrowKey()) : null,
+                segment.last);
+        RangeEstimate loose = view.stored.estimate(span);
+        long count = loose.count();
+        long bytes = loose.bytes();
+        for (; node != null && !span.isAbove(node.key); node = node.next) {
+          var _ = view.stored.get(node.key);
+          count++;
+          bytes += length(node);
+        }
+        if (isDue(segment, count, bytes)) {
+          read(view, span);
+          segment.partKeys(view).forEach(view.stored::get);
+        }
+      }
+      // Later commits find the last span in the cache.
+      if (node != null && writes.space.lastCommit == 0) {
+        var _ = view.size();
+        KeyRange rows = KeyRange.prefix(view.rowPrefix);
+        read(
+            view,
+            segments.seekToLast()
+                ? rows.intersect(
+                    KeyRange.greaterThan(SeriesKey.of(segments.borrowKey()).bytes(view.rowPrefix)))
+                : rows);
+      }
+    }
+  }
+
+  private static void read(SeriesView view, KeyRange span) {
+    try (Cursor loose = view.stored.cursor(span)) {
+      for (loose.seekToFirst(); loose.isValid(); loose.next()) {
+        var _ = loose.borrowValue();
+      }
+    }
+  }
+
+  private static long length(WriteSet.Node node) {
+    WriteSet.Version version = node.version();
+    return version != null && version.value() != null ? RowCodec.fullLength(version.value()) : 0;
   }
 
   /// Returns whether the commit exceeds the table's size limit or adds an expired row.
@@ -134,9 +188,7 @@ final class SeriesCommit {
     long bytes = 0;
     for (WriteSet.Node node = first; node != null && node != end; node = node.next) {
       count++;
-      WriteSet.Version version = node.version();
-      bytes +=
-          version != null && version.value() != null ? RowCodec.fullLength(version.value()) : 0;
+      bytes += length(node);
     }
     if (segment != null && store.tuning.reaches(Threshold.LARGE_SEGMENT_ROWS, segment.rows)) {
       RangeEstimate loose = view.stored.estimate(span);

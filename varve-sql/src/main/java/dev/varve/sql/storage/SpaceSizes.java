@@ -10,6 +10,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class SpaceSizes {
   private static final int SAMPLE = 256;
+  private static final int SAMPLE_BYTES = 2 << 20;
 
   private SpaceSizes() {}
 
@@ -18,23 +19,21 @@ final class SpaceSizes {
   static long bytes(ReadView view, Space space) {
     KeyspaceView stored = view.of(space);
     long bytes = 0;
+    long entries = 0;
     try (Cursor cursor = stored.cursor(Keys.all(space))) {
-      for (int i = 0; i < 2 * SAMPLE; i++) {
-        boolean valid =
-            i == 0
-                ? cursor.seekToFirst()
-                : i < SAMPLE
-                    ? cursor.next()
-                    : i == SAMPLE ? cursor.seekToLast() : cursor.previous();
-        if (!valid) {
+      for (int end = 1; end <= 2; end++) {
+        boolean valid = end == 1 ? cursor.seekToFirst() : cursor.seekToLast();
+        for (int i = 0; valid && i < SAMPLE && bytes < end * SAMPLE_BYTES; i++) {
+          entries++;
+          bytes += cursor.borrowKey().length() + cursor.valueSize();
+          valid = end == 1 ? cursor.next() : cursor.previous();
+        }
+        if (!valid && end == 1) {
           return bytes;
         }
-        bytes += cursor.borrowKey().length() + cursor.valueSize();
       }
     }
-    return Math.round(
-        bytes
-            / (2.0 * SAMPLE)
-            * (double) Math.max(SAMPLE, stored.estimate(Keys.all(space)).count()));
+    long all = Math.max(entries / 2 + 1, stored.estimate(Keys.all(space)).count());
+    return Math.round((double) bytes / (double) entries * (double) all);
   }
 }

@@ -79,6 +79,10 @@ public final class SqlStore {
 
   final SubmittedCommits pipeline;
   final RecentWrites recentWrites;
+
+  /// The reads of committing transactions, to which each commit reports its writes.
+  final Set<ReadSet> watchedReads = ConcurrentHashMap.newKeySet();
+
   public final PreparedTransactions prepared = new PreparedTransactions(this);
 
   /// Null unless this node can coordinate transactions on data shards.
@@ -352,6 +356,7 @@ public final class SqlStore {
   synchronized void commitDerived(Space space, WriteBatch batch) {
     long number = pipeline.upcoming();
     open(space).lastCommit = number;
+    watchedReads.forEach(reads -> reads.noteWrites(space));
     try {
       lastDurable = storage.commit(borrowed.prepare(batch), false);
     } finally {
@@ -505,9 +510,11 @@ public final class SqlStore {
   /// Reads what a transaction's dropped spaces need, so that the commit lock is held only briefly.
   void prepareDrops(Schema own) {
     Catalog committed = schema.catalog();
+    WriteBatch drops = new WriteBatch();
     for (Space space : unused(own.catalog().onto(committed).changesSince(committed), Set.of())) {
-      keyspace(space.engine()).prepareDeleteRange(Keys.all(space));
+      drops.deleteRange(keyspace(space.engine()), Keys.all(space));
     }
+    storage.store().prefetch(drops);
   }
 
   /// Returns the spaces that the changes drop, and those of `created` that they do not use.
@@ -545,9 +552,12 @@ public final class SqlStore {
   }
 
   /// Throws if a serializable transaction's reads are outdated.
-  public synchronized void validate(SqlTransaction transaction) {
-    pipeline.drain();
-    transaction.validateReads();
+  public void validate(SqlTransaction transaction) {
+    transaction.watchReads();
+    synchronized (this) {
+      pipeline.drain();
+      transaction.validateReads();
+    }
   }
 
   /// Waits until the batches of all commits are stored or have failed.
@@ -571,6 +581,7 @@ public final class SqlStore {
       if (transaction.gate != null) {
         transaction.gate.written(batch);
       }
+      storage.store().prefetch(batch);
       CompletableFuture<Void> durable;
       boolean pipelined;
       synchronized (this) {
@@ -683,6 +694,9 @@ public final class SqlStore {
             || transaction.tables.hasAppended()
             || transaction.bulkWrites() > 0);
     recentWrites.add(transaction, number);
+    if (!watchedReads.isEmpty()) {
+      watchedReads.forEach(reads -> reads.noteWrites(transaction));
+    }
     lastWrites.clear();
     transaction.submit();
     CompletableFuture<Void> flight = null;

@@ -669,6 +669,13 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     return reserved() > 0 && reserved() > store.storage.store().options().memory().bytes() * share;
   }
 
+  /// Does the reading for [#validateReads] before the commit lock is taken.
+  void watchReads() {
+    if (reads != null && view != null && !reads.watch(store, view)) {
+      throw conflict();
+    }
+  }
+
   void validateReads() {
     if (reads != null
         && view != null
@@ -757,6 +764,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
         store.prepareDrops(changedSchema);
       }
       participants.forEach(Participant::prepare);
+      tables.prefetchSeries();
       takeTicket();
       durable = participants.commit(this::apply);
     } catch (OutOfMemoryError e) {
@@ -807,6 +815,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     }
 
     boolean stages = (sink != null && sink.prepare(this::drops)) || isStaged();
+    if (intent() != CommitGate.Intent.KEYS) {
+      watchReads();
+    }
     try {
       if (stages) {
         return commitStaged(false);
@@ -917,6 +928,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     }
     if (!exports.isEmpty()) {
       exports.forEach(store.exportedSnapshots::remove);
+    }
+    if (reads != null) {
+      store.watchedReads.remove(reads);
     }
     participants.forEach(Participant::close);
     store.forget(obsolete);

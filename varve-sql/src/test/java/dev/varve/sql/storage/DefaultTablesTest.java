@@ -227,4 +227,50 @@ final class DefaultTablesTest {
       }
     }
   }
+
+  @Test
+  void column_tables_alone_stay_in_the_tree_until_its_long_values_take_too_much_memory() {
+    try (Database database = open(disk, OPTIONS);
+        Session session = database.session()) {
+      run(session, "CREATE TABLE t (body text)");
+      run(
+          session,
+          "CREATE TABLE c WITH (engine = columnar) AS SELECT random() FROM generate_series(1,"
+              + " 1500000)");
+      for (int i = 0; i < 10; i++) {
+        run(session, "INSERT INTO c SELECT random() FROM generate_series(1, 20000)");
+      }
+      assertEquals("0", run(session, "SELECT count(*) FROM pg_stat_progress_engine_move"));
+      assertEquals("btree", run(session, engineOf("t")));
+      for (int i = 0; i < 500; i++) {
+        run(session, "INSERT INTO t SELECT repeat('x', 9000) FROM generate_series(1, 10)");
+      }
+      await(session, engineOf("t"), "lsm");
+      assertEquals("1700000", run(session, "SELECT count(random) FROM c"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "repeat('x', 20000)::citext",
+        "repeat('x', 20000)::xml",
+        "repeat('x', 20000)::char(20001)",
+        "array_fill(0.5::real, '{8000}')",
+        "array_fill(0.5::real, '{8000}')::halfvec",
+        "hstore('k', repeat('x', 20000))"
+      })
+  void changing_a_counter_does_not_log_a_long_value_of_any_type(String value) {
+    try (Database database = open(disk, OPTIONS.with("memory", "32MiB"));
+        Session session = database.session()) {
+      run(session, "CREATE EXTENSION citext");
+      run(session, "CREATE EXTENSION hstore");
+      run(session, "CREATE TABLE t AS SELECT 1 AS n, " + value + " AS v");
+      Keyspace tables = DefaultTables.keyspace(database.store()).orElseThrow();
+      long before = tables.stats().btree().writtenBytes();
+      run(session, "UPDATE t SET n = 2");
+      assertTrue(tables.stats().btree().writtenBytes() - before < 200);
+      assertEquals("2", run(session, "SELECT n FROM t WHERE v::text = " + value + "::text"));
+    }
+  }
 }

@@ -25,6 +25,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.LocalDateTime;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -34,6 +35,10 @@ import java.util.stream.IntStream;
 final class Operations {
   private static final int ROWS = 100_000;
   private static final int BATCH = 100;
+  private static final String ENGINE =
+      Optional.ofNullable(System.getProperty("engine"))
+          .map(" WITH (engine = %s)"::formatted)
+          .orElse("");
 
   interface Operation {
     /// @param number counts the calls from 0
@@ -43,6 +48,7 @@ final class Operations {
   private final Store store;
   private final SplittableRandom random = new SplittableRandom(1);
   private WriteBatch batch = new WriteBatch();
+  private Connection oldReader;
 
   Operations(Store store) {
     this.store = store;
@@ -89,6 +95,55 @@ final class Operations {
       expect(1, update.executeUpdate());
       if (endsBatch(number)) {
         db.commit();
+      }
+    };
+  }
+
+  Operation updateHotRow() throws SQLException {
+    Connection db = withAccounts(embedded());
+    keepSnapshot("accounts");
+    var update = db.prepareStatement("UPDATE accounts SET balance = balance + 1 WHERE id = ?");
+    PreparedStatement query = db.prepareStatement("SELECT balance FROM accounts WHERE id < 4");
+    return number -> {
+      update.setInt(1, number % 4);
+      expect(1, update.executeUpdate());
+      expect(4, read(query));
+    };
+  }
+
+  Operation queue() throws SQLException {
+    Connection db = embedded();
+    execute(
+        db, "CREATE TABLE jobs (id serial PRIMARY KEY, name bytea UNIQUE, body bytea)" + ENGINE);
+    execute(db, "INSERT INTO jobs (body) SELECT '' FROM generate_series(1, 100)");
+    keepSnapshot("jobs");
+    PreparedStatement add = db.prepareStatement("INSERT INTO jobs (name, body) VALUES (?, ?)");
+    PreparedStatement take =
+        db.prepareStatement(
+            "DELETE FROM jobs WHERE id = (SELECT id FROM jobs ORDER BY id LIMIT 1 FOR UPDATE SKIP"
+                + " LOCKED)");
+    return _ -> {
+      add.setBytes(1, bytes(16));
+      add.setBytes(2, bytes(100));
+      add.executeUpdate();
+      expect(1, take.executeUpdate());
+    };
+  }
+
+  private void keepSnapshot(String table) throws SQLException {
+    oldReader = embedded();
+    oldReader.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+    oldReader.setAutoCommit(false);
+    execute(oldReader, "SELECT count(*) FROM " + table);
+  }
+
+  Operation cloneForTest() throws SQLException {
+    withAccounts(embedded()).close();
+    Database template = Database.on(store);
+    return _ -> {
+      try (Database clone = template.openClone();
+          Connection db = new VarveDataSource(clone).getConnection()) {
+        execute(db, "UPDATE accounts SET balance = 1 WHERE id = 7");
       }
     };
   }
@@ -191,7 +246,9 @@ final class Operations {
   }
 
   private static Connection withAccounts(Connection db) throws SQLException {
-    execute(db, "CREATE TABLE accounts (id int PRIMARY KEY, branch int, balance int, note text)");
+    execute(
+        db,
+        "CREATE TABLE accounts (id int PRIMARY KEY, branch int, balance int, note text)" + ENGINE);
     execute(
         db,
         "INSERT INTO accounts SELECT g, g %% 5000, 0, repeat(md5(g::text), 3) FROM generate_series(0, %d) g"

@@ -14,6 +14,9 @@ enum Workload {
   SQL_LOOKUP(200_000),
   SQL_RANGE(20_000),
   SQL_UPDATE(40_000),
+  SQL_HOT_ROW(30_000),
+  SQL_QUEUE(10_000),
+  SQL_CLONE(300),
   SQL_INSERT_LARGE(8_000),
   SERIES_INSERT(400_000),
   COLUMN_QUERY(100),
@@ -36,7 +39,9 @@ enum Workload {
   }
 
   StoreOptions options() {
-    return StoreOptions.defaults()
+    // A sync would take far longer than these commits.
+    boolean tiny = this == SQL_HOT_ROW || this == SQL_QUEUE;
+    return (tiny ? StoreOptions.defaults().with("durability", "none") : StoreOptions.defaults())
         .withMemory(ByteSize.ofMebibytes(this == SQL_INSERT_LARGE ? 8 : 192));
   }
 
@@ -49,6 +54,9 @@ enum Workload {
       case SQL_LOOKUP -> on.select("SELECT note FROM accounts WHERE id = ?", 1);
       case SQL_RANGE -> on.select("SELECT note FROM accounts WHERE branch = ? % 5000", 20);
       case SQL_UPDATE -> on.update();
+      case SQL_HOT_ROW -> on.updateHotRow();
+      case SQL_QUEUE -> on.queue();
+      case SQL_CLONE -> on.cloneForTest();
       case SQL_INSERT_LARGE -> on.insertWithRandomKeys();
       case SERIES_INSERT -> on.insertReadings();
       case COLUMN_QUERY -> on.joinAndGroup();

@@ -255,15 +255,21 @@ public final class Segment implements SortedRows, WholeSegment {
 
   /// Returns the keys of the segment's entries besides its header, without some large values.
   public List<byte[]> outsideKeys(SeriesView view, Set<LargeValue> kept) {
+    List<byte[]> keys = partKeys(view);
+    largeValues()
+        .filter(value -> !value.isInPieces() && !kept.contains(value))
+        .forEach(value -> keys.add(view.partKey(value.segment(), value.part())));
+    return keys;
+  }
+
+  /// Returns the keys of the columns that are stored outside the header.
+  public List<byte[]> partKeys(SeriesView view) {
     List<byte[]> keys = new ArrayList<>();
     for (int index = 0; index < readers.length; index++) {
       if (header.parts[index].offset() < 0) {
         keys.add(view.partKey(header.number, index));
       }
     }
-    largeValues()
-        .filter(value -> !value.isInPieces() && !kept.contains(value))
-        .forEach(value -> keys.add(view.partKey(value.segment(), value.part())));
     return keys;
   }
 

@@ -145,7 +145,9 @@ final class NearestRows implements Entries {
   private Object value(SpatialCursor cursor) {
     @Nullable Object[] value = new Object[1];
     ByteSlice row = new ByteSlice().wrap(context.indexedRow(table, cursor.rowKey().toArray()));
-    RowCodec.decode(table, row, null, new int[] {index.columns().getFirst()}, value, 0);
+    int[] column = {index.columns().getFirst()};
+    RowCodec.decode(table, row, null, column, value, 0);
+    context.pieces().resolve(table, column, value, 0);
     return Objects.requireNonNull(value[0]);
   }
 
