@@ -20,6 +20,7 @@ import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.Snapshot;
 import dev.varve.kv.SortedRun;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
@@ -169,6 +170,27 @@ final class LsmBeyondMemoryTest {
       while (keyspace.stats().fileBytes() > 5_000_000) {
         assertTrue(System.nanoTime() < deadline, "the blob files stay");
         LockSupport.parkNanos(20_000_000);
+      }
+    }
+  }
+
+  @Test
+  void a_flush_keeps_only_the_revisions_that_snapshots_read() {
+    try (Store store = open()) {
+      Keyspace keyspace = store.keyspace("k", LSM);
+      byte[] key = {1};
+      keyspace.put(key, value(0, 100));
+      try (Snapshot old = store.snapshot()) {
+        for (int i = 1; i <= 500; i++) {
+          keyspace.put(key, value(i, 100));
+        }
+        try (Snapshot recent = store.snapshot()) {
+          keyspace.delete(key);
+          store.flush();
+          assertTrue(keyspace.stats().fileBytes() < 10_000, keyspace.stats()::toString);
+          assertArrayEquals(value(0, 100), keyspace.at(old).get(key));
+          assertArrayEquals(value(500, 100), keyspace.at(recent).get(key));
+        }
       }
     }
   }

@@ -2,7 +2,6 @@ package dev.varve.engine.lsm;
 
 import dev.varve.base.Bytes;
 import dev.varve.engine.EngineContext;
-import dev.varve.engine.Visibility;
 import dev.varve.engine.lsm.blob.BlobOutputs;
 import dev.varve.engine.lsm.compaction.Superseded;
 import dev.varve.engine.lsm.memtable.Memtable;
@@ -39,9 +38,7 @@ final class FlushWriter {
   private final BooleanSupplier stopped;
   private final ProgressListener listener;
   private final long begun;
-  private final long visible;
-  private final long oldestPinned;
-  private final long newestPinned;
+  private final long[] readable;
 
   /// @param blobThreshold from how many bytes on a value goes to a blob file
   /// @param stopped whether the work is of no use any more
@@ -55,16 +52,13 @@ final class FlushWriter {
     this.stopped = stopped;
     this.listener = listener;
     this.begun = context.clock().nanos();
-    // In this order, as Visibility says.
-    Visibility visibility = context.visibility();
-    this.visible = visibility.visibleThrough();
-    java.lang.invoke.VarHandle.fullFence();
-    this.oldestPinned = visibility.oldestPinned();
-    this.newestPinned = visibility.newestPinned();
+    this.readable = context.visibility().readable();
   }
 
   private boolean isNeeded(long sequence, long next) {
-    return next > visible || (oldestPinned < next && newestPinned >= sequence);
+    int found = Arrays.binarySearch(readable, sequence);
+    int reader = found >= 0 ? found : -found - 1;
+    return reader == readable.length || readable[reader] < next;
   }
 
   /// Writes what is needed of `memtable`: entries to `writer`, large values to `blobs`.
@@ -152,7 +146,7 @@ final class FlushWriter {
   private void addRanges(RangeTombstones ranges, SstableWriter writer) {
     List<RangeTombstone> needed = new ArrayList<>();
     ranges.forEachNeeded(
-        context.visibility().readable(),
+        readable,
         (begin, to, sequence) -> {
           // The least key that there can be stands for a range without a beginning.
           byte[] from = begin.length == 0 ? LEAST_KEY : begin;
@@ -170,7 +164,7 @@ final class FlushWriter {
   private boolean isDeleted(Memtable memtable, MemtableCursor entry, long sequence) {
     return sequence
         < memtable.rangeTombstoneCovering(
-            entry.array(), entry.keyOffset(), entry.keyLength(), Math.min(visible, oldestPinned));
+            entry.array(), entry.keyOffset(), entry.keyLength(), readable[0]);
   }
 
   private void look(long done, long total) {
