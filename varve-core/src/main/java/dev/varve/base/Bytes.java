@@ -127,4 +127,11 @@ public final class Bytes {
     long difference = a - b;
     return (int) ((difference ^ ((a ^ b) & (difference ^ a))) >>> 63);
   }
+
+  /// Returns the bytes that [#getLong] reads as a value.
+  public static byte[] ofLong(long value) {
+    byte[] bytes = new byte[Long.BYTES];
+    putLong(bytes, 0, value);
+    return bytes;
+  }
 }

@@ -112,6 +112,10 @@ public interface Engine extends AutoCloseable {
   /// Returns whether a key has a value at `sequence`, which is pinned, or at [#LATEST].
   boolean contains(byte[] key, long sequence);
 
+  /// Returns the sequence number of a key's latest value, or -1 if it has none. The number may be
+  /// too low, but not below a pin that precedes it.
+  long revision(byte[] key);
+
   /// Opens a cursor over a range at `sequence`, which must stay pinned.
   EngineCursor cursor(KeyRange range, long sequence);
 

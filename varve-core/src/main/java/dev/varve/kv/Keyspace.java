@@ -3,6 +3,7 @@ package dev.varve.kv;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -166,6 +167,13 @@ public interface Keyspace extends KeyspaceView {
   ///
   /// @throws UsageException if the snapshot is another store's, or older than the keyspace
   KeyspaceView at(Snapshot snapshot);
+
+  /// Returns whether a key's latest value was written after an open snapshot, even if it is an
+  /// equal one, or whether the snapshot's value has been deleted. For a named snapshot, and after
+  /// several switches of the engine, it compares the values.
+  default boolean isChangedSince(byte[] key, Snapshot snapshot) {
+    return !Arrays.equals(get(key), at(snapshot).get(key));
+  }
 
   /// Makes an `LSM` keyspace flush its memtable at this size, if that is less than its options
   /// allow. A caller that knows its data to be small can save memory this way, at the cost of more

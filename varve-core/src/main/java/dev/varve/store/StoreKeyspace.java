@@ -329,6 +329,40 @@ final class StoreKeyspace extends EngineView implements Keyspace {
   }
 
   @Override
+  public boolean isChangedSince(byte[] key, Snapshot snapshot) {
+    Limits.checkKey(key);
+    requireReadable();
+    KeyspaceState now = keyspace();
+    long seen = snapshot.sequenceNumber();
+    KeyspaceState then = now.at(seen);
+    if (!(snapshot instanceof StoreSnapshot own)
+        || own.store() != store
+        || (then != now && then != now.at(now.since() - 1))) {
+      return Keyspace.super.isChangedSince(key, snapshot);
+    }
+    own.requireOpen();
+    long revision;
+    try {
+      revision = now.engine().revision(key);
+      // A switch has given the copied entries new numbers. The snapshot keeps the old engine open.
+      if (then != now && revision >= 0 && revision < now.since()) {
+        revision = then.engine().revision(key);
+      }
+    } catch (RuntimeException e) {
+      requireReadable();
+      if (now.isSucceeded()) {
+        return isChangedSince(key, snapshot);
+      }
+      throw e;
+    }
+    own.requireOpen();
+    if (now.isSucceeded()) {
+      return isChangedSince(key, snapshot);
+    }
+    return revision >= 0 ? revision > seen : seen >= now.createdAt() && at(snapshot).contains(key);
+  }
+
+  @Override
   public KeyspaceView at(Snapshot snapshot) {
     if (snapshot instanceof StoredSnapshot stored && stored.store() == store) {
       return stored.view(this);

@@ -342,6 +342,11 @@ public final class BtreeEngine implements Engine {
   }
 
   @Override
+  public long revision(byte[] key) {
+    return parts().reader.revision(key);
+  }
+
+  @Override
   public boolean contains(byte[] key, long sequence) {
     return parts().reader.contains(key, sequence);
   }

@@ -1,5 +1,6 @@
 package dev.varve.engine.btree;
 
+import dev.varve.base.Bytes;
 import dev.varve.base.ReaderEpochs;
 import dev.varve.engine.Engine;
 import dev.varve.engine.Visibility;
@@ -20,6 +21,8 @@ final class TreeReader {
   /** Which values a look-up reads. */
   private enum Values {
     NONE,
+    /// The sequence number in place of the value.
+    SEQUENCE,
     IN_LEAF,
     /** Large ones too, unless they have gone meanwhile. */
     REMAINING,
@@ -53,6 +56,12 @@ final class TreeReader {
       }
     }
     return value;
+  }
+
+  /// As [Engine#revision].
+  long revision(byte[] key) {
+    byte[] found = read(key, Engine.LATEST, Values.SEQUENCE);
+    return found == null ? -1 : Bytes.getLong(found, 0);
   }
 
   /// As [Engine#contains].
@@ -105,6 +114,9 @@ final class TreeReader {
     }
     if (values == Values.NONE) {
       return UNREAD;
+    }
+    if (values == Values.SEQUENCE) {
+      return Bytes.ofLong(LeafRecord.sequence(entries.records(), record));
     }
     LargeValue large = entries.largeOf(record);
     if (large == null || values == Values.ALL) {

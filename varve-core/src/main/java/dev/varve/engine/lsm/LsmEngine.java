@@ -1,5 +1,6 @@
 package dev.varve.engine.lsm;
 
+import dev.varve.base.Bytes;
 import dev.varve.base.ReaderEpochs;
 import dev.varve.codec.BlockCodecs;
 import dev.varve.engine.EmptyRanges;
@@ -230,7 +231,7 @@ public final class LsmEngine implements Engine {
     return find(key, sequence, true);
   }
 
-  /** The value of a key, or null; something else in its place when it is not to be read. */
+  /** The value of a key, or null; its sequence number when it is not to be read. */
   private byte @Nullable [] find(byte[] key, long sequence, boolean read) {
     int token = epochs.enter();
     try {
@@ -245,7 +246,7 @@ public final class LsmEngine implements Engine {
           if (memtable.number() >= ingested.below()) {
             break;
           }
-          byte[] value = inIngested(ingested, key, at);
+          byte[] value = inIngested(ingested, key, at, read);
           if (value != null) {
             return value;
           }
@@ -256,7 +257,7 @@ public final class LsmEngine implements Engine {
           memtableGets.increment();
           return memtable.isTombstone(found) || memtable.sequence(found) < hidden
               ? null
-              : memtable.value(found);
+              : read ? memtable.value(found) : Bytes.ofLong(memtable.sequence(found));
         }
         if (hidden > 0) {
           memtableGets.increment();
@@ -268,7 +269,7 @@ public final class LsmEngine implements Engine {
         memtable = seen.sealed().get(i);
       }
       for (; above < seen.ingested().size(); above++) {
-        byte[] value = inIngested(seen.ingested().get(above), key, at);
+        byte[] value = inIngested(seen.ingested().get(above), key, at, read);
         if (value != null) {
           return value;
         }
@@ -279,10 +280,12 @@ public final class LsmEngine implements Engine {
     }
   }
 
-  private byte @Nullable [] inIngested(Ingested ingested, byte[] key, long sequence) {
+  private byte @Nullable [] inIngested(Ingested ingested, byte[] key, long sequence, boolean read) {
     SstableLookup lookup = lookups.take();
     try {
-      return ingested.find(key, sequence, lookup) ? lookup.value() : null;
+      return !ingested.find(key, sequence, lookup)
+          ? null
+          : read ? lookup.value() : Bytes.ofLong(ingested.sequence());
     } catch (IOException e) {
       throw unreadable(e);
     } finally {
@@ -301,7 +304,10 @@ public final class LsmEngine implements Engine {
       if (!set.find(key, sequence, lookup) || lookup.kind() == Stamp.TOMBSTONE) {
         return null;
       }
-      return lookup.kind() == Stamp.BLOB && read
+      if (!read) {
+        return Bytes.ofLong(lookup.sequence());
+      }
+      return lookup.kind() == Stamp.BLOB
           ? set.blob(
               set.reference(lookup.valueArray(), lookup.valueOffset(), lookup.valueLength()), null)
           : lookup.value();
@@ -314,6 +320,12 @@ public final class LsmEngine implements Engine {
 
   private StoreIoException unreadable(IOException e) {
     return new StoreIoException("the files of keyspace '" + context.name() + "' cannot be read", e);
+  }
+
+  @Override
+  public long revision(byte[] key) {
+    byte[] found = find(key, LATEST, false);
+    return found == null ? -1 : Bytes.getLong(found, 0);
   }
 
   @Override

@@ -307,6 +307,17 @@ public final class MemoryEngine implements Engine {
   }
 
   @Override
+  public long revision(byte[] key) {
+    int token = epochs.enter();
+    try {
+      int address = find(key, LATEST);
+      return address == 0 || heap.isTombstone(address) ? -1 : heap.sequence(address);
+    } finally {
+      epochs.exit(token);
+    }
+  }
+
+  @Override
   public boolean contains(byte[] key, long sequence) {
     int token = epochs.enter();
     try {

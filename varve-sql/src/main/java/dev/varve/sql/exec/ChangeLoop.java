@@ -11,13 +11,10 @@ import dev.varve.sql.exec.operator.OperatorBuilder;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Scalar;
-import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
-import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Applies a command's change to each row of its source, and stores what it returns.
@@ -27,7 +24,7 @@ final class ChangeLoop {
   private final Operator rows;
   private final List<Var> layout;
   private final Correlation current;
-  private final BooleanSupplier action;
+  private final RecheckedChange action;
   private final Evaluator[] outputs;
   private final List<SqlType> types;
   private final Batch output;
@@ -38,16 +35,12 @@ final class ChangeLoop {
   ChangeLoop(Environment environment, OperatorBuilder builder, Command command) {
     this.environment = environment;
     this.command = command;
-    Set<Var> read = Scalars.columns(command.expressions());
-    OperatorBuilder.Node source = builder.build(command.source(), read);
+    action = new RecheckedChange(environment, builder, command);
+    OperatorBuilder.Node source = builder.build(command.source(), action.columns);
     rows = source.operator();
     layout = source.layout();
     environment.onFinish(rows::close);
-    current = new Correlation(environment, read, source.layout());
-    action =
-        command.change() == null
-            ? () -> true
-            : new Changes(environment, builder, command).compile(command.change());
+    current = action.reading(layout);
     outputs = builder.constants(command.outputs());
     types = command.outputs().stream().map(Scalar::type).toList();
     output = new Batch(types);
@@ -92,24 +85,26 @@ final class ChangeLoop {
     int count = 0;
     for (int row = 0; row < batch.size; row++) {
       current.bind(batch, row);
-      if (!apply(row)) {
-        continue;
-      }
-      count++;
-      if (returned != null) {
-        @Nullable Object[] values = Evaluator.values(outputs);
-        if (toCaller) {
-          environment.statement().checkReturned(values);
+      do {
+        if (!apply(row)) {
+          continue;
         }
-        returned.add(output.clear().appendValues(values), 0);
-      }
+        count++;
+        if (returned != null) {
+          @Nullable Object[] values = Evaluator.values(outputs);
+          if (toCaller) {
+            environment.statement().checkReturned(values);
+          }
+          returned.add(output.clear().appendValues(values), 0);
+        }
+      } while (action.nextRow());
     }
     return count;
   }
 
   private boolean apply(int row) {
     try {
-      return action.getAsBoolean() || (copy != null && copy.countsEveryRow());
+      return action.apply() || (copy != null && copy.countsEveryRow());
     } catch (SqlException e) {
       throw copy == null ? e : copy.rejected(e, copy.lines[row]);
     }

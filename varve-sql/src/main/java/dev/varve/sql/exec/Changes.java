@@ -201,6 +201,9 @@ final class Changes {
     Environment.Slot source = environment.slot(merge.hasSource());
     Environment.Slot actionName = environment.slot(merge.action());
     return () -> {
+      if (key.value == null && source.value == null) {
+        return false; // A target row without a source has been deleted.
+      }
       Statement.Match match =
           key.value == null
               ? Statement.Match.SOURCE_ONLY
@@ -307,7 +310,13 @@ final class Changes {
       excluded.bind(row);
       key.value = conflict.key();
       checks.require(Command.Stage.BEFORE_UPDATE);
-      return condition.value() instanceof Boolean holds && holds && update.test(conflict.key());
+      StatementContext context = environment.statement();
+      context.onChange = StatementContext.OnChange.ACCEPT;
+      try {
+        return condition.value() instanceof Boolean holds && holds && update.test(conflict.key());
+      } finally {
+        context.onChange = StatementContext.OnChange.RESTART;
+      }
     };
   }
 }

@@ -16,7 +16,6 @@ import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Effect;
 import dev.varve.sql.plan.Rel;
-import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
@@ -170,13 +169,15 @@ final class Execution {
 
   private Supplier<Result> changeByKey(
       Command command, Command.Change change, Rel.Scan scan, List<Scalar> conditions) {
-    Set<Var> read = Scalars.columns(Rels.concat(command.expressions(), conditions));
+    RecheckedChange action = new RecheckedChange(environment, builder, command);
+    Set<Var> read = action.columns;
+    read.addAll(Scalars.columns(conditions));
     List<Var> layout = scan.columns().stream().filter(read::contains).toList();
     int[] columns = layout.stream().mapToInt(Var::ordinal).toArray();
-    Correlation current = new Correlation(environment, layout, layout);
+    Correlation current = action.reading(layout);
     Evaluator[] key = builder.constants(scan.access().operands());
     Evaluator[] tests = builder.constants(conditions);
-    BooleanSupplier action = new Changes(environment, builder, command).compile(change);
+
     Evaluator[] outputs = builder.constants(command.outputs());
     StatementTriggers triggers = new StatementTriggers(environment, change);
     return () -> {
@@ -187,7 +188,7 @@ final class Execution {
       }
       environment.keep(Values.sizeOfAll(row));
       current.bind(row);
-      return allHold(tests) && action.getAsBoolean()
+      return allHold(tests) && action.apply()
           ? finished(outputs.length == 0 ? null : returnedRow(outputs), 1)
           : finished(null, 0);
     };

@@ -56,6 +56,12 @@ public final class ActivityFunctions {
         VOLATILE);
     table.add(
         "pg_postmaster_start_time pg_conf_load_time() timestamptz", a -> all(a).started(), STABLE);
+    table.add(
+        "pg_isolation_test_session_is_blocked(integer, integer[]) boolean",
+        a ->
+            all(a).blockers(a.integer(0)).stream()
+                .anyMatch(each -> a.array(1).elements().contains((long) each.pid())),
+        VOLATILE);
     table.add("current_query() text", a -> self(a).query(), VOLATILE);
     addEnd(table, "client", Activity::client);
     addEnd(table, "server", Activity::server);

@@ -19,7 +19,21 @@ public record Command(
     Versions versions,
     List<RowSource> rowSources,
     List<RowCheck> checks,
-    List<Nested> nested) {
+    List<Nested> nested,
+    @Nullable Recheck recheck) {
+  /// Creates a command as it is bound.
+  public Command(
+      Rel source,
+      @Nullable Change change,
+      List<Scalar> outputs,
+      List<ResultColumn> columns,
+      Versions versions,
+      List<RowSource> rowSources,
+      List<RowCheck> checks,
+      List<Nested> nested) {
+    this(source, change, outputs, columns, versions, rowSources, checks, nested, null);
+  }
+
   /// Creates a command without `old`, `new`, row assignments or changes in `WITH`.
   public Command(
       Rel source, @Nullable Change change, List<Scalar> outputs, List<ResultColumn> columns) {
@@ -37,6 +51,22 @@ public record Command(
   /// Returns the command with another source and other changes in its `WITH`.
   public Command with(Rel rows, List<Nested> others) {
     return new Command(rows, change, outputs, columns, versions, rowSources, checks, others);
+  }
+
+  /// Returns the command with its [Recheck].
+  public Command with(@Nullable Recheck again) {
+    return new Command(
+        source, change, outputs, columns, versions, rowSources, checks, nested, again);
+  }
+
+  /// Returns the scan whose rows the command updates or deletes, or null.
+  public Rel.@Nullable Scan changedScan() {
+    return switch (change) {
+      case Update c -> c.target();
+      case Delete c -> c.target();
+      case Merge c -> c.target();
+      case null, default -> null;
+    };
   }
 
   /// The columns that `RETURNING` reads as `old` and `new`, and their values in the target's row.

@@ -109,7 +109,12 @@ public sealed interface Rel {
   record Barrier(Rel input, String view, boolean opaque, List<Scalar> gate) implements Unary {}
 
   /// Locks the table rows that each row comes from.
-  record Lock(Rel input, List<LockTarget> targets) implements Unary {
+  record Lock(Rel input, List<LockTarget> targets, @Nullable Recheck recheck) implements Unary {
+    /// Creates the logical operator.
+    public Lock(Rel input, List<LockTarget> targets) {
+      this(input, targets, null);
+    }
+
     /// Returns the row key of each target.
     public List<Scalar> keys() {
       return targets.stream().<Scalar>map(target -> target.scan().columns().getLast()).toList();

@@ -13,6 +13,7 @@ import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,7 @@ public final class OpenTables {
     TransactionLocks locks = transaction.locks();
     TableRows known = tables.get(table.id());
     if (known != null && known.table == table) {
+      known.statement = transaction.lastStatement();
       known.hold = locks.forStatement(SpaceState.of(known.writes), mode, known.hold);
       return known;
     }
@@ -59,6 +61,7 @@ public final class OpenTables {
     }
     TableRows rows = new TableRows(transaction, table, writes, schema);
     rows.hold = hold;
+    rows.statement = transaction.lastStatement();
     tables = tables.isEmpty() ? new HashMap<>() : tables;
     tables.put(table.id(), rows);
     return rows;
@@ -103,6 +106,15 @@ public final class OpenTables {
             state.lastRollUpChange = commit;
           }
         });
+  }
+
+  /// Keeps other writers out of the tables that were used after a statement.
+  void lockUsedAfter(int statement) {
+    tables.values().stream()
+        .filter(rows -> rows.statement > statement)
+        .map(rows -> rows.table)
+        .sorted(Comparator.comparingInt(Table::id))
+        .forEach(table -> transaction.locks().lock(table, LockMode.EXCLUSIVE, transaction.waits));
   }
 
   Collection<TableRows> all() {

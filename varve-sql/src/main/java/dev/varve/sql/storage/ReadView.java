@@ -76,6 +76,14 @@ public final class ReadView {
     return store.borrowed.mayBorrow(space) ? withBorrowed(space, lastView) : lastView;
   }
 
+  /// Returns whether each row that the snapshot has in a space is stored under its own key.
+  boolean readsStoredRows(Space space) {
+    return !space.columnar()
+        && pending.isEmpty()
+        && !staged.containsKey(space)
+        && !store.borrowed.mayBorrow(space);
+  }
+
   private KeyspaceView withBorrowed(Space space, KeyspaceView stored) {
     if (copies == null) {
       copies = new HashMap<>();

@@ -60,6 +60,9 @@ public final class SpaceState extends SharedSpace {
 
   SequenceCounter.@Nullable Stored newPosition;
 
+  /// Whether a snapshot may read rows of this space from the staging keyspace.
+  volatile boolean wasStaged;
+
   /// The online index builds on this table.
   final List<IndexBackfill> backfills = new CopyOnWriteArrayList<>();
 

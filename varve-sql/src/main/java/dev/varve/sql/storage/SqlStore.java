@@ -78,7 +78,7 @@ public final class SqlStore {
   public final AtomicInteger analyses = new AtomicInteger();
 
   final SubmittedCommits pipeline;
-  final RecentWrites recentWrites;
+  final RowVersions versions;
 
   /// The reads of committing transactions, to which each commit reports its writes.
   final Set<ReadSet> watchedReads = ConcurrentHashMap.newKeySet();
@@ -121,7 +121,7 @@ public final class SqlStore {
     memory = storage.memory();
     columns = new ColumnStore(this);
     staged = new StagedCommits(this);
-    recentWrites = new RecentWrites(storage.store().options().memory().bytes());
+    versions = new RowVersions(this, storage.store().options().memory().bytes());
     channels = new Channels(storage.store().options().memory().bytes());
     Optional<CatalogRecords> records =
         storage
@@ -548,6 +548,7 @@ public final class SqlStore {
   void forget(Set<Space> unused) {
     if (!unused.isEmpty()) {
       withPieces(unused).forEach(spaces::remove);
+      unused.forEach(versions::forget);
     }
   }
 
@@ -674,7 +675,10 @@ public final class SqlStore {
 
     staged.supersede(batch, transaction.writeSets(), unused);
     if (decision != null) {
-      decision.spaces.forEach(space -> open(space).lastCommit = number);
+      for (Space space : decision.spaces) {
+        open(space).lastCommit = number;
+        open(space).wasStaged = true;
+      }
       unused.forEach(dropped -> decision.supersede(batch, dropped));
       catalog.putStaged(batch, decision);
     }
@@ -693,7 +697,7 @@ public final class SqlStore {
             || decision != null
             || transaction.tables.hasAppended()
             || transaction.bulkWrites() > 0);
-    recentWrites.add(transaction, number);
+    versions.committing(transaction, number);
     if (!watchedReads.isEmpty()) {
       watchedReads.forEach(reads -> reads.noteWrites(transaction));
     }

@@ -77,6 +77,12 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   private static final int KEYED_BYTES_MAX = 256 << 10;
 
+  /// After so many stale runs a statement locks its tables, so that the next one is its last.
+  private static final int STALE_RUNS_MAX = 32;
+
+  /// With this many locks, it does that after the second.
+  private static final int LOCKS_OF_LARGE_STATEMENT = 1000;
+
   final SqlStore store;
   final Interrupts interrupts;
   final @Nullable ReadSet reads;
@@ -103,6 +109,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   @Nullable Schema changedSchema;
 
   @Nullable CommitGate gate;
+  RowVersions.@Nullable Moves moves;
 
   private boolean hasRead;
   private boolean importedSnapshot;
@@ -405,9 +412,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     return isolation != Isolation.READ_COMMITTED;
   }
 
-  /// Runs one statement atomically. At `READ COMMITTED`, `body` runs again if a row it changes was
-  /// changed after its snapshot. The context is then closed, unless [StatementContext#keepOpen] was
-  /// called.
+  /// Runs one statement atomically. At `READ COMMITTED`, `body` runs again if the schema has
+  /// changed after its snapshot, or a row that it cannot [test again][RowChanged]. The context is
+  /// then closed, unless [StatementContext#keepOpen] was called.
   public <T> T run(long lastInsertId, Function<StatementContext, T> body) {
     Mark start =
         point(
@@ -416,7 +423,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     AdvisoryLocks.Counts sessionLocks = locks.ofSession();
     List<Runnable> keptLocks = Lazy.list();
     try {
-      while (true) {
+      for (int staleRuns = 0; ; ) {
         interrupts.check();
         StatementContext context = new StatementContext(this, currentView().retain(), lastInsertId);
         try {
@@ -431,11 +438,32 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
           }
           interrupts.notices().keep(notices);
           keptLocks = Lazy.add(keptLocks, locks.restore(sessionLocks));
+          if (context.stale
+              && ++staleRuns
+                  >= (lockCount() - start.locks() < LOCKS_OF_LARGE_STATEMENT
+                      ? STALE_RUNS_MAX
+                      : 2)) {
+            excludeWriters(context, start);
+          }
         }
       }
     } finally {
       for (int i = 0; i < keptLocks.size(); i++) {
         keptLocks.get(i).run();
+      }
+    }
+  }
+
+  private void excludeWriters(StatementContext context, Mark start) {
+    try {
+      // The other writers may be waiting for these rows.
+      rollbackTo(start);
+      leaveDeputy();
+      tables.lockUsedAfter(start.statement());
+    } catch (RuntimeException e) {
+      context.stale = false;
+      if (!recover(e, context, start)) {
+        throw e;
       }
     }
   }

@@ -81,7 +81,7 @@ public final class StagedCommits {
         (space, commit) -> {
           // A space without writes may have been dropped.
           if (!staging.entries(commit.entries(space), 1).isEmpty()) {
-            store.open(space);
+            store.open(space).wasStaged = true;
           }
         });
     List<KeyRange> abandoned = new ArrayList<>();

@@ -69,6 +69,18 @@ import org.jspecify.annotations.Nullable;
 /// @threads one at a time
 public sealed class StatementContext implements FunctionContext, AutoCloseable
     permits ForkedContext {
+  /// What follows at `READ COMMITTED` when a row that was just locked is newer than the snapshot.
+  public enum OnChange {
+    /// The statement becomes [stale][#isStale].
+    RESTART,
+    /// [RowChanged] is thrown, unless the row may have moved.
+    REPORT,
+    /// Nothing, because the caller has the latest values.
+    ACCEPT
+  }
+
+  public OnChange onChange = OnChange.RESTART;
+
   final SqlTransaction transaction;
 
   int statement;

@@ -42,6 +42,9 @@ public final class TableRows {
   /// The table lock that the transaction last asked for.
   ModeLock.@Nullable Hold hold;
 
+  /// The last statement that changed or locked rows here.
+  int statement;
+
   private final SqlTransaction transaction;
   private final byte @Nullable [] seriesPrefix;
   private final int timeColumn;
@@ -202,10 +205,32 @@ public final class TableRows {
 
   public Node lock(StatementContext context, WriteSet set, byte[] key, int locks) {
     Node node = set.space.lock(set, key, locks);
-    if (transaction.hasFixedSnapshot() && changed(context, node)) {
+    if (transaction.hasFixedSnapshot() && RowVersions.isChanged(context, node)) {
       throw transaction.conflict();
     }
     return node;
+  }
+
+  /// Acts on a locked row that is newer than the snapshot of a `READ COMMITTED` statement.
+  ///
+  /// @param locksBefore the transaction's number of locks before the row's
+  public void reportChange(StatementContext context, Node node, long locksBefore) {
+    if (context.stale
+        || context.onChange == StatementContext.OnChange.RESTART
+        || RowVersions.mayHaveMoved(context, node.key)) {
+      context.stale = true;
+      return;
+    }
+    byte[] stored = writes.latest(node);
+    if (stored == null) {
+      // The lock would hold up an insert of the same key.
+      transaction.unlockAfter(locksBefore);
+      throw new RowChanged(table, null);
+    }
+    Object[] row = context.pieces().decode(table, stored);
+    rules.computeVirtual(context, row);
+    context.pieces().loadAll(row);
+    throw new RowChanged(table, row);
   }
 
   /// Locks a key that a new row needs. With a fixed snapshot, it must have the same value as then.
@@ -219,14 +244,6 @@ public final class TableRows {
 
   /// Returns whether another transaction changed a locked row after the statement's snapshot. With
   /// a fixed snapshot, a write of the same values counts too.
-  public static boolean changed(StatementContext context, Node node) {
-    return hasOtherValue(context, node)
-        || (context.transaction.hasFixedSnapshot()
-            && node.set.space.lastCommit > context.view.commit
-            && node.version() == null
-            && context.transaction.store.recentWrites.isAfter(node.key, context.view.commit)
-            && context.view.get(node.set.space.space, node.key) != null);
-  }
 
   private static boolean hasOtherValue(StatementContext context, Node node) {
     SpaceState state = SpaceState.of(node.set);

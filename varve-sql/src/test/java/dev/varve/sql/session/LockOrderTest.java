@@ -84,8 +84,10 @@ class LockOrderTest {
     Session holder =
         session(
             "CREATE TABLE t AS SELECT generate_series(1, 3) id, 0 n",
+            "ALTER TABLE t ADD PRIMARY KEY (id)",
             "BEGIN",
-            "DELETE FROM t WHERE id = 3");
+            "UPDATE t SET id = 4 WHERE id = 3",
+            "DELETE FROM t WHERE id = 4");
     Session worker =
         session("SELECT pg_advisory_lock(11), pg_advisory_lock(12), pg_advisory_lock(12)");
     CompletableFuture<String> claimed =
@@ -104,8 +106,10 @@ class LockOrderTest {
     Session holder =
         session(
             "CREATE TABLE t AS SELECT generate_series(1, 3) id, 0 n",
+            "ALTER TABLE t ADD PRIMARY KEY (id)",
             "BEGIN",
-            "DELETE FROM t WHERE id = 3");
+            "UPDATE t SET id = 4 WHERE id = 3",
+            "DELETE FROM t WHERE id = 4");
     Session worker = session("BEGIN");
     CompletableFuture<String> claimed =
         blocked(worker, "UPDATE t SET n = 1 WHERE pg_try_advisory_lock(id)");

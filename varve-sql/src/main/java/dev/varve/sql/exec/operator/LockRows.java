@@ -3,27 +3,40 @@ package dev.varve.sql.exec.operator;
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.storage.RowChanged;
+import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.write.RowLocks;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Locks the table rows that each row comes from, and drops the rows that `SKIP LOCKED` leaves out.
-/// It locks no more rows than its consumer expects, and after those one at a time.
+/// Locks the table rows that each row comes from, and drops the rows that `SKIP LOCKED` leaves out
+/// or whose latest values no longer qualify. It locks no more rows than its consumer expects, and
+/// after those one at a time.
 final class LockRows extends Operator.Pipe {
   private final Environment environment;
   private final List<Rel.LockTarget> targets;
   private final int[] keys;
   private final RowLocks[] locks;
   private final Batch out;
+  private final List<Var> layout;
+  private final @Nullable RowRecheck recheck;
   private @Nullable Batch batch;
   private int at;
   private long expected;
 
-  LockRows(Environment environment, OperatorBuilder.Node input, Rel.Lock lock) {
+  LockRows(
+      Environment environment,
+      OperatorBuilder.Node input,
+      Rel.Lock lock,
+      @Nullable RowRecheck recheck) {
     super(input.operator(), input.operator().types);
     this.environment = environment;
     targets = lock.targets();
+    layout = input.layout();
+    this.recheck = recheck != null && recheck.suits(layout) ? recheck : null;
     keys = lock.keys().stream().mapToInt(input.layout()::indexOf).toArray();
     locks = new RowLocks[keys.length];
     out = new Batch(types);
@@ -54,22 +67,50 @@ final class LockRows extends Operator.Pipe {
         return null;
       }
       for (; at < batch.size && out.size < Math.max(1, expected); at++) {
-        if (lock(batch, at)) {
-          out.appendRow(batch, at);
-        }
+        lock(batch, at);
       }
     }
     expected -= out.size;
     return out;
   }
 
-  private boolean lock(Batch rows, int row) {
-    for (int i = 0; i < keys.length; i++) {
-      if (rows.columns[keys[i]].get(row) instanceof byte[] key && !locks[i].lock(key)) {
-        return false;
+  private void lock(Batch rows, int row) {
+    StatementContext context = environment.statement();
+    StatementContext.OnChange enclosing = context.onChange;
+    @Nullable RowChanged[] changes = null;
+    context.onChange =
+        recheck == null ? StatementContext.OnChange.RESTART : StatementContext.OnChange.REPORT;
+    try {
+      for (int i = 0; i < keys.length; i++) {
+        try {
+          if (rows.columns[keys[i]].get(row) instanceof byte[] key && !locks[i].lock(key)) {
+            return;
+          }
+        } catch (RowChanged change) {
+          changes = changes == null ? new RowChanged[keys.length] : changes;
+          changes[i] = change;
+        }
+      }
+    } finally {
+      context.onChange = enclosing;
+    }
+    if (changes == null) {
+      out.appendRow(rows, row);
+    } else {
+      appendLatest(Objects.requireNonNull(recheck), changes, rows, row);
+    }
+  }
+
+  private void appendLatest(RowRecheck test, @Nullable RowChanged[] changes, Batch rows, int row) {
+    new Correlation(environment, layout, layout).bind(rows, row);
+    for (int i = 0; i < changes.length; i++) {
+      if (changes[i] instanceof RowChanged change) {
+        test.replace(targets.get(i).scan(), change);
       }
     }
-    return true;
+    if (test.holds()) {
+      out.appendValues(layout.stream().map(column -> environment.slot(column).value).toArray());
+    }
   }
 
   @Override

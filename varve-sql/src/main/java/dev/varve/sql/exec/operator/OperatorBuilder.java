@@ -197,8 +197,11 @@ public final class OperatorBuilder {
           case Rel.Filter r -> filter(r, needed);
           case Rel.Barrier r -> barrier(r, needed);
           case Rel.Lock r -> {
-            Node input = narrow(r.input(), plus(needed, r.keys()));
-            yield new Node(new LockRows(environment, input, r), input.layout);
+            Set<Var> read = plus(needed, r.keys());
+            RowRecheck recheck =
+                r.recheck() == null ? null : new RowRecheck(environment, this, r.recheck(), read);
+            Node input = narrow(r.input(), recheck == null ? read : recheck.columns());
+            yield new Node(new LockRows(environment, input, r, recheck), input.layout);
           }
           case Rel.Compute r -> compute(r, needed);
           case Rel.Rows r ->

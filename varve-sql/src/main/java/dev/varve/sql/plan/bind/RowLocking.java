@@ -66,13 +66,14 @@ final class RowLocking {
       throw new SqlException(SqlState.SYNTAX_ERROR, "SKIP LOCKED cannot be combined with WITH TIES")
           .at(query.locking().getFirst().position());
     }
-    // Where no row is left out, the sort and the limit can still be planned as one.
-    if (rows.plan() == unlimited || query.withTies() || (!skips && query.offset() == null)) {
+
+    if (rows.plan() == unlimited || query.withTies()) {
       return rows.withPlan(new Rel.Lock(rows.plan(), targets));
     }
+    // A row that no longer qualifies once it is locked does not count toward the limit.
     Rel.Limit limit = (Rel.Limit) rows.plan();
     Rel plan = new Rel.Limit(new Rel.Lock(unlimited, targets), limit.count(), limit.offset());
-    if (!nested) {
+    if (!nested || (!skips && query.offset() == null)) {
       return rows.withPlan(plan);
     }
     // A second run could skip other rows and so exceed the limit. Stored rows allow only one.

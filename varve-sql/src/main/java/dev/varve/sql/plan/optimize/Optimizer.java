@@ -8,6 +8,7 @@ import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.CommonTable;
 import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.Op;
+import dev.varve.sql.plan.Recheck;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
@@ -91,16 +92,30 @@ public final class Optimizer {
 
   private Command withNested(Command command) {
     optimizeSubqueries(command.expressions());
-    return command.with(
-        optimize(command.source(), Goal.NONE),
-        command.nested().stream()
-            .map(n -> new Command.Nested(withNested(n.command()), n.rows()))
-            .toList());
+    Command planned =
+        command.with(
+            optimize(command.source(), Goal.NONE),
+            command.nested().stream()
+                .map(n -> new Command.Nested(withNested(n.command()), n.rows()))
+                .toList());
+    Rel.Scan target = command.changedScan();
+    Recheck recheck = target == null ? null : Recheck.of(command.source(), List.of(target));
+    if (recheck != null) {
+      optimizeSubqueries(recheck.expressions());
+    }
+    return planned.with(recheck);
   }
 
   private Rel optimize(Rel logical, Goal goal) {
     Rel plan = plan(logical, List.of(), goal).plan();
-    Rels.visit(plan, rel -> optimizeSubqueries(Rels.expressions(rel)));
+    Rels.visit(
+        plan,
+        rel -> {
+          optimizeSubqueries(Rels.expressions(rel));
+          if (rel instanceof Rel.Lock lock && lock.recheck() != null) {
+            optimizeSubqueries(lock.recheck().expressions());
+          }
+        });
     return plan;
   }
 
@@ -330,8 +345,15 @@ public final class Optimizer {
 
   private Candidate lock(Rel.Lock lock, List<Scalar> filters, Goal goal) {
     Candidate input = plan(lock.input(), filters, goal);
+    Recheck recheck =
+        Recheck.of(
+            Rels.filter(lock.input(), List.copyOf(filters)),
+            lock.targets().stream().map(Rel.LockTarget::scan).toList());
     return estimates.candidate(
-        new Rel.Lock(input.plan(), lock.targets()), input.rows(), input.cost(), input.ordered());
+        new Rel.Lock(input.plan(), lock.targets(), recheck),
+        input.rows(),
+        input.cost(),
+        input.ordered());
   }
 
   private Candidate barrier(Rel.Barrier barrier, List<Scalar> filters, Goal goal) {

@@ -12,6 +12,7 @@ import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.shard.ShardRole;
+import dev.varve.sql.storage.RowChanged;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.syntax.Locking;
@@ -239,8 +240,7 @@ public final class RemoteRows {
 
   /// Locks a row that the statement has read, and returns it unless the statement must skip it.
   public Object @Nullable [] claim(Table table, byte[] key, int locks) {
-    add(key, RowOperation.CLAIM, table).number(locks);
-    MessageReader reply = ask(shardOf(key));
+    MessageReader reply = askToLock(table, key, RowOperation.CLAIM, out -> out.number(locks));
     context.noteStale(reply.flag());
     return reply.hasMore() ? RowCodec.decode(table, reply.bytes()) : null;
   }
@@ -256,15 +256,40 @@ public final class RemoteRows {
 
   /// Takes the lock of a locking clause, as `RowLocks.lock` does.
   public boolean lock(Table table, byte[] key, Locking.Strength strength, Locking.Policy policy) {
-    add(key, RowOperation.LOCK, table).choice(strength).choice(policy);
-    return ask(shardOf(key)).flag();
+    return askToLock(table, key, RowOperation.LOCK, out -> out.choice(strength).choice(policy))
+        .flag();
+  }
+
+  /// Before cluster version 4, a shard answers a changed row only by making the statement stale.
+  private MessageReader askToLock(
+      Table table, byte[] key, RowOperation operation, Consumer<MessageWriter> operands) {
+    boolean rechecks =
+        context.onChange != StatementContext.OnChange.RESTART
+            && context.transaction().store().storage.hasVersion4();
+    if (rechecks) {
+      add(shardOf(key), RowOperation.ON_CHANGE, table.id()).choice(context.onChange);
+    }
+    operands.accept(add(key, operation, table));
+    MessageReader reply = ask(shardOf(key));
+    if (rechecks && reply.flag()) {
+      throw new RowChanged(table, reply.hasMore() ? reply.values() : null);
+    }
+    return rechecks ? new MessageReader(reply.bytes(), context.schema().catalog()) : reply;
   }
 
   /// Like [#lock], for each copy of a reference table's row. If one is skipped, the earlier ones
   /// stay locked.
   public boolean lockCopies(
       Table table, byte[] key, Locking.Strength strength, Locking.Policy policy) {
-    return others().stream().allMatch(shard -> lock(table, key(shard, key), strength, policy));
+    return others().stream()
+        .allMatch(
+            shard -> {
+              try {
+                return lock(table, key(shard, key), strength, policy);
+              } catch (RowChanged _) {
+                return true; // The local copy has the same change.
+              }
+            });
   }
 
   /// Estimates the bytes that other shards have in a space of a distributed table.

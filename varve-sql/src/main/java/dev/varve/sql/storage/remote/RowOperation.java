@@ -39,7 +39,9 @@ public enum RowOperation {
   /// Runs one level of the actions that refer to a reference table.
   RUN_ACTIONS(27),
   /// Names the columns that have new values in the following copies. The default is all.
-  REWRITE(28);
+  REWRITE(28),
+  /// Precedes `CLAIM` or `LOCK`, and says how it treats a changed row. It needs cluster version 4.
+  ON_CHANGE(29);
 
   private static final List<RowOperation> ALL = List.of(values());
 

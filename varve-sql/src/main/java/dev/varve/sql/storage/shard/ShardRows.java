@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.TableCodec;
 import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.shard.MessageReader;
 import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.storage.RowChanged;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.RowRules;
 import dev.varve.sql.storage.StatementContext;
@@ -86,6 +87,7 @@ public final class ShardRows {
               TableWriter.of(context, table)
                   .insertUnlessPresent(
                       in.values(), in.list(() -> table.index(in.integer())), null));
+      case ON_CHANGE -> lockAndReport(table, in, out);
       case CLAIM -> {
         TableWriter writer = TableWriter.of(context, table);
         WriteSet.Node node = writer.claim(in.bytes(), in.integer());
@@ -130,6 +132,24 @@ public final class ShardRows {
       case COUNT -> transfer().count(table, BitSet.valueOf(in.bytes())).write(out);
       case PUT -> transfer().put(table, in.bytes());
       default -> define(operation, table, in);
+    }
+  }
+
+  /// Runs the next operation, which locks a row. Writes its result, or else the changed row.
+  private void lockAndReport(Table table, MessageReader in, MessageWriter out) {
+    context.onChange = in.choice(StatementContext.OnChange.class);
+    try {
+      MessageWriter result = new MessageWriter();
+      run(RowOperation.of(in.integer()), context.schema().table(in.integer()), in, result);
+      out.flag(false).bytes(result.toBytes());
+    } catch (RowChanged changed) {
+      out.flag(true);
+      @Nullable Object[] row = changed.rowOf(table);
+      if (row != null) {
+        out.values(row);
+      }
+    } finally {
+      context.onChange = StatementContext.OnChange.RESTART;
     }
   }
 

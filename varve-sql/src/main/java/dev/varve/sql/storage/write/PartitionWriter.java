@@ -13,6 +13,7 @@ import dev.varve.sql.storage.Violations;
 import dev.varve.sql.storage.remote.RowConflict;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.syntax.RoutineCommand.Event;
+import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.Arrays;
@@ -297,7 +298,14 @@ final class PartitionWriter {
 
   /// Reads a row that is about to change, if a transition table needs it.
   private @Nullable Object @Nullable [] kept(Event event, Leaf leaf, byte[] key) {
-    return triggers.keepsRows(event) ? context.get(leaf.writer.table, key, leaf.positions) : null;
+    if (!triggers.keepsRows(event)) {
+      return null;
+    }
+    // The snapshot's row may be outdated.
+    WriteSet.Node node = leaf.writer.claim(key, WriteSet.WRITE);
+    Object[] own = node == null ? null : leaf.writer.read(node);
+    context.pieces().loadAll(own);
+    return own == null ? null : Arrays.stream(leaf.positions).mapToObj(i -> own[i]).toArray();
   }
 
   private void changed(

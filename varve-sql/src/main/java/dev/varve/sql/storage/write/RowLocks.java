@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.shard.ShardRole;
+import dev.varve.sql.storage.RowVersions;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableRows;
@@ -85,15 +86,21 @@ public final class RowLocks {
     if (changed && transaction.hasFixedSnapshot()) {
       throw transaction.conflict();
     }
-    // A row that has changed was locked during this statement, so it can be skipped as well.
+    // A changed row that cannot be tested again was locked during this statement, so it can be
+    // skipped as well.
     if (node == null
-        || (changed && policy == Policy.SKIP_LOCKED)
+        || (changed
+            && policy == Policy.SKIP_LOCKED
+            && (context.onChange != StatementContext.OnChange.REPORT
+                || RowVersions.mayHaveMoved(context, key)))
         || !lockReferencedKeys(node)
         || !lockCopies(key)) {
       transaction.unlockAfter(before);
       return false;
     }
-    context.noteStale(changed);
+    if (changed) {
+      rows.reportChange(context, node, before);
+    }
     return true;
   }
 
@@ -124,7 +131,7 @@ public final class RowLocks {
 
   /// `KEY SHARE` allows other changes than those of unique keys, so it must not count them.
   private boolean isChanged(Node node) {
-    if (!TableRows.changed(context, node)) {
+    if (!RowVersions.isChanged(context, node)) {
       return false;
     }
     byte[] now = rows.writes.latest(node);

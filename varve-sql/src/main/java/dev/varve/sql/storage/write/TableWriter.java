@@ -12,6 +12,7 @@ import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.storage.IndexKeys;
 import dev.varve.sql.storage.LiveState;
 import dev.varve.sql.storage.RowRules;
+import dev.varve.sql.storage.RowVersions;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.StatementWriter;
 import dev.varve.sql.storage.TableRows;
@@ -27,6 +28,7 @@ import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.txn.WriteSet.Node;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -476,10 +478,14 @@ public final class TableWriter implements StatementWriter {
   }
 
   public @Nullable Node claim(byte[] key, int locks) {
+    long before = context.transaction().lockCount();
     Node node = rows.lock(context, rows.writes, key, locks);
-    context.noteStale(
-        context.isStale()
-            || (!context.transaction().hasFixedSnapshot() && TableRows.changed(context, node)));
+    if (!context.isStale()
+        && !context.transaction().hasFixedSnapshot()
+        && context.onChange != StatementContext.OnChange.ACCEPT
+        && RowVersions.isChanged(context, node)) {
+      rows.reportChange(context, node, before);
+    }
     skipped = false;
     if (!context.isStale()) {
       requireUnchangedByRoutines(node);
@@ -600,6 +606,7 @@ public final class TableWriter implements StatementWriter {
     if (triggers != null) {
       triggers.changed(Event.DELETE, old, null);
     }
+    RowVersions.moving(context.transaction(), node);
     Table target = scope.receive(table, row, guard);
     if (foreignKeys != null && target != null) {
       foreignKeys.moveKeys(old, row, target);
@@ -615,6 +622,9 @@ public final class TableWriter implements StatementWriter {
     }
     rows.remove(context, node, old, true);
     byte[] key = rows.key(row, node.key);
+    if (!Arrays.equals(key, node.key)) {
+      RowVersions.moving(context.transaction(), node);
+    }
     if (Stream.of(rows.rules.immediateKeys).anyMatch(keys -> rows.owner(context, keys, row) != null)
         || (displaced != null && displaced.blocks(row))) {
       if (displaced == null) {

@@ -7,15 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
+import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.StoreOptions;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.shard.TestShards;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.SqlException;
-import java.nio.ByteBuffer;
-import java.util.HashMap;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -26,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A write conflicts with an earlier snapshot even if it leaves the row's values as they were.
-class RecentWritesTest {
+class RowVersionsTest {
   private static final List<String> REWRITES =
       List.of(
           "UPDATE t SET n = n WHERE id = 1",
@@ -127,21 +131,39 @@ class RecentWritesTest {
   }
 
   @Test
-  void the_history_keeps_the_last_keys_and_invents_none() {
-    RecentWrites history = new RecentWrites(0);
-    Map<Integer, Integer> last = new HashMap<>();
-    Random random = new Random(1);
-    for (int commit = 1; commit < 50_000; commit++) {
-      int id = random.nextInt(5000);
-      byte[] key = ByteBuffer.allocate(4).putInt(id).array();
-      int written = last.getOrDefault(id, 0);
-      // For long stretches, nothing searches.
-      if (commit % 10_000 > 3000) {
-        assertFalse(history.isAfter(key, written));
-        assertEquals(written > 0 && commit - written <= 2048, history.isAfter(key, written - 1));
+  void a_write_of_equal_values_conflicts_after_any_number_of_others() {
+    for (String engine : List.of("btree", "lsm", "rbtree", "columnar")) {
+      try (Database database =
+          Database.owning(
+              Varve.builder(Path.of("/db"))
+                  .fileSystem(new MemoryFileSystem())
+                  .options(StoreOptions.defaults().with("memory", "16MiB"))
+                  .open())) {
+        Session writer = database.session();
+        Session reader = database.session();
+        create(writer, "(id int, n int) WITH (engine = " + engine + ")");
+        begin(reader);
+        run(writer, REWRITES.getFirst());
+        for (int i = 0; i < 12; i++) {
+          run(writer, "UPDATE t SET n = n + 1 WHERE id > 2");
+        }
+        assertEquals("40001", failure(reader, CLAIMS.getFirst()), engine);
       }
-      history.add(key, commit);
-      last.put(id, commit);
+    }
+  }
+
+  @Test
+  void the_bound_of_a_key_is_never_too_low() {
+    KeyCommits keys = new KeyCommits(64);
+    int[] last = new int[500];
+    Random random = new Random(1);
+    for (int commit = 1; commit < 20_000; commit++) {
+      int id = random.nextInt(last.length);
+      byte[] key = Keys.start(new Space(1, TableEngine.DEFAULT)).writeInt(id).toByteArray();
+      assertTrue(keys.mayFollow(key, last[id] - 1));
+      keys.note(Keys.hash(0, key), commit);
+      assertFalse(keys.mayFollow(key, commit));
+      last[id] = commit;
     }
   }
 }
