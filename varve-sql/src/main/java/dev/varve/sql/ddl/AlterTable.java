@@ -14,6 +14,7 @@ import dev.varve.sql.storage.PieceWriter;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.ObjectIdType;
@@ -185,14 +186,27 @@ final class AlterTable {
       case Ddl.SwitchTriggers set -> new TriggerDefinitions(ddl).enable(tableId, set);
       case Ddl.OwnerTo set -> new Owners(ddl).set(ddl.schema().entry(tableId), set.owner());
       case Ddl.SetParent set -> new Parents(draft()).apply(set);
-      case Ddl.Attach attach -> new Attachments(ddl).attach(tableId, attach);
-      case Ddl.Detach detach -> new Attachments(ddl).detach(tableId, detach.partition());
+      case Ddl.Attach attach -> exclusively(() -> new Attachments(ddl).attach(tableId, attach));
+      case Ddl.Detach detach ->
+          exclusively(() -> new Attachments(ddl).detach(tableId, detach.partition()));
       case Ddl.IndexStatistics _ -> throw draft().invalid("is not an index");
       case Ddl.Hint hint -> {
         Optional.ofNullable(hint.column()).ifPresent(draft()::position);
         Optional.ofNullable(hint.index()).ifPresent(new IndexDefinitions(draft())::find);
       }
     }
+  }
+
+  /// Only the parent of a partition that comes or goes stays open to writers.
+  private void exclusively(Runnable work) {
+    var _ =
+        ddl.editor()
+            .locking(
+                LockMode.ACCESS_EXCLUSIVE,
+                () -> {
+                  work.run();
+                  return true;
+                });
   }
 
   /// Applies `ALTER INDEX` to one of the table's indexes.

@@ -12,6 +12,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -43,10 +44,16 @@ record Attachments(DdlContext ddl) {
     new TableDraft(ddl, ddl.editor().lock(table(table.id()))).save();
   }
 
+  /// Writers that still route by the old partitions meet the lock of each one that has changed.
+  private void renewParent(Table parent) {
+    new TableDraft(ddl, ddl.editor().lock(table(parent.id()), LockMode.SHARE_UPDATE_EXCLUSIVE))
+        .save();
+  }
+
   /// Locks the table that a statement gives a new partition.
   Table parent(Name name) {
     Privileges.requireOwner(ddl.statement(), ddl.schema().relation(name));
-    return partitioned(ddl.lock(name));
+    return partitioned(ddl.editor().locking(LockMode.SHARE_UPDATE_EXCLUSIVE, () -> ddl.lock(name)));
   }
 
   private static Table partitioned(Table table) {
@@ -115,7 +122,7 @@ record Attachments(DdlContext ddl) {
     TableDraft draft = new TableDraft(ddl, table);
     draft.bound = bound;
     renewTree(draft.save());
-    renew(parent);
+    renewParent(parent);
     ddl.editor().validateBound(table(table.id()), false);
     Table fallback = map.defaultPartition();
     if (fallback != null) {
@@ -151,7 +158,7 @@ record Attachments(DdlContext ddl) {
     draft.bound = null;
     draft.columns.replaceAll(c -> c.isIdentity() ? Inheritance.withoutIdentity(c) : c);
     renewTree(draft.save());
-    renew(parent);
+    renewParent(parent);
     new PartitionTriggers(ddl).removeAll(parentId, table.id());
   }
 
@@ -163,7 +170,7 @@ record Attachments(DdlContext ddl) {
     for (Table above : partitions().lineage(parent)) {
       ddl.dropReferences(above, reference -> !doomed.contains(reference.child().id()), cascade);
     }
-    renew(parent);
+    renewParent(parent);
   }
 
   /// Runs `ALTER INDEX ... ATTACH PARTITION`.

@@ -15,6 +15,7 @@ import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -156,7 +157,7 @@ final class Constraints {
       replace(old, key);
       return;
     }
-    ddl.editor().lock(ddl.schema().table(key.parentId()));
+    ddl.editor().lock(ddl.schema().table(key.parentId()), LockMode.SHARE_ROW_EXCLUSIVE);
     ConstraintNames names = new ConstraintNames(draft);
     draft.foreignKeys.add(
         names.all().contains(key.name())
@@ -343,7 +344,8 @@ final class Constraints {
         save(valid);
       }
       case ForeignKey key when key.validity() == Validity.NOT_VALID -> {
-        ddl.editor().lockForValidation(ddl.schema().table(key.parentId()));
+        // Writers enforce the key already, so the rows of the snapshot are the only ones to check.
+        ddl.editor().lock(ddl.schema().table(key.parentId()), LockMode.ROW_SHARE);
         ForeignKey valid = key.withChecking(key.deferral(), Validity.VALID);
         draft.foreignKeys.set(draft.foreignKeys.indexOf(key), valid);
         ddl.editor().findOrphans(draft.save(), valid);
@@ -378,7 +380,7 @@ final class Constraints {
   }
 
   private void replace(ForeignKey old, ForeignKey key) {
-    ddl.editor().lock(ddl.schema().table(key.parentId()));
+    ddl.editor().lock(ddl.schema().table(key.parentId()), LockMode.SHARE_ROW_EXCLUSIVE);
     draft.foreignKeys.set(draft.foreignKeys.indexOf(old), key);
     if (old.validity() == Validity.VALID) {
       draft.save();

@@ -177,17 +177,13 @@ record DdlContext(
   }
 
   Table lock(Name name) {
-    return lock(name, false);
-  }
-
-  /// @param validates whether the statement only validates constraints, which writers may overlap
-  Table lock(Name name, boolean validates) {
     Table table = schema().table(name);
     requireKind(schema().relation(name), name, EntryKind.TABLE);
     RollUp.requireOrdinary(table);
-    return at(
-        name.position(), () -> validates ? editor.lockForValidation(table) : editor.lock(table));
+    return at(name.position(), () -> editor.lock(table));
   }
+
+  /// @param validates whether the statement only validates constraints, which writers may overlap
 
   /// Returns whether the search path or the name's own schema has a relation or an index of this
   /// name, for `IF EXISTS`.

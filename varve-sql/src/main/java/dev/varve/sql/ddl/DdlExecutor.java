@@ -21,6 +21,7 @@ import dev.varve.sql.storage.statistics.TableStatistics;
 import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
@@ -28,7 +29,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Executes a DDL statement inside a transaction.
@@ -79,6 +79,10 @@ public final class DdlExecutor {
   /// Runs the statement and returns the number of rows that `CREATE TABLE AS` inserted.
   public long execute(Ddl statement) {
     Privileges.check(ddl.statement(), statement);
+    return ddl.editor().locking(LockLevels.of(statement), () -> applyAndSettle(statement));
+  }
+
+  private long applyAndSettle(Ddl statement) {
     Catalog before = ddl.schema().catalog();
     long rows = apply(statement);
     boolean only =
@@ -189,16 +193,13 @@ public final class DdlExecutor {
           SqlState.FEATURE_NOT_SUPPORTED, "roll-up", create.table(), "cannot have an index");
     }
     RollUp.requireOrdinary(table);
-    TableDraft draft = new TableDraft(ddl, ddl.editor().lock(table));
+    TableDraft draft =
+        new TableDraft(
+            ddl,
+            ddl.editor().lock(table, ready ? LockMode.SHARE : LockMode.SHARE_UPDATE_EXCLUSIVE));
     draft.indexes.add(new IndexDefinitions(draft).index(create).withReady(ready));
     draft.requireExecute(draft.indexes.getLast().shape().predicate());
     return Optional.of(draft.save());
-  }
-
-  Table editIndexes(int tableId, Consumer<List<Index>> edit) {
-    TableDraft draft = new TableDraft(ddl, ddl.editor().lock(ddl.schema().table(tableId)));
-    edit.accept(draft.indexes);
-    return draft.save();
   }
 
   private void drop(Ddl.Drop drop) {
@@ -220,7 +221,16 @@ public final class DdlExecutor {
 
   private void dropIndex(Name name, Ddl.Drop drop) {
     Entry entry = new Targets(ddl, Privileges::requireMayDrop).tableOfIndex(name);
-    Table table = ddl.editor().lock((Table) entry.definition());
+    Table table = (Table) entry.definition();
+    boolean dormant =
+        drop.concurrently()
+            && table.indexes().stream()
+                .anyMatch(
+                    index ->
+                        index.name().equals(name.text())
+                            && !index.ready()
+                            && ddl.statement().transaction().state(index.space()).isUnused());
+    ddl.editor().lock(table, dormant ? LockMode.SHARE_UPDATE_EXCLUSIVE : LockMode.ACCESS_EXCLUSIVE);
     if (drop.table() != null && ddl.schema().table(drop.table()).id() != table.id()) {
       throw DdlContext.error(
           SqlState.UNDEFINED_OBJECT, "index", name, "belongs to " + Names.quote(table.name()));
@@ -258,9 +268,7 @@ public final class DdlExecutor {
     } else if (ddl.schema().findIndexOwner(name) == null
         && (alter.kind() == Ddl.ObjectKind.TABLE
             || (entry != null && alter.changes().getFirst() instanceof Ddl.RenameTo))) {
-      boolean validates =
-          alter.changes().stream().allMatch(Ddl.ValidateConstraint.class::isInstance);
-      Table table = ddl.lock(name, validates);
+      Table table = ddl.lock(name);
       if (Parents.isInFamily(ddl.schema(), table)) {
         new Descendants(ddl, ddl.schema(), alter).alter(table);
       } else {

@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -27,6 +28,15 @@ import java.util.stream.Stream;
 /// index that holds the rows is rebuilt only if it is outdated, by rewriting the table.
 record Reindexing(DdlContext ddl) {
   void execute(CatalogCommand.Reindex command) {
+    select(command, this::rebuild);
+  }
+
+  void execute(CatalogCommand.ReindexAll command) {
+    select(command, this::rebuild);
+  }
+
+  /// Passes each table with a test for the indexes that the command names.
+  void select(CatalogCommand.Reindex command, BiConsumer<Table, Predicate<Index>> action) {
     Name name = command.name();
     Targets targets = new Targets(ddl, Privileges::requireMaintain);
     Entry entry = command.wholeTable() ? targets.relation(name) : targets.tableOfIndex(name);
@@ -36,7 +46,7 @@ record Reindexing(DdlContext ddl) {
 
     Partitions partitions = ddl.schema().catalog().partitions();
     for (Table each : partitions.tree(table)) {
-      rebuild(
+      action.accept(
           each,
           index ->
               index.ready()
@@ -50,7 +60,7 @@ record Reindexing(DdlContext ddl) {
   }
 
   /// Needs the right to maintain each table.
-  void execute(CatalogCommand.ReindexAll command) {
+  void select(CatalogCommand.ReindexAll command, BiConsumer<Table, Predicate<Index>> action) {
     Name name = command.name();
     Namespace only =
         command.ofSchema() ? ddl.schema().namespace(name.text(), name.position()) : null;
@@ -61,7 +71,7 @@ record Reindexing(DdlContext ddl) {
           && (only == null || entry.namespace() == only.id())
           && table.indexes().stream().anyMatch(rebuilt)) {
         Privileges.requireMaintain(ddl.statement(), entry);
-        rebuild(table, rebuilt);
+        action.accept(table, rebuilt);
       }
     }
   }

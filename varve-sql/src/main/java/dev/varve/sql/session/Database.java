@@ -10,7 +10,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.ddl.IndexUpgrade;
-import dev.varve.sql.ddl.OnlineIndexBuild;
+import dev.varve.sql.ddl.OnlineIndexes;
 import dev.varve.sql.ddl.Owners;
 import dev.varve.sql.ddl.TemporaryObjects;
 import dev.varve.sql.exec.Fragments;
@@ -76,14 +76,15 @@ public final class Database implements AutoCloseable {
       tables.serveShardsWith(new Fragments(functions)::serve);
       tables.runRoutinesWith(() -> new RoutineRunner(functions, null));
       temporary = new TemporaryObjects(tables, functions);
+      tables.prepared.recover();
       try {
         if (!tables.isReadOnly()) {
-          new OnlineIndexBuild(tables, functions, new Interrupts()).dropUnfinished();
+          new OnlineIndexes(tables, functions, new Interrupts()).dropUnfinished();
         }
       } catch (UsageException | DiskFullException _) {
         // The store cannot be written now. Queries ignore these indexes; a later open drops them.
       }
-      tables.prepared.recover();
+
       upgrade = new IndexUpgrade(tables, functions);
       if (storage.isLocal()) {
         upgrade.runIfDue();

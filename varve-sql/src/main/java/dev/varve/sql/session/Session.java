@@ -7,7 +7,7 @@ import dev.varve.sql.catalog.RequiredVersion;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.copy.CopyInput;
 import dev.varve.sql.ddl.DdlExecutor;
-import dev.varve.sql.ddl.OnlineIndexBuild;
+import dev.varve.sql.ddl.OnlineIndexes;
 import dev.varve.sql.ddl.Privileges;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.exec.Result;
@@ -391,10 +391,10 @@ public final class Session implements AutoCloseable {
       }
       return result;
     }
-    if (statement instanceof Ddl.CreateIndex create
+    if (statement instanceof Ddl ddl
         && transactions.current() == null
-        && !readOnly()) {
-      new OnlineIndexBuild(store, functions, interrupts).run(create);
+        && !readOnly()
+        && new OnlineIndexes(store, functions, interrupts).run(ddl)) {
       return FixedResult.count(0);
     }
     return FixedResult.count(run(context -> DdlExecutor.run(context, functions, (Ddl) statement)));

@@ -44,7 +44,10 @@ public final class SettingTable {
   public static final Setting<Long> STATEMENT_TIMEOUT = add("statement_timeout", 0L, MILLISECONDS);
 
   /// The longest wait for one lock.
-  public static final Setting<Long> LOCK_TIMEOUT = add("lock_timeout", 10_000L, MILLISECONDS);
+  public static final long DEFAULT_LOCK_MILLIS = 10_000;
+
+  public static final Setting<Long> LOCK_TIMEOUT =
+      add("lock_timeout", DEFAULT_LOCK_MILLIS, MILLISECONDS);
 
   /// How long a server lets an open transaction wait for its client.
   public static final Setting<Long> IDLE_IN_TRANSACTION_TIMEOUT =

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One session's user, settings and notices, and the execution to which its timeouts apply.
@@ -61,6 +62,8 @@ public final class Interrupts implements LockOwner {
 
   /// Whether the session is in a call and waits for no lock. Sessions that wait for memory poll it.
   boolean working;
+
+  private boolean patient;
 
   /// The number of open statement contexts, each of which holds a snapshot and its cursors.
   int contexts;
@@ -227,7 +230,18 @@ public final class Interrupts implements LockOwner {
 
   @Override
   public long lockTimeoutMillis() {
-    return settings.get(SettingTable.LOCK_TIMEOUT);
+    long millis = settings.get(SettingTable.LOCK_TIMEOUT);
+    return patient && millis == SettingTable.DEFAULT_LOCK_MILLIS ? 0 : millis;
+  }
+
+  /// Runs work whose waits hold up no writer, so that the default lock timeout need not end them.
+  public void patiently(Runnable work) {
+    patient = true;
+    try {
+      work.run();
+    } finally {
+      patient = false;
+    }
   }
 
   @Override
@@ -283,5 +297,16 @@ public final class Interrupts implements LockOwner {
   /// Makes [#yields] true. The session must have a lock timeout.
   public void yieldInDeadlocks() {
     yields = true;
+  }
+
+  /// Suspends [#patiently] for work whose waits do hold up writers.
+  public <T> T withTimeout(Supplier<T> work) {
+    boolean before = patient;
+    patient = false;
+    try {
+      return work.get();
+    } finally {
+      patient = before;
+    }
   }
 }

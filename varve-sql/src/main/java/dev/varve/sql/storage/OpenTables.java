@@ -47,24 +47,33 @@ public final class OpenTables {
     TableRows known = tables.get(table.id());
     if (known != null && known.table == table) {
       known.statement = transaction.lastStatement();
-      known.hold = locks.forStatement(SpaceState.of(known.writes), mode, known.hold);
+      ModeLock.Hold hold = locks.forStatement(SpaceState.of(known.writes), mode, known.hold);
+      if (hold != known.hold) {
+        // The earlier lock may have allowed a schema change.
+        requireCurrent(table, schema);
+        known.hold = hold;
+      }
       return known;
     }
     requireStored(table);
     SpaceState state = transaction.state(table.space());
     ModeLock.Hold hold = locks.forStatement(state, mode, null);
     WriteSet writes = transaction.writes(state);
-    Catalog latest = transaction.store.schema().catalog();
-    Catalog seen = schema.catalog().base();
-    if (latest != seen && !latest.hasSameTable(seen, table.id())) {
-      throw transaction.conflict();
-    }
+    requireCurrent(table, schema);
     TableRows rows = new TableRows(transaction, table, writes, schema);
     rows.hold = hold;
     rows.statement = transaction.lastStatement();
     tables = tables.isEmpty() ? new HashMap<>() : tables;
     tables.put(table.id(), rows);
     return rows;
+  }
+
+  private void requireCurrent(Table table, Schema schema) {
+    Catalog latest = transaction.store.schema().catalog();
+    Catalog seen = schema.catalog().base();
+    if (latest != seen && !latest.hasSameTable(seen, table.id())) {
+      throw transaction.conflict();
+    }
   }
 
   /// Reads what [#writeSeries] will need, so that it does not wait for the disk under the lock.

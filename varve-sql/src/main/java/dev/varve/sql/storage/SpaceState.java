@@ -63,6 +63,8 @@ public final class SpaceState extends SharedSpace {
   /// Whether a snapshot may read rows of this space from the staging keyspace.
   volatile boolean wasStaged;
 
+  private volatile boolean dormant;
+
   /// The online index builds on this table.
   final List<IndexBackfill> backfills = new CopyOnWriteArrayList<>();
 
@@ -90,6 +92,22 @@ public final class SpaceState extends SharedSpace {
         space.columnar()
             ? new SeriesView(store.columns, space, borrowed.latest(space, keyspace), false)
             : null;
+  }
+
+  /// Returns whether writers leave out this index, which is not ready.
+  public boolean isDormant() {
+    return dormant;
+  }
+
+  /// Returns whether the index is dormant, and no open transaction has written to it.
+  public boolean isUnused() {
+    return dormant && owners().isEmpty();
+  }
+
+  /// Sets [#isDormant]. Reads of the index can then no longer be validated.
+  public void setDormant(boolean value) {
+    lastRegrouping = value ? Long.MAX_VALUE : 0;
+    dormant = value;
   }
 
   /// Returns whether a segment must end between two rows.

@@ -109,6 +109,13 @@ public final class TableRows {
     return known != null ? known : transaction.writes(transaction.state(index.space()));
   }
 
+  /// An index that is not ready can be dropped while transactions that know it are open.
+  private boolean isDormant(Index index) {
+    return !index.ready()
+        && !(transaction.store.find(index.space()) instanceof SpaceState state
+            && !state.isDormant());
+  }
+
   /// Returns a row's key. Without a primary key that is its old key, or a new row id.
   public byte[] key(@Nullable Object[] row, byte @Nullable [] oldKey) {
     Index primary = table.primaryKey();
@@ -283,7 +290,7 @@ public final class TableRows {
   /// Locks the row's key in a unique index, and returns the key of the row that has it, if any.
   public byte @Nullable [] owner(StatementContext context, IndexKeys keys, @Nullable Object[] row) {
     byte[] key = keys.uniqueKey(context, row);
-    if (key == null || keys.index.deferral().deferrable()) {
+    if (key == null || keys.index.deferral().deferrable() || isDormant(keys.index)) {
       return null;
     }
     Node node = lockNew(context, writes(keys.index), key);
@@ -435,6 +442,9 @@ public final class TableRows {
       @Nullable Object[] row,
       boolean existing) {
     Index index = keys.index;
+    if (isDormant(index)) {
+      return;
+    }
     DerivedKind derived = derivedKind(index);
     if (derived != null) {
       derived.check(index, keys.valuesOrNulls(context, row));
@@ -516,6 +526,9 @@ public final class TableRows {
   private void removeEntries(
       StatementContext context, IndexKeys keys, byte[] rowKey, @Nullable Object[] row) {
     Index index = keys.index;
+    if (isDormant(index)) {
+      return;
+    }
     if (derivedKind(index) != null) {
       recordChange(index, rowKey);
       return;

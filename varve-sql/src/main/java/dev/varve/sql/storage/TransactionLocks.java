@@ -66,6 +66,13 @@ public final class TransactionLocks {
     return isCurrent(table);
   }
 
+  /// Takes the lock of a schema change that leaves a table's spaces in place.
+  public void lockForChange(SpaceState table, LockMode mode) {
+    if (find(table, mode) == null) {
+      var _ = acquire(table, mode, true);
+    }
+  }
+
   /// Precedes a strong lock on a table, and keeps the conflicting transactions of other nodes out.
   public void excludeDeputies(Space rows, LockMode mode, boolean wait) {
     ShardWork.Source shards = transaction.store.shards;

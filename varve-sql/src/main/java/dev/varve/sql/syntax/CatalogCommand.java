@@ -115,7 +115,7 @@ public sealed interface CatalogCommand {
   record Access(String tag, Name name, AccessCommand command) implements CatalogCommand {}
 
   /// `REINDEX SCHEMA` or `REINDEX DATABASE`.
-  record ReindexAll(Name name, boolean ofSchema) implements CatalogCommand {
+  record ReindexAll(Name name, boolean ofSchema, boolean concurrently) implements CatalogCommand {
     @Override
     public String tag() {
       return "REINDEX";
@@ -123,7 +123,7 @@ public sealed interface CatalogCommand {
   }
 
   /// `REINDEX INDEX` or `REINDEX TABLE`.
-  record Reindex(Name name, boolean wholeTable) implements CatalogCommand {
+  record Reindex(Name name, boolean wholeTable, boolean concurrently) implements CatalogCommand {
     @Override
     public String tag() {
       return "REINDEX";

@@ -181,15 +181,16 @@ record CatalogParser(Tokens in, QueryParser queries) {
 
   private Ddl drop() {
     ObjectKind kind = kind();
-    if (kind == ObjectKind.INDEX && in.at("concurrently") && in.peek(1).kind() != Token.Kind.END) {
-      in.next();
-    }
+    boolean concurrently =
+        kind == ObjectKind.INDEX
+            && in.peek(1).kind() != Token.Kind.END
+            && in.accept("concurrently");
     boolean ifExists = in.accept("if", "exists");
     List<Name> names = in.list(in::tableName);
     ifExists |= in.accept("if", "exists"); // H2 and HSQLDB also allow it after the names.
     Name table = kind == ObjectKind.INDEX && in.accept("on") ? in.tableName() : null;
     return new Ddl.Drop(
-        kind, names, table, ifExists, !in.accept("restrict") && in.accept("cascade"));
+        kind, names, table, ifExists, !in.accept("restrict") && in.accept("cascade"), concurrently);
   }
 
   private @Nullable Ddl alter() {

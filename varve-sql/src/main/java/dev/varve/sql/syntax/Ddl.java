@@ -162,8 +162,37 @@ public sealed interface Ddl extends Statement {
       List<Name> included,
       boolean nullsNotDistinct,
       @Nullable Source predicate,
-      boolean only)
-      implements Ddl {}
+      boolean only,
+      boolean concurrently)
+      implements Ddl {
+    /// Creates the index of a constraint.
+    public CreateIndex(
+        @Nullable Name name,
+        boolean ifNotExists,
+        Name table,
+        List<IndexColumn> columns,
+        boolean unique,
+        String kind,
+        Map<String, String> options,
+        List<Name> included,
+        boolean nullsNotDistinct,
+        @Nullable Source predicate,
+        boolean only) {
+      this(
+          name,
+          ifNotExists,
+          table,
+          columns,
+          unique,
+          kind,
+          options,
+          included,
+          nullsNotDistinct,
+          predicate,
+          only,
+          false);
+    }
+  }
 
   /// A part of an index's key: a column, or an expression and the word that stands for it.
   record IndexColumn(
@@ -226,7 +255,12 @@ public sealed interface Ddl extends Statement {
   ///
   /// @param table the table after `ON`, to which the indexes must belong
   record Drop(
-      ObjectKind kind, List<Name> names, @Nullable Name table, boolean ifExists, boolean cascade)
+      ObjectKind kind,
+      List<Name> names,
+      @Nullable Name table,
+      boolean ifExists,
+      boolean cascade,
+      boolean concurrently)
       implements Ddl {}
 
   /// `TRUNCATE`.

@@ -32,7 +32,7 @@ final class IndexParser {
 
   /// Parses what follows `CREATE ... INDEX`.
   Ddl create(boolean unique, String declaredKind) {
-    in.accept("concurrently");
+    boolean concurrently = in.accept("concurrently");
     boolean ifNotExists = tables.ifNotExists();
     Name name = in.at("on") ? null : in.name();
     in.expect("on");
@@ -56,37 +56,40 @@ final class IndexParser {
         included,
         nullsNotDistinct,
         in.accept("where") ? in.source(exprs::expression) : null,
-        only);
+        only,
+        concurrently);
   }
 
   /// Parses what follows `REINDEX`.
   CatalogCommand reindex() {
+    boolean concurrently = false;
     if (in.at("(")) {
       Map<String, String> options = tables.optionList();
       options.remove("tablespace", "pg_default");
+      concurrently = !options.getOrDefault("concurrently", "off").matches("(?i)false|off|0");
       if (!Set.of("verbose", "concurrently").containsAll(options.keySet())) {
         throw in.unsupported("an option of REINDEX other than VERBOSE and CONCURRENTLY");
       }
     }
     if (in.at("schema") || in.at("database") || in.at("system")) {
       Name scope = in.label();
-      in.accept("concurrently");
+      concurrently |= in.accept("concurrently");
       if (scope.text().equals("schema")) {
-        return new CatalogCommand.ReindexAll(in.name(), true);
+        return new CatalogCommand.ReindexAll(in.name(), true, concurrently);
       }
       if (in.atName()) {
         in.requireDatabase(in.name());
       }
       return scope.text().equals("system")
           ? new CatalogCommand.Ignored("REINDEX", scope, "system tables have no stored indexes")
-          : new CatalogCommand.ReindexAll(scope, false);
+          : new CatalogCommand.ReindexAll(scope, false, concurrently);
     }
     boolean wholeTable = !in.accept("index");
     if (wholeTable) {
       in.expect("table");
     }
-    in.accept("concurrently");
-    return new CatalogCommand.Reindex(in.tableName(), wholeTable);
+    concurrently |= in.accept("concurrently");
+    return new CatalogCommand.Reindex(in.tableName(), wholeTable, concurrently);
   }
 
   /// Reads a column, a function call or an expression in parentheses, and its options.

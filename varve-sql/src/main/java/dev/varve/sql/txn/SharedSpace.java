@@ -98,6 +98,19 @@ public abstract class SharedSpace {
     return writers.stream().map(each -> each.owner).toList();
   }
 
+  /// Waits for the transactions that have a write set here now, and lets new ones in meanwhile.
+  public synchronized void awaitEarlierWriters(Transaction transaction) {
+    awaitEnd(transaction, List.copyOf(writers));
+    // One of them may have handed its writes to a prepared transaction.
+    awaitEnd(transaction, writers.stream().filter(each -> each.owner.inheritsLocks).toList());
+  }
+
+  private void awaitEnd(Transaction transaction, List<WriteSet> earlier) {
+    transaction.await(
+        this,
+        () -> earlier.stream().filter(writers::contains).map(each -> each.owner.session).toList());
+  }
+
   /// Blocks new writers, then waits for the current ones to finish.
   public synchronized WriteSet lockExclusive(Transaction transaction) {
     WriteSet own = transaction.writes(this);

@@ -45,6 +45,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,7 @@ public final class SchemaEditor {
   private final StatementContext context;
   private final SqlTransaction transaction;
   private final CatalogLocks locks;
+  private LockMode level = LockMode.ACCESS_EXCLUSIVE;
 
   /// Fails in a read-only transaction.
   public SchemaEditor(StatementContext context) {
@@ -153,38 +155,61 @@ public final class SchemaEditor {
     return space;
   }
 
-  /// Excludes other writers from a table, and ensures that the snapshot has all its rows.
+  /// Runs work in which [#lock(Table)] takes another mode than `ACCESS EXCLUSIVE`.
+  public <T> T locking(LockMode mode, Supplier<T> work) {
+    LockMode before = level;
+    level = mode;
+    try {
+      return work.get();
+    } finally {
+      level = before;
+    }
+  }
+
+  /// Locks a table in the statement's mode. If that excludes writers, it also ensures that the
+  /// snapshot has all rows.
   public Table lock(Table table) {
-    return lock(table, false);
+    return lock(table, level);
+  }
+
+  /// Likewise in a given mode. Shards read at different times, so a distributed table is always
+  /// locked exclusively.
+  public Table lock(Table table, LockMode mode) {
+    return lock(
+        table,
+        table.distribution() != null && context.role() != ShardRole.STANDALONE
+            ? LockMode.ACCESS_EXCLUSIVE
+            : mode,
+        false);
   }
 
   /// Like [#lock], for a change that reads no rows. The snapshot may then lack the latest refresh
   /// of a roll-up's state.
   public Table lockDefinition(Table table) {
-    return lock(table, RollUp.of(table) != null);
+    return lock(table, LockMode.ACCESS_EXCLUSIVE, RollUp.of(table) != null);
   }
 
   /// Keeps schema changes out of a table whose `NOT VALID` constraints are to be validated. Writers
   /// enforce those already, so the rows of the snapshot are the only ones to check. Shards keep
   /// writers out, since they read at different times.
-  public Table lockForValidation(Table table) {
-    if (context.role() == ShardRole.COORDINATOR && table.distribution() != null) {
-      return lock(table);
-    }
-    OpenTables.requireStored(table);
-    transaction.nesting().requireUnused(table);
-    transaction.deferred().settleBeforeAltering(context, table);
-    locks.exclusive(table.id(), false);
-    return table;
-  }
 
-  private Table lock(Table table, boolean ignoresRefresh) {
+  private Table lock(Table table, LockMode mode, boolean ignoresRefresh) {
     OpenTables.requireStored(table);
     transaction.nesting().requireUnused(table);
     transaction.deferred().settleBeforeAltering(context, table);
     locks.exclusive(table.id(), false);
-    transaction.locks().excludeDeputies(table.space(), LockMode.EXCLUSIVE, true);
-    SpaceState state = SpaceState.of(transaction.state(table.space()).lockExclusive(transaction));
+    SpaceState state = transaction.state(table.space());
+    if (mode == LockMode.ACCESS_EXCLUSIVE) {
+      transaction.locks().excludeDeputies(table.space(), LockMode.EXCLUSIVE, true);
+      state.lockExclusive(transaction);
+    } else if (!state.isExclusive(transaction)) {
+      transaction.locks().lockForChange(state, mode);
+      // A prepared transaction keeps the locks of the tables in which it has a write set.
+      transaction.writes(state);
+    }
+    if (!mode.conflictsWith(LockMode.ROW_EXCLUSIVE)) {
+      return table;
+    }
     Sequencer.Snapshot snapshot = context.view().numbered();
     if ((ignoresRefresh ? state.lastRollUpChange : state.lastCommit) > context.view().commit
         || (snapshot != null && snapshot.number() <= state.lastOutdatedSnapshot.get())) {
@@ -381,7 +406,11 @@ public final class SchemaEditor {
 
   /// Checks that all rows have a parent.
   public void validate(Table table, ForeignKey key) {
-    schema().catalog().partitions().tree(schema().table(key.parentId())).forEach(this::lock);
+    schema()
+        .catalog()
+        .partitions()
+        .tree(schema().table(key.parentId()))
+        .forEach(each -> lock(each, LockMode.SHARE_ROW_EXCLUSIVE));
     findOrphans(table, key);
   }
 
