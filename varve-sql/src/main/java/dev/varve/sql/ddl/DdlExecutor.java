@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 public final class DdlExecutor {
   private final DdlContext ddl;
 
+  /// Whether the statement is the only one of its transaction.
+  private boolean alone;
+
   /// Fails in a read-only transaction.
   public DdlExecutor(StatementContext context, FunctionRegistry functions) {
     this(new DdlContext(context, new SchemaEditor(context), functions));
@@ -46,7 +49,14 @@ public final class DdlExecutor {
 
   /// Runs a statement, and returns the number of rows that `CREATE TABLE AS` inserted.
   public static long run(StatementContext context, FunctionRegistry functions, Ddl statement) {
+    return run(context, functions, statement, false);
+  }
+
+  /// @param alone whether the statement is the only one of its transaction
+  public static long run(
+      StatementContext context, FunctionRegistry functions, Ddl statement, boolean alone) {
     DdlExecutor executor = new DdlExecutor(context, functions);
+    executor.alone = alone;
     int before = RequiredVersion.of(context.schema().catalog()).major();
     long rows =
         new EventTriggers(executor.ddl).around(statement, () -> executor.execute(statement));
@@ -268,11 +278,22 @@ public final class DdlExecutor {
     } else if (ddl.schema().findIndexOwner(name) == null
         && (alter.kind() == Ddl.ObjectKind.TABLE
             || (entry != null && alter.changes().getFirst() instanceof Ddl.RenameTo))) {
+      if (alone
+          && LockLevels.mayCopyOnline(alter)
+          && entry != null
+          && entry.definition() instanceof Table plain
+          && !plain.isVirtual()
+          && !plain.isPartitioned()
+          && plain.bound() == null
+          && !Parents.isInFamily(ddl.schema(), plain)) {
+        ddl.editor().admitWriters(plain);
+      }
       Table table = ddl.lock(name);
       if (Parents.isInFamily(ddl.schema(), table)) {
         new Descendants(ddl, ddl.schema(), alter).alter(table);
       } else {
         new PartitionColumns(ddl).alter(table, alter);
+        ddl.editor().excludeWriters();
       }
     } else {
       new AlterTable(ddl, ddl.editor().lock(indexOwner(name)).id())

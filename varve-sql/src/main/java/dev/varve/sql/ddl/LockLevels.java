@@ -43,4 +43,20 @@ final class LockLevels {
       default -> LockMode.ACCESS_EXCLUSIVE;
     };
   }
+
+  /// Returns whether writers may continue while a statement copies its table.
+  static boolean mayCopyOnline(Ddl.Alter alter) {
+    return alter.changes().stream()
+        .allMatch(
+            change ->
+                switch (change) {
+                  case Ddl.SetType _,
+                      Ddl.SetDefault _,
+                      Ddl.SetNotNull _,
+                      Ddl.AddConstraint(Ddl.Key _),
+                      Ddl.AddConstraint(Ddl.KeyFromIndex _) ->
+                      true;
+                  default -> false;
+                });
+  }
 }

@@ -204,6 +204,11 @@ final class TableDraft {
     BitSet fresh = new BitSet();
     fresh.set(original.columns().size(), columns.size());
     changed.forEach(fresh::set);
+    if (conversions.values().stream()
+        .anyMatch(each -> each.isVolatile() || !each.routines().isEmpty())) {
+      // An online copy converts some rows twice.
+      ddl.editor().excludeWriters();
+    }
     Table table = saveEmpty(engine);
     ddl.editor()
         .copy(

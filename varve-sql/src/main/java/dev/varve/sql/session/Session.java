@@ -391,13 +391,15 @@ public final class Session implements AutoCloseable {
       }
       return result;
     }
+    boolean alone = transactions.current() == null;
     if (statement instanceof Ddl ddl
-        && transactions.current() == null
+        && alone
         && !readOnly()
         && new OnlineIndexes(store, functions, interrupts).run(ddl)) {
       return FixedResult.count(0);
     }
-    return FixedResult.count(run(context -> DdlExecutor.run(context, functions, (Ddl) statement)));
+    return FixedResult.count(
+        run(context -> DdlExecutor.run(context, functions, (Ddl) statement, alone)));
   }
 
   private SqlResult start(

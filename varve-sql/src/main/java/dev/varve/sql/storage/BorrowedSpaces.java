@@ -18,6 +18,7 @@ import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.type.SqlException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -138,14 +139,26 @@ final class BorrowedSpaces implements Separation.Host {
     current = new Borrowings(all);
   }
 
-  void adopt(WriteBatch batch, Borrowing borrowing) {
-    batch.delete(store.catalog().keyspace, key(OWNERLESS, borrowing.copy.id()));
+  /// Likewise for empty spaces that borrow nothing.
+  void startOwnerless(Set<Space> spaces) {
+    synchronized (store) {
+      WriteBatch batch = new WriteBatch();
+      for (Space space : spaces) {
+        uncommitted.add(space.id());
+        disown(batch, space);
+      }
+      write(batch);
+    }
   }
 
-  /// Notes that the transaction which started some borrowings has ended.
-  void ended(List<Borrowing> started) {
+  void adopt(WriteBatch batch, Space space) {
+    batch.delete(store.catalog().keyspace, key(OWNERLESS, space.id()));
+  }
+
+  /// Notes that the transaction which started some spaces has ended.
+  void ended(Collection<Space> started) {
     synchronized (store) {
-      started.forEach(each -> uncommitted.remove(each.copy.id()));
+      started.forEach(each -> uncommitted.remove(each.id()));
       mayHaveGarbage = true;
     }
     maintain();
@@ -224,6 +237,10 @@ final class BorrowedSpaces implements Separation.Host {
       int id = idOf(record);
       if (record.value()[0] == FORMAT && !uncommitted.contains(id) && current.from(id).isEmpty()) {
         Space space = new Space(id, TableEngine.ofCode(record.value()[1]));
+        if (store.staged.of(space) != null) {
+          continue; // That commit would write to it again.
+        }
+        new CatalogRecords(store.catalog().keyspace).deleteCounters(batch, space);
         batch.deleteRange(keyspace(space), Keys.all(space));
         batch.delete(store.catalog().keyspace, record.key());
         Optional.ofNullable(current.of(id)).ifPresent(ended::add);

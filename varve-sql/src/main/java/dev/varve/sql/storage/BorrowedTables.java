@@ -192,11 +192,11 @@ public final class BorrowedTables implements Participant {
 
   @Override
   public void addRecords(WriteBatch batch) {
-    kept.forEach(each -> store.borrowed.adopt(batch, each));
+    kept.forEach(each -> store.borrowed.adopt(batch, each.copy));
   }
 
   @Override
   public void close() {
-    store.borrowed.ended(started);
+    store.borrowed.ended(started.stream().map(each -> each.copy).toList());
   }
 }

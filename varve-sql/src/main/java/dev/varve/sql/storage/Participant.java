@@ -22,6 +22,8 @@ public interface Participant {
     TRIGGERS,
     PREPARED,
     APPENDS,
+    /// Spaces that other transactions have filled.
+    PENDING_SPACES,
     CHANGES,
     COPIES,
     MOVES

@@ -32,6 +32,7 @@ import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +80,9 @@ public final class SqlStore {
 
   final SubmittedCommits pipeline;
   final RowVersions versions;
+
+  /// Guarded by the commit lock.
+  final List<ChangedRows> followedTables = new ArrayList<>();
 
   /// The reads of committing transactions, to which each commit reports its writes.
   final Set<ReadSet> watchedReads = ConcurrentHashMap.newKeySet();
@@ -698,6 +702,9 @@ public final class SqlStore {
             || transaction.tables.hasAppended()
             || transaction.bulkWrites() > 0);
     versions.committing(transaction, number);
+    for (int i = 0; i < followedTables.size(); i++) {
+      followedTables.get(i).committing(transaction);
+    }
     if (!watchedReads.isEmpty()) {
       watchedReads.forEach(reads -> reads.noteWrites(transaction));
     }

@@ -932,6 +932,10 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     return readers > 0;
   }
 
+  boolean isSubmitted() {
+    return submitted;
+  }
+
   /// Returns whether a prepared commit that has failed may still take effect.
   boolean isUndecided() {
     return submitted && intent() != CommitGate.Intent.NONE;

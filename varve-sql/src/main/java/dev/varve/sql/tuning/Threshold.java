@@ -73,6 +73,8 @@ public enum Threshold {
   STAGED_STEP_KEYS(16_384, 1),
   /// The entries at which a transaction of a concurrent index build ends.
   BACKFILL_ENTRIES(8192, 1),
+  /// The rows of a table that a schema change copies while writers continue.
+  ONLINE_REWRITE_ROWS(10_000, 0),
   /// The size of a value that a row table stores outside its row.
   SEPARATE_BYTES(2 << 10, 1),
 

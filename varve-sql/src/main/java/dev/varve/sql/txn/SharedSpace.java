@@ -108,7 +108,11 @@ public abstract class SharedSpace {
   private void awaitEnd(Transaction transaction, List<WriteSet> earlier) {
     transaction.await(
         this,
-        () -> earlier.stream().filter(writers::contains).map(each -> each.owner.session).toList());
+        () ->
+            earlier.stream()
+                .filter(each -> each.owner != transaction && writers.contains(each))
+                .map(each -> each.owner.session)
+                .toList());
   }
 
   /// Blocks new writers, then waits for the current ones to finish.

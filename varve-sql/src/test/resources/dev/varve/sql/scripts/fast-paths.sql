@@ -216,3 +216,10 @@ SELECT CASE WHEN i % 2 = 0 THEN 'a' ELSE 'b' END FROM generate_series(1, 600) i 
 CREATE TABLE t (n integer PRIMARY KEY, b bytea) WITH (engine = lsm) => @varve ok
 INSERT INTO t VALUES (1, 'abcdef'), (2, 'gh') => @varve ok 2
 SELECT n, length(b), encode(substr(b, 2, 2), 'escape') FROM t ORDER BY n => @varve 1|6|bc; 2|2|h
+
+## A table is copied while it could be written
+CREATE TABLE t (n integer, s text UNIQUE) => ok
+INSERT INTO t VALUES (2, '20'), (1, '3') => ok 2
+ALTER TABLE t ALTER s TYPE integer USING s::integer => ok
+ALTER TABLE t ADD PRIMARY KEY (n) => ok
+SELECT n, s FROM t ORDER BY s => 1|3; 2|20

@@ -46,6 +46,9 @@ final class Estimates {
   /// A range beyond the sample may still hold the newest rows.
   private static final double MIN_RANGE_SHARE = 0.0005;
 
+  /// Applications ask for narrow ranges, so two unknown bounds select far less than two guesses.
+  private static final double UNKNOWN_RANGE_SHARE = 0.005;
+
   /// A small table is planned as if it had this many rows, so that its indexes are used: a full
   /// scan would conflict with every concurrent write in a serializable transaction.
   private static final long MIN_TABLE_ROWS = 100;
@@ -379,10 +382,25 @@ final class Estimates {
       }
     }
     share *= takeMeasured(restrictions);
+    Set<Var> enclosed = bounded(restrictions, Op.GT, Op.GE);
+    enclosed.retainAll(bounded(restrictions, Op.LT, Op.LE));
     for (Restriction rest : restrictions) {
-      share *= guess(requireNonNull(rest.source()));
+      share *=
+          enclosed.contains(rest.column()) && rest.op() != Op.EQ
+              ? 1
+              : guess(requireNonNull(rest.source()));
     }
-    return share;
+    return share * Math.pow(UNKNOWN_RANGE_SHARE, enclosed.size());
+  }
+
+  private static Set<Var> bounded(List<Restriction> restrictions, Op exclusive, Op inclusive) {
+    Set<Var> columns = new HashSet<>();
+    for (Restriction each : restrictions) {
+      if (each.op() == exclusive || each.op() == inclusive) {
+        columns.add(each.column());
+      }
+    }
+    return columns;
   }
 
   double selectivity(Scalar condition) {

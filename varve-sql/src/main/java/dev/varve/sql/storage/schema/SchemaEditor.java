@@ -24,6 +24,7 @@ import dev.varve.sql.storage.IndexKeys;
 import dev.varve.sql.storage.OpenTables;
 import dev.varve.sql.storage.ParentKeys;
 import dev.varve.sql.storage.PartitionKeys;
+import dev.varve.sql.storage.ReadView;
 import dev.varve.sql.storage.RowBatches;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.RowRules;
@@ -38,7 +39,10 @@ import dev.varve.sql.storage.remote.RemoteRows;
 import dev.varve.sql.storage.remote.RowOperation;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.SeriesKey;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.LockMode;
+import dev.varve.sql.txn.WriteSet;
+import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Objects;
@@ -55,6 +59,12 @@ public final class SchemaEditor {
   private final SqlTransaction transaction;
   private final CatalogLocks locks;
   private LockMode level = LockMode.ACCESS_EXCLUSIVE;
+
+  /// A table that counts as locked, although its writers continue until [#excludeWriters].
+  private @Nullable Table stillWritten;
+
+  /// Whether the statement has copied a table online, which it should not have to repeat.
+  private boolean copiedOnline;
 
   /// Fails in a read-only transaction.
   public SchemaEditor(StatementContext context) {
@@ -166,6 +176,43 @@ public final class SchemaEditor {
     }
   }
 
+  /// Lets a table's writers continue for as long as the statement only changes its definition or
+  /// copies it. The statement must be its transaction's only one, and end with [#excludeWriters].
+  public void admitWriters(Table table) {
+    if (!table.space().columnar()
+        && !transaction.hasFixedSnapshot()
+        && transaction.store().storage.hasVersion4()
+        && schema().catalog().distributed().isEmpty()
+        && table.columns().stream().noneMatch(Column::isVirtual)
+        && !transaction.state(table.space()).isExclusive(transaction)
+        && context.tuning().reaches(Threshold.ONLINE_REWRITE_ROWS, context.rowCount(table))) {
+      lock(table, LockMode.SHARE_UPDATE_EXCLUSIVE);
+      stillWritten = transaction.rows(table, schema()).watcher == null ? table : null;
+    }
+  }
+
+  /// Ends [#admitWriters].
+  public void excludeWriters() {
+    Table table = stillWritten;
+    stillWritten = null;
+    if (table != null) {
+      lock(table, LockMode.ACCESS_EXCLUSIVE);
+    }
+  }
+
+  private void copyOnline(OnlineRewrite rewrite, Consumer<SchemaEditor> copy) {
+    copiedOnline = true;
+    rewrite.run(copy, this::excludeWriters);
+    raiseAutoIncrement(rewrite.to().space(), lastAutoIncrement(rewrite.from().space()));
+    renewSnapshot();
+  }
+
+  private void renewSnapshot() {
+    ReadView old = context.view();
+    context.view(transaction.store().view());
+    old.release();
+  }
+
   /// Locks a table in the statement's mode. If that excludes writers, it also ensures that the
   /// snapshot has all rows.
   public Table lock(Table table) {
@@ -194,6 +241,9 @@ public final class SchemaEditor {
   /// writers out, since they read at different times.
 
   private Table lock(Table table, LockMode mode, boolean ignoresRefresh) {
+    if (stillWritten != null && stillWritten.id() == table.id()) {
+      return table;
+    }
     OpenTables.requireStored(table);
     transaction.nesting().requireUnused(table);
     transaction.deferred().settleBeforeAltering(context, table);
@@ -211,7 +261,9 @@ public final class SchemaEditor {
       return table;
     }
     Sequencer.Snapshot snapshot = context.view().numbered();
-    if ((ignoresRefresh ? state.lastRollUpChange : state.lastCommit) > context.view().commit
+    if (copiedOnline) {
+      renewSnapshot();
+    } else if ((ignoresRefresh ? state.lastRollUpChange : state.lastCommit) > context.view().commit
         || (snapshot != null && snapshot.number() <= state.lastOutdatedSnapshot.get())) {
       throw transaction.conflict();
     }
@@ -256,6 +308,12 @@ public final class SchemaEditor {
   /// @param changed the positions of the columns that get new values
   public void copy(
       Table from, Table to, BitSet changed, UnaryOperator<@Nullable Object[]> convert) {
+    if (stillWritten != null) {
+      copyOnline(
+          new OnlineRewrite(context, from, to, changed, convert),
+          helper -> helper.copy(from, to, changed, convert));
+      return;
+    }
     TableRows rows = transaction.rows(to, schema());
     transaction.expectWrites(context.rowCount(from));
     String owner = schema().entry(from.id()).grants().owner();
@@ -272,6 +330,7 @@ public final class SchemaEditor {
     boolean stays = Objects.equals(distributedBy(from), distributedBy(to));
     boolean series =
         from.series() != null && to.series() != null && (stays || from.distribution() == null);
+    boolean keepsIds = hasRowIds(from) && hasRowIds(to) && rows.watcher == null;
     forEachOfAllShards(
         from,
         (key, old) -> {
@@ -284,7 +343,7 @@ public final class SchemaEditor {
           }
           int shard = remote == null ? ShardAccess.LOCAL : remote.place(to, row);
           if (shard == ShardAccess.LOCAL) {
-            store(to, rules, series ? key : null, row);
+            store(to, rules, series || keepsIds ? key : null, row);
           }
           if (remote != null && shard != ShardAccess.LOCAL) {
             MessageWriter out = remote.add(shard, RowOperation.COPY, to.id()).flag(series);
@@ -303,19 +362,51 @@ public final class SchemaEditor {
 
   /// Checks and stores a converted row, as its table's owner.
   ///
-  /// @param oldKey its former key in a time series
+  /// @param oldKey its former key, if it keeps its row id
   public void store(
       Table table, RowRules.Rewrite rules, byte @Nullable [] oldKey, @Nullable Object[] row) {
     TableRows rows = transaction.rows(table, schema());
-    if (oldKey != null) {
-      rows.writes.space.lastRowId.accumulateAndGet(SeriesKey.of(oldKey).id(), Math::max);
-    }
+
     runAs(
         schema().entry(table.id()).grants().owner(),
         () -> {
           rules.complete(context, rows.writes, row);
-          rows.add(context, rows.key(row, oldKey), row, true);
+          rows.add(context, newKey(rows, oldKey, row), row, true);
         });
+  }
+
+  /// Undoes [#store].
+  void remove(Table table, RowRules.Rewrite rules, byte[] oldKey, @Nullable Object[] row) {
+    TableRows rows = transaction.rows(table, schema());
+    runAs(
+        schema().entry(table.id()).grants().owner(),
+        () -> {
+          rules.complete(context, rows.writes, row);
+          WriteSet.Node node = rows.lock(context, rows.writes, newKey(rows, oldKey, row));
+          rows.remove(
+              context,
+              node,
+              context.pieces().decode(table, requireNonNull(rows.writes.latest(node))),
+              false);
+        });
+  }
+
+  private static boolean hasRowIds(Table table) {
+    return table.primaryKey() == null && !table.space().columnar() && table.distribution() == null;
+  }
+
+  private static byte[] newKey(TableRows rows, byte @Nullable [] oldKey, @Nullable Object[] row) {
+    if (oldKey == null || rows.table.primaryKey() != null) {
+      return rows.key(row, null);
+    }
+    long id =
+        rows.table.space().columnar()
+            ? SeriesKey.of(oldKey).id()
+            : ByteBuffer.wrap(oldKey).getLong(oldKey.length - Long.BYTES) ^ Long.MIN_VALUE;
+    rows.writes.space.lastRowId.accumulateAndGet(id, Math::max);
+    return rows.table.space().columnar()
+        ? rows.key(row, oldKey)
+        : Keys.start(rows.table.space()).writeLong(id).toByteArray();
   }
 
   /// Has the other shards of a table do the same work on their rows.
@@ -330,6 +421,12 @@ public final class SchemaEditor {
   /// Copies all rows into a table that differs only in its spaces and a new primary key. Where
   /// possible they are copied as they are stored, and only the columns of indexes are decoded.
   public void rekey(Table from, Table to) {
+    if (stillWritten != null) {
+      copyOnline(
+          new OnlineRewrite(context, from, to, new BitSet(), row -> row),
+          helper -> helper.rekey(from, to));
+      return;
+    }
     TableRows rows = transaction.rows(to, schema());
     transaction.expectWrites(context.rowCount(from));
     if (rows.watcher != null
@@ -362,6 +459,7 @@ public final class SchemaEditor {
 
   /// Checks that no row has a null in a column.
   public void validateNotNull(Table table, int position) {
+    excludeWriters();
     repeat(RowOperation.VALIDATE_NOT_NULL, table, out -> out.number(position));
     context.advance();
     try (RowCursor cursor = context.scan(table, new int[] {position}).withReferences()) {
@@ -451,6 +549,7 @@ public final class SchemaEditor {
   }
 
   private void forEach(Table table, BiConsumer<byte[], Object[]> action) {
+    excludeWriters();
     context.advance();
     transaction.nesting().beginScan(table);
     try (RowCursor cursor = context.scan(table, table.allColumns()).withReferences()) {
