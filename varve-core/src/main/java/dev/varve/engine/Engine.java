@@ -47,6 +47,11 @@ public interface Engine extends AutoCloseable {
   /// Like [#fetch], for a range delete.
   default void fetchRange(KeyRange range) {}
 
+  /// Returns whether [#fetch] and [#fetchRange] may have something to read now.
+  default boolean fetches() {
+    return false;
+  }
+
   /// Brings what the next mutations of a commit will touch into the processor's cache, so that
   /// their cache misses overlap. Called during the apply phase; it reads no file and changes no
   /// entry. Returns whether that is likely to help with the following keys as well.

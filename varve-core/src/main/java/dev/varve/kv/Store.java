@@ -354,6 +354,17 @@ public interface Store extends AutoCloseable {
   /// Makes every commit so far durable.
   void sync();
 
+  /// Like [#writeAsync], but starts no sync. A caller that commits under a lock of its own can
+  /// release it and then call [#syncThrough], without a handoff to another thread.
+  default long writeUnsynced(WriteBatch batch) {
+    return writeAsync(batch);
+  }
+
+  /// Waits until the commits up to a sequence number are durable. Concurrent callers share a sync.
+  default void syncThrough(long sequence) {
+    whenDurable(sequence).join();
+  }
+
   /// Writes every engine's unflushed data to its files and releases obsolete log segments. Reads
   /// and writes continue.
   void flush();

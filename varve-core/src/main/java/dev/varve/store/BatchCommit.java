@@ -12,6 +12,7 @@ import dev.varve.store.commit.KeysHeld;
 import dev.varve.store.commit.StoreCore;
 import dev.varve.store.state.KeyspaceState;
 import dev.varve.store.state.LayerName;
+import java.util.List;
 import java.util.Objects;
 
 /// Validates a caller's batch and commits it.
@@ -40,7 +41,9 @@ final class BatchCommit {
       pipeline.awaitRoom(
           own(store, keyspace).keyspace().engine(), batch.byteSize(), !batch.freesSpace());
     }
-    BeforeLane.fetch(store, encoded);
+    if (mayRead(store, batch)) {
+      BeforeLane.fetch(store, encoded);
+    }
     if (!batch.runs().isEmpty()) {
       return adopt(store, batch, encoded, durability);
     }
@@ -54,6 +57,17 @@ final class BatchCommit {
     } finally {
       pipeline.unlock(lane);
     }
+  }
+
+  /// Returns whether applying a batch may need data that is not in memory.
+  static boolean mayRead(StoreCore store, WriteBatch batch) {
+    List<Keyspace> keyspaces = batch.keyspaces();
+    for (int i = 0; i < keyspaces.size(); i++) {
+      if (own(store, keyspaces.get(i)).keyspace().engine().fetches()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static long adopt(

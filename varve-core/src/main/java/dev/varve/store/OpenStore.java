@@ -331,6 +331,23 @@ public final class OpenStore implements ImportJournal.Host {
 
   @Override
   public long writeAsync(WriteBatch batch) {
+    long sequence = writeUnsynced(batch);
+    if (!batch.isEmpty() && CommitPipeline.isSynced(core.options().durability())) {
+      syncs.request(sequence);
+    }
+    return sequence;
+  }
+
+  @Override
+  public void syncThrough(long sequence) {
+    if (sequence > core.log().durableThrough()) {
+      requireExisting(sequence);
+      core.log().syncThrough(sequence);
+    }
+  }
+
+  @Override
+  public long writeUnsynced(WriteBatch batch) {
     Durability durability = core.options().durability();
     // A lone or large commit is cheapest through write(2), a stream of small ones through the log's
     // mapping.
@@ -340,9 +357,7 @@ public final class OpenStore implements ImportJournal.Host {
     if (sequence == 0) {
       return lastSequence();
     }
-    if (CommitPipeline.isSynced(durability)) {
-      syncs.request(sequence);
-    } else {
+    if (!CommitPipeline.isSynced(durability)) {
       core.pipeline().awaitDurable(sequence, durability);
     }
     return sequence;
@@ -350,11 +365,15 @@ public final class OpenStore implements ImportJournal.Host {
 
   @Override
   public CompletableFuture<Void> whenDurable(long sequence) {
+    requireExisting(sequence);
+    return syncs.whenSynced(sequence);
+  }
+
+  private void requireExisting(long sequence) {
     long last = lastSequence();
     if (sequence < 0 || sequence > last) {
       throw new UsageException("commit " + sequence + " does not exist; the last is " + last);
     }
-    return syncs.whenSynced(sequence);
   }
 
   @Override
@@ -606,7 +625,9 @@ public final class OpenStore implements ImportJournal.Host {
   @Override
   @SuppressWarnings("deprecation") // Deprecated for callers; the store has no other access.
   public void prefetch(WriteBatch batch) {
-    BeforeLane.fetch(core, batch.encoded());
+    if (BatchCommit.mayRead(core, batch)) {
+      BeforeLane.fetch(core, batch.encoded());
+    }
   }
 
   @Override

@@ -228,6 +228,11 @@ public final class BtreeEngine implements Engine {
   }
 
   @Override
+  public boolean fetches() {
+    return !parts().cache.isComplete();
+  }
+
+  @Override
   public void fetchRange(KeyRange range) {
     Parts now = parts();
     if (!now.cache.isComplete()) {

@@ -16,7 +16,7 @@ public final class Lazy {
 
   /// Adds an element, and returns the list that the caller must keep.
   public static <T> List<T> add(List<T> list, T element) {
-    List<T> own = list instanceof ArrayList ? list : new ArrayList<>();
+    List<T> own = list instanceof ArrayList ? list : new ArrayList<>(2);
     own.add(element);
     return own;
   }

@@ -362,7 +362,7 @@ public final class SqlStore {
     open(space).lastCommit = number;
     watchedReads.forEach(reads -> reads.noteWrites(space));
     try {
-      lastDurable = storage.commit(borrowed.prepare(batch), false);
+      commitUnawaited(batch);
     } finally {
       pipeline.ended(number);
     }
@@ -373,13 +373,13 @@ public final class SqlStore {
     if (schema.findTable(table.id()) != table) {
       return false;
     }
-    lastDurable = storage.commit(borrowed.prepare(batch.markFreesSpace()), false);
+    commitUnawaited(batch.markFreesSpace());
     return true;
   }
 
   /// Applies a write that belongs to no transaction and that no snapshot reads.
   public synchronized void commitAside(WriteBatch batch) {
-    lastDurable = storage.commit(borrowed.prepare(batch), false);
+    commitUnawaited(batch);
   }
 
   /// Like [#commitAside], for a batch that is built under the commit lock. It shares its round of
@@ -391,6 +391,11 @@ public final class SqlStore {
           storage.mayPipeline() ? storage.submit(batch.get()) : storage.commit(batch.get(), false);
     }
     SubmittedCommits.await(durable);
+  }
+
+  /// Nobody need wait for such a write, so it starts a sync in the background.
+  private void commitUnawaited(WriteBatch batch) {
+    lastDurable = storage.commit(borrowed.prepare(batch), false).copy();
   }
 
   /// Returns a future that completes when all applied commits are durable.

@@ -38,6 +38,7 @@ import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.TimeRanges;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.LockMode;
@@ -78,6 +79,9 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     /// Nothing, because the caller has the latest values.
     ACCEPT
   }
+
+  private static final int[] NO_COLUMNS = {};
+  private static final Object[] NO_VALUES = {};
 
   public OnChange onChange = OnChange.RESTART;
 
@@ -136,6 +140,9 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   private Schema schema;
   private final boolean startsClock;
   private @Nullable Instant start;
+  private byte @Nullable [] lastKey;
+  private int[] lastColumns = NO_COLUMNS;
+  private Object[] lastRow = NO_VALUES;
   private long charged;
   private long scratch;
   private boolean keepOpen;
@@ -712,8 +719,25 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     RowCodec.decode(table, new ByteSlice().wrap(stored), key, columns, row, 0);
     if (RowCodec.hasReferences(stored)) {
       pieces().resolve(table, columns, row, 0);
+    } else if (!writers.isEmpty()) {
+      lastKey = key;
+      lastColumns = columns;
+      lastRow = row;
     }
     return row;
+  }
+
+  /// Returns all columns of the row that [#get] has just read with this key, or else null. It saves
+  /// a writer that has found the row unchanged from reading it again.
+  public Object @Nullable [] lastRead(Table table, byte[] key) {
+    int width = table.columns().size();
+    boolean whole = key == lastKey && onChange == OnChange.REPORT && lastColumns.length >= width;
+    for (int i = 0; whole && i < width; i++) {
+      whole = lastColumns[i] == i;
+    }
+    return whole && tuning().allows(Shortcut.DIRECT_EXECUTION)
+        ? Arrays.copyOf(lastRow, width)
+        : null;
   }
 
   /// Returns the source of the system tables' rows.

@@ -140,19 +140,20 @@ public interface Storage {
   default void flush() {}
 
   /// Applies a batch atomically. It is visible on return, and durable when the result completes.
-  /// Calls never overlap.
+  /// Calls never overlap. The sync may start only when the result is joined or gets a dependent
+  /// stage.
   ///
-  /// @param alone true if no other transaction is writing. The call may then sync on the caller's
-  ///   thread, which saves two thread switches; otherwise commits should share a sync.
+  /// @param alone true if no other transaction is writing. The call may then sync before it
+  ///   returns; otherwise commits should share a sync.
   default CompletableFuture<Void> commit(WriteBatch batch, boolean alone) {
     CommitAdditions.addTo(batch);
     if (alone) {
       store().write(batch);
       return CompletableFuture.completedFuture(null);
     }
-    long sequence = store().writeAsync(batch);
+    long sequence = store().writeUnsynced(batch);
     return switch (store().options().durability()) {
-      case SYNC, GROUP -> store().whenDurable(sequence);
+      case SYNC, GROUP -> new DeferredSync(store(), sequence);
       case PERIODIC, NONE -> CompletableFuture.completedFuture(null);
     };
   }

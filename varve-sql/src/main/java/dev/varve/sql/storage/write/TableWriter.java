@@ -398,7 +398,8 @@ public final class TableWriter implements StatementWriter {
     if (node == null) {
       return false;
     }
-    skipped = !change(node, requireNonNull(read(node)), row, guard, scope);
+    Object[] old = context.lastRead(table, key);
+    skipped = !change(node, old != null ? old : requireNonNull(read(node)), row, guard, scope);
     if (!skipped) {
       report(row);
     }
