@@ -130,9 +130,6 @@ public interface Keyspace extends KeyspaceView {
   /// @throws LimitException if a bound exceeds the key size limit
   void deleteRange(KeyRange range);
 
-  /// Reads what a deletion of `range` needs, without blocking anyone. A commit does this itself;
-  /// call it first if you will hold a lock of your own during that commit.
-
   /// Has a `BTREE` keyspace [switch][Store#switchEngine] to an LSM tree in the background, once it
   /// outgrows the memory budget. The request lasts until the store closes. It has no effect on
   /// other engines, on a store that is read-only or in memory, or without

@@ -183,8 +183,6 @@ record DdlContext(
     return at(name.position(), () -> editor.lock(table));
   }
 
-  /// @param validates whether the statement only validates constraints, which writers may overlap
-
   /// Returns whether the search path or the name's own schema has a relation or an index of this
   /// name, for `IF EXISTS`.
   boolean exists(Name name) {

@@ -263,9 +263,8 @@ public record OnlineIndexes(SqlStore store, FunctionRegistry functions, Interrup
     }
   }
 
-  /// Drops the indexes whose build a crash interrupted. No build may be running. Drops the indexes
-  /// whose build a crash interrupted. No build may be running. Those of a table that a prepared
-  /// transaction uses only become dormant.
+  /// Drops the indexes whose build a crash interrupted. No build may be running. Those of a table
+  /// that a prepared transaction uses only become dormant.
   public void dropUnfinished() {
     for (Table table : store.schema().tablesOfAllDatabases()) {
       for (Index index : table.indexes()) {

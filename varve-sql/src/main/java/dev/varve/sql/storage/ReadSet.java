@@ -164,7 +164,9 @@ final class ReadSet {
 
   /// Completes [#watch] under the commit lock.
   boolean isUnchanged(SqlStore store, ReadView view) {
-    assert store.watchedReads.contains(this);
+    if (!store.watchedReads.contains(this)) {
+      return watch(store, view);
+    }
     awaitWriters(store);
     return compare(store, view, written, ENTRIES_UNDER_LOCK_MAX);
   }

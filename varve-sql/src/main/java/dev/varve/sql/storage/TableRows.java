@@ -249,9 +249,6 @@ public final class TableRows {
     return node;
   }
 
-  /// Returns whether another transaction changed a locked row after the statement's snapshot. With
-  /// a fixed snapshot, a write of the same values counts too.
-
   private static boolean hasOtherValue(StatementContext context, Node node) {
     SpaceState state = SpaceState.of(node.set);
     return state.lastCommit > context.view.commit

@@ -236,10 +236,6 @@ public final class SchemaEditor {
     return lock(table, LockMode.ACCESS_EXCLUSIVE, RollUp.of(table) != null);
   }
 
-  /// Keeps schema changes out of a table whose `NOT VALID` constraints are to be validated. Writers
-  /// enforce those already, so the rows of the snapshot are the only ones to check. Shards keep
-  /// writers out, since they read at different times.
-
   private Table lock(Table table, LockMode mode, boolean ignoresRefresh) {
     if (stillWritten != null && stillWritten.id() == table.id()) {
       return table;

@@ -86,8 +86,7 @@ public final class RowLocks {
     if (changed && transaction.hasFixedSnapshot()) {
       throw transaction.conflict();
     }
-    // A changed row that cannot be tested again was locked during this statement, so it can be
-    // skipped as well.
+    // `SKIP LOCKED` skips a changed row that cannot be tested again, instead of restarting.
     if (node == null
         || (changed
             && policy == Policy.SKIP_LOCKED
