@@ -249,7 +249,8 @@ public record OnlineIndexes(SqlStore store, FunctionRegistry functions, Interrup
 
   /// Removes an index that no open writer knows as ready.
   private void remove(Target target) {
-    if (current(store.schema(), target) instanceof Index index && !index.ready()) {
+    Index index = current(store.schema(), target);
+    if (index != null && !index.ready()) {
       retire(target);
       edit(target, indexes -> indexes.removeIf(each -> each.id() == index.id()));
     }
@@ -289,13 +290,13 @@ public record OnlineIndexes(SqlStore store, FunctionRegistry functions, Interrup
   }
 
   private @Nullable SpaceState state(Target target) {
-    return current(store.schema(), target) instanceof Index index
-        ? store.find(index.space())
-        : null;
+    Index index = current(store.schema(), target);
+    return index != null ? store.find(index.space()) : null;
   }
 
   private void setDormant(Target target, boolean dormant) {
-    if (state(target) instanceof SpaceState state) {
+    SpaceState state = state(target);
+    if (state != null) {
       state.setDormant(dormant);
     }
   }
@@ -303,7 +304,8 @@ public record OnlineIndexes(SqlStore store, FunctionRegistry functions, Interrup
   /// Keeps a build and a drop of one index from interleaving their steps.
   private void alone(Target target, Runnable steps) {
     try (SqlTransaction holder = store.begin(Isolation.READ_COMMITTED, false, interrupts)) {
-      if (state(target) instanceof SpaceState index) {
+      SpaceState index = state(target);
+      if (index != null) {
         holder.locks().lockForChange(index, LockMode.EXCLUSIVE);
       }
       steps.run();
@@ -312,8 +314,9 @@ public record OnlineIndexes(SqlStore store, FunctionRegistry functions, Interrup
 
   /// It holds no snapshot meanwhile.
   private void awaitWriters(Target target) {
-    if (store.schema().findTable(target.table.id()) instanceof Table table
-        && store.find(table.space()) instanceof SpaceState rows) {
+    Table table = store.schema().findTable(target.table.id());
+    SpaceState rows = table == null ? null : store.find(table.space());
+    if (rows != null) {
       try (SqlTransaction waiter = store.begin(Isolation.READ_COMMITTED, false, interrupts)) {
         rows.awaitEarlierWriters(waiter);
       }

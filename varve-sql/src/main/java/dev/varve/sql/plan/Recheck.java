@@ -30,14 +30,11 @@ public record Recheck(Rel plan, boolean runsSubqueries) {
     }
     return switch (rel) {
       case Rel.Scan r -> r;
-      case Rel.Filter r ->
-          prune(r.input(), keys) instanceof Rel input
-              ? new Rel.Filter(input, r.conditions())
-              : null;
-      case Rel.Compute r ->
-          prune(r.input(), keys) instanceof Rel input
-              ? new Rel.Compute(input, r.columns(), r.values())
-              : null;
+      case Rel.Filter _, Rel.Compute _ -> {
+        Rel whole = ((Rel.Unary) rel).input();
+        Rel input = prune(whole, keys);
+        yield input == null ? null : Rels.replace(rel, whole, input);
+      }
       case Rel.Join r -> join(r.type(), r, r.conditions(), keys);
       case Rel.LoopJoin r ->
           join(r.type(), r, r.right() instanceof Rel.Filter on ? on.conditions() : List.of(), keys);

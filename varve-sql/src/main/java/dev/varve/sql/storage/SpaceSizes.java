@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class SpaceSizes {
   private static final int SAMPLE = 256;
-  private static final int SAMPLE_BYTES = 2 << 20;
+  private static final long SAMPLE_BYTES = 2 << 20;
 
   private SpaceSizes() {}
 

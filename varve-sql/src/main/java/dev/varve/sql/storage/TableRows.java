@@ -111,9 +111,11 @@ public final class TableRows {
 
   /// An index that is not ready can be dropped while transactions that know it are open.
   private boolean isDormant(Index index) {
-    return !index.ready()
-        && !(transaction.store.find(index.space()) instanceof SpaceState state
-            && !state.isDormant());
+    if (index.ready()) {
+      return false;
+    }
+    SpaceState state = transaction.store.find(index.space());
+    return state == null || state.isDormant();
   }
 
   /// Returns a row's key. Without a primary key that is its old key, or a new row id.

@@ -128,7 +128,7 @@ final class OnlineRewriteTest {
         LockSupport.parkNanos(1_000_000);
       }
       database.store().sync();
-      cut = disk.crash(new CrashImage(1, CrashImage.Mode.values()[0]));
+      cut = disk.crash(new CrashImage(1, CrashImage.Mode.SYNCED_ONLY));
       run(writer, "COMMIT");
       assertTrue(alter.join().startsWith(error), alter::join);
       assertEquals(entries, storedEntries(database));

@@ -104,7 +104,8 @@ final class LockRows extends Operator.Pipe {
   private void appendLatest(RowRecheck test, @Nullable RowChanged[] changes, Batch rows, int row) {
     new Correlation(environment, layout, layout).bind(rows, row);
     for (int i = 0; i < changes.length; i++) {
-      if (changes[i] instanceof RowChanged change) {
+      RowChanged change = changes[i];
+      if (change != null) {
         test.replace(targets.get(i).scan(), change);
       }
     }
