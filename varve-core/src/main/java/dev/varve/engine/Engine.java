@@ -118,8 +118,10 @@ public interface Engine extends AutoCloseable {
   boolean contains(byte[] key, long sequence);
 
   /// Returns the sequence number of a key's latest value, or -1 if it has none. The number may be
-  /// too low, but not below a pin that precedes it.
-  long revision(byte[] key);
+  /// too low, but not below a pin that precedes it. By default every value counts as new.
+  default long revision(byte[] key) {
+    return contains(key, LATEST) ? Long.MAX_VALUE : -1;
+  }
 
   /// Opens a cursor over a range at `sequence`, which must stay pinned.
   EngineCursor cursor(KeyRange range, long sequence);

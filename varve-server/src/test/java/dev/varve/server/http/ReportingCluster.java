@@ -35,7 +35,7 @@ final class ReportingCluster implements AutoCloseable {
                   case "sharding", "sites" -> self;
                   case "committer" -> committer;
                   case "leads", "isFresh" -> true;
-                  case "isSharded", "isBoundByQuota" -> false;
+                  case "isSharded", "isBoundByQuota", "isShortOfMemory" -> false;
                   case "shards" -> List.of(0);
                   case "replicas" -> List.of(replica(0), replica(1));
                   case "layout" -> layout();

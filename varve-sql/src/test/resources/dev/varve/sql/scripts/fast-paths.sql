@@ -218,7 +218,7 @@ INSERT INTO t VALUES (1, 'abcdef'), (2, 'gh') => @varve ok 2
 SELECT n, length(b), encode(substr(b, 2, 2), 'escape') FROM t ORDER BY n => @varve 1|6|bc; 2|2|h
 
 ## A table is copied while it could be written
-CREATE TABLE t (n integer, s text UNIQUE) => ok
+CREATE TABLE t (n integer, s text UNIQUE) WITH (fillfactor = 90) => ok
 INSERT INTO t VALUES (2, '20'), (1, '3') => ok 2
 ALTER TABLE t ALTER s TYPE integer USING s::integer => ok
 ALTER TABLE t ADD PRIMARY KEY (n) => ok
