@@ -30,6 +30,11 @@ final class FollowerStorage implements Storage, DeputyLink {
   }
 
   @Override
+  public boolean hasVersion4() {
+    return cluster.sharding().version() >= 4;
+  }
+
+  @Override
   public void follow(FollowedLog opened) {
     log = opened;
     tap.direct(opened);

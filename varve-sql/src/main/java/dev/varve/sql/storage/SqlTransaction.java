@@ -433,16 +433,17 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
           return result;
         } catch (RuntimeException | Error e) {
           context.close();
+          // Shards report their size, but not their locks.
+          boolean large =
+              context.stale
+                  && (lockCount() - start.locks() >= LOCKS_OF_LARGE_STATEMENT
+                      || participants.any(Participant::isLarge));
           if (!recover(e, context, start)) {
             throw e;
           }
           interrupts.notices().keep(notices);
           keptLocks = Lazy.add(keptLocks, locks.restore(sessionLocks));
-          if (context.stale
-              && ++staleRuns
-                  >= (lockCount() - start.locks() < LOCKS_OF_LARGE_STATEMENT
-                      ? STALE_RUNS_MAX
-                      : 2)) {
+          if (context.stale && ++staleRuns >= (large ? 2 : STALE_RUNS_MAX)) {
             excludeWriters(context, start);
           }
         }

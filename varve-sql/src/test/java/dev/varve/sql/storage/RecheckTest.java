@@ -15,7 +15,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -120,13 +119,19 @@ final class RecheckTest {
     }
   }
 
-  @Test
+  @ParameterizedTest
+  @CsvSource({"'', 20000, 3", "DISTRIBUTE BY (d), 200, 33"})
   @Tag("slow")
-  void a_statement_ends_beside_a_client_that_keeps_changing_keys() {
-    try (Database database = Database.inMemory()) {
+  void a_statement_ends_beside_a_client_that_keeps_changing_keys(
+      String distribution, int rows, int runsMax) {
+    try (TestShards database = new TestShards(2)) {
+      database.move(0, HashSlots.COUNT - 1, 1);
       Session session = database.session();
-      runAll(session, "CREATE SEQUENCE runs; CREATE TABLE t (id int PRIMARY KEY, n int)");
-      run(session, "INSERT INTO t SELECT generate_series(1, 50000), 0");
+      run(session, "CREATE SEQUENCE runs");
+      run(
+          session,
+          "CREATE TABLE t (id int, n int, d int DEFAULT 1, PRIMARY KEY (id, d))" + distribution);
+      run(session, "INSERT INTO t SELECT generate_series(1, " + rows + "), 0");
       AtomicBoolean done = new AtomicBoolean();
       Semaphore started = new Semaphore(0);
       CompletableFuture<Void> client =
@@ -134,7 +139,7 @@ final class RecheckTest {
               () -> {
                 try (Session mover = database.session()) {
                   run(mover, "SET lock_timeout = 0");
-                  for (int id = 50_000; !done.get(); id++) {
+                  for (int id = rows; !done.get(); id++) {
                     run(mover, "UPDATE t SET id = id + 1 WHERE id = " + id);
                     started.release();
                   }
@@ -150,8 +155,8 @@ final class RecheckTest {
         done.set(true);
         client.join();
       }
-      assertEquals("50000", run(session, "SELECT count(*) FROM t WHERE n = 1"));
-      assertTrue(Integer.parseInt(run(session, "SELECT currval('runs')")) <= 3);
+      assertEquals("" + rows, run(session, "SELECT count(*) FROM t WHERE n = 1"));
+      assertTrue(Integer.parseInt(run(session, "SELECT currval('runs')")) <= runsMax);
     }
   }
 }
