@@ -2,6 +2,7 @@ package dev.varve.server.session;
 
 import dev.varve.kv.BackupReport;
 import dev.varve.kv.DiskFullException;
+import dev.varve.kv.MemoryReservation;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.server.auth.AuditLog;
@@ -106,6 +107,7 @@ public final class Service implements AutoCloseable {
 
   private final Vitals vitals = new Vitals();
   private final Store store;
+  private final MemoryReservation heapMargin;
   private final Maintenance maintenance;
   private final Housekeeping housekeeping;
   private final ServerStats stats;
@@ -167,6 +169,7 @@ public final class Service implements AutoCloseable {
     following = new Following(this);
     redisTables = new RedisTables(store, this::confirmRedisData);
     housekeeping = new Housekeeping(this, store.memoryReservation());
+    heapMargin = HeapMargin.reserve(store, Runtime.getRuntime().maxMemory());
     reconfigure(config);
   }
 
@@ -410,6 +413,7 @@ public final class Service implements AutoCloseable {
   /// Stops all threads, after the listeners have closed. The store stays open.
   @Override
   public void close() {
+    heapMargin.close();
     drain();
     following.disconnect();
     sql.close();
