@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Maintenance ends beside traffic, and holds up nobody whom PostgreSQL would let through.
+/// Maintenance finishes under traffic, and blocks only the clients that PostgreSQL blocks.
 @Tag("slow")
 final class LiveMaintenanceTest {
   /// What a statement does while another transaction has changed one of the table's rows.

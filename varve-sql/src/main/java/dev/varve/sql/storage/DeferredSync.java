@@ -4,8 +4,8 @@ import dev.varve.kv.Store;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
-/// The durability of a visible commit. Whoever joins it syncs the log, or shares another's sync, so
-/// no thread is woken under the commit lock.
+/// The durability of a visible commit. A joining thread syncs the log or shares a sync, so no
+/// thread is woken under the commit lock.
 ///
 /// @threads safe
 @NullMarked
@@ -31,7 +31,7 @@ final class DeferredSync extends CompletableFuture<Void> {
     return super.join();
   }
 
-  /// A dependent stage completes even if nobody joins this future.
+  /// A dependent stage completes even if no thread joins this future.
   @Override
   public <U> CompletableFuture<U> newIncompleteFuture() {
     var _ =

@@ -393,7 +393,7 @@ public final class SqlStore {
     SubmittedCommits.await(durable);
   }
 
-  /// Nobody need wait for such a write, so it starts a sync in the background.
+  /// The caller may not wait for this write. Copying the future starts a sync in the background.
   private void commitUnawaited(WriteBatch batch) {
     lastDurable = storage.commit(borrowed.prepare(batch), false).copy();
   }
