@@ -85,7 +85,7 @@ record EventTriggers(DdlContext ddl) {
     return rows;
   }
 
-  private List<EventTrigger> due(String tag) {
+  List<EventTrigger> due(String tag) {
     boolean replica =
         ddl.statement().settings().get(SettingTable.REPLICATION_ROLE)
             == SettingTable.ReplicationRole.REPLICA;

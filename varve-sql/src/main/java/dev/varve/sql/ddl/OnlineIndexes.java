@@ -143,6 +143,9 @@ public record OnlineIndexes(SqlStore store, FunctionRegistry functions, Interrup
   /// Returns the indexes that can be taken out of use before the statement drops them. That is none
   /// if the statement may fail, or drop more.
   private List<Target> retirable(DdlContext ddl, Ddl.Drop drop) {
+    if (!new EventTriggers(ddl).due("DROP INDEX").isEmpty()) {
+      return List.of();
+    }
     List<Target> found = new ArrayList<>();
     for (Name name : drop.names()) {
       if (!drop.ifExists() || ddl.exists(name)) {

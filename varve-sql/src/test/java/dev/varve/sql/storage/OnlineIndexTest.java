@@ -125,4 +125,16 @@ final class OnlineIndexTest {
       }
     }
   }
+
+  @Test
+  void a_drop_that_an_event_trigger_rejects_leaves_the_index_in_force() {
+    run(main, "CREATE UNIQUE INDEX i ON t (n)");
+    run(
+        main,
+        "CREATE FUNCTION veto() RETURNS event_trigger LANGUAGE plpgsql AS $$BEGIN RAISE 'no';"
+            + " END$$");
+    run(main, "CREATE EVENT TRIGGER e ON sql_drop EXECUTE FUNCTION veto()");
+    assertTrue(outcome(main, "DROP INDEX CONCURRENTLY i").startsWith("!P0001"));
+    assertTrue(outcome(main, "UPDATE t SET n = 2 WHERE id = 1").startsWith("!23505"));
+  }
 }
