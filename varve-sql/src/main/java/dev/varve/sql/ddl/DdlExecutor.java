@@ -27,6 +27,7 @@ import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -143,7 +144,11 @@ public final class DdlExecutor {
             .notice(
                 Notice.warning(
                     SqlState.WARNING,
-                    "permission denied to analyze " + Names.quote(table.name()) + ", skipping it"));
+                    "permission denied to "
+                        + analyze.tag().toLowerCase(Locale.ROOT)
+                        + " "
+                        + Names.quote(table.name())
+                        + ", skipping it"));
       }
     }
     if (analyze.samples()) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// Waits for locks, and detects deadlocks among the waiting sessions.
@@ -16,6 +17,9 @@ public final class LockWaits {
   private static final long POLL_MILLIS = 20;
 
   private final Map<LockOwner, List<LockOwner>> waitsFor = new ConcurrentHashMap<>();
+
+  /// The sessions that wait only for earlier requests, each with the start of its wait.
+  private final Map<LockOwner, Long> queued = new ConcurrentHashMap<>();
 
   List<LockOwner> blockers(LockOwner waiter) {
     return waitsFor.getOrDefault(waiter, List.of());
@@ -25,6 +29,19 @@ public final class LockWaits {
   /// from `start`.
   public void await(
       LockOwner waiter, Object monitor, long start, Supplier<List<LockOwner>> holders) {
+    await(waiter, monitor, start, holders, () -> false);
+  }
+
+  /// Like the other form, for a lock with a queue. A request passes the queue if staying in it
+  /// would be a deadlock.
+  ///
+  /// @param onlyQueued tests whether none of `holders` has been granted the lock
+  void await(
+      LockOwner waiter,
+      Object monitor,
+      long start,
+      Supplier<List<LockOwner>> holders,
+      BooleanSupplier onlyQueued) {
     waiter.activity().noteProgress();
     long timeout = waiter.lockTimeoutMillis();
     boolean working = waiter.setWorking(false);
@@ -38,7 +55,11 @@ public final class LockWaits {
                   + timeout
                   + " ms; end it or raise lock_timeout");
         }
-        if (!others.equals(waitsFor.get(waiter))) {
+        if (onlyQueued.getAsBoolean()) {
+          if (passesQueue(waiter, start, others)) {
+            return;
+          }
+        } else if (queued.containsKey(waiter) || !others.equals(waitsFor.get(waiter))) {
           add(waiter, others);
         }
         monitor.wait(POLL_MILLIS);
@@ -68,14 +89,28 @@ public final class LockWaits {
 
   /// Returns the sessions that a session waits for, directly or through some that do not yield.
   public Set<LockOwner> allBlockers(LockOwner waiter) {
-    return reachable(blockers(waiter));
+    return reachable(blockers(waiter), true);
   }
 
-  private Set<LockOwner> reachable(List<LockOwner> holders) {
+  /// Returns whether a session is in a cycle, and has been queued longer than any other in it.
+  private synchronized boolean passesQueue(LockOwner waiter, long start, List<LockOwner> ahead) {
+    queued.put(waiter, start);
+    waitsFor.put(waiter, ahead);
+    Set<LockOwner> awaited = allBlockers(waiter);
+    return awaited.contains(waiter)
+        && awaited.stream()
+            .noneMatch(
+                other ->
+                    queued.getOrDefault(other, start) - start < 0
+                        && allBlockers(other).contains(waiter));
+  }
+
+  private Set<LockOwner> reachable(List<LockOwner> holders, boolean throughQueues) {
     Set<LockOwner> seen = new HashSet<>(holders);
     for (Deque<LockOwner> open = new ArrayDeque<>(seen); !open.isEmpty(); ) {
       LockOwner next = open.remove();
-      for (LockOwner further : next.yields() ? List.<LockOwner>of() : blockers(next)) {
+      boolean stops = next.yields() || (!throughQueues && queued.containsKey(next));
+      for (LockOwner further : stops ? List.<LockOwner>of() : blockers(next)) {
         if (seen.add(further)) {
           open.add(further);
         }
@@ -85,7 +120,8 @@ public final class LockWaits {
   }
 
   private synchronized void add(LockOwner waiter, List<LockOwner> holders) {
-    if (reachable(holders).contains(waiter)) {
+    queued.remove(waiter);
+    if (reachable(holders, false).contains(waiter)) {
       waiter.activity().deadlocks++;
       throw new SqlException(
           SqlState.DEADLOCK_DETECTED, "deadlock detected; roll back and retry the transaction");
@@ -95,6 +131,7 @@ public final class LockWaits {
 
   private synchronized void remove(LockOwner waiter) {
     waitsFor.remove(waiter);
+    queued.remove(waiter);
   }
 
   /// Forgets the waits for a session that has released locks, so that they cannot complete a cycle

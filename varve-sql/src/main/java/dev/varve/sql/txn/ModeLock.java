@@ -84,7 +84,12 @@ public final class ModeLock {
       request.waited = true;
       queue.add(request);
       try {
-        waits.await(owner, this, System.nanoTime(), () -> blockers(request));
+        waits.await(
+            owner,
+            this,
+            System.nanoTime(),
+            () -> blockers(request),
+            () -> conflicts(holds, request).isEmpty());
       } finally {
         queue.remove(request);
         notifyAll();

@@ -38,6 +38,9 @@ public abstract class SharedSpace {
   private final LockQueues queues = new LockQueues();
   private @Nullable Transaction exclusive;
 
+  /// Whether [#exclusive] still waits for other writers.
+  private boolean exclusiveWaits;
+
   /// Creates the state of a space without writers.
   protected SharedSpace(Space space, Keyspace keyspace) {
     this.space = space;
@@ -86,7 +89,9 @@ public abstract class SharedSpace {
 
   /// Takes the shared lock that every writer of the space holds.
   synchronized WriteSet join(Transaction transaction) {
-    transaction.await(this, this::exclusiveHolder);
+    if (exclusive != null) {
+      transaction.await(this, System.nanoTime(), this::exclusiveHolder, () -> exclusiveWaits);
+    }
     findCeiling();
     WriteSet writes = new WriteSet(transaction, this);
     writers.add(writes);
@@ -121,6 +126,7 @@ public abstract class SharedSpace {
     if (exclusive != transaction) {
       transaction.await(this, this::exclusiveHolder);
       exclusive = transaction;
+      exclusiveWaits = true;
       try {
         transaction.await(
             this,
@@ -133,6 +139,8 @@ public abstract class SharedSpace {
         exclusive = null;
         notifyAll();
         throw e;
+      } finally {
+        exclusiveWaits = false;
       }
     }
     return own;

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -113,7 +114,7 @@ public abstract class Transaction {
     if (writes == null) {
       assert !left : "joined a space after the transaction's end";
       writes = state.join(this);
-      sets = sets.isEmpty() ? new HashMap<>() : sets;
+      sets = sets.isEmpty() ? new HashMap<>(4) : sets;
       sets.put(state.space, writes);
       if (sets.size() == 1) {
         startedWriting();
@@ -372,13 +373,21 @@ public abstract class Transaction {
 
   /// Waits for a lock that is taken.
   void await(SharedSpace monitor, long start, Supplier<List<LockOwner>> holders) {
+    await(monitor, start, holders, () -> false);
+  }
+
+  void await(
+      SharedSpace monitor,
+      long start,
+      Supplier<List<LockOwner>> holders,
+      BooleanSupplier onlyQueued) {
     if (inheritsLocks) {
       return;
     }
     if (!waits) {
       throw LockWaits.notAvailable("a row");
     }
-    lockWaits.await(session, monitor, start, holders);
+    lockWaits.await(session, monitor, start, holders, onlyQueued);
   }
 
   /// A value counts twice, because the commit copies it into a batch. A large row of a time series

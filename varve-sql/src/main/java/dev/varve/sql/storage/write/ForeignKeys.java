@@ -167,6 +167,12 @@ final class ForeignKeys {
               ParentKeys.parentKey(context.schema(), rows.table, routed, row),
               WriteSet.REFERENCE);
       if (!same && set.latest(node) == null) {
+        if (context.transaction().hasFixedSnapshot()
+            && node.version() == null
+            && !key.deferral().deferrable()
+            && context.view().get(set.space.space, node.key) != null) {
+          throw context.transaction().conflict();
+        }
         // Only the statement itself can still supply the parent.
         if (old == null
             && parent != rows.table
