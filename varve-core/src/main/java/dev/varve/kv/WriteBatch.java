@@ -23,7 +23,7 @@ public final class WriteBatch {
   private final MutationWriter writer;
 
   /** Each keyspace once; usually there are few. */
-  private final List<Keyspace> keyspaces = new ArrayList<>();
+  private final List<Keyspace> keyspaces = new ArrayList<>(2);
 
   private List<SortedRun> runs = List.of();
   private boolean onlyDeletes = true;

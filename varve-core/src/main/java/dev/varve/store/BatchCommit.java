@@ -50,7 +50,7 @@ final class BatchCommit {
     int lane = pipeline.lock();
     try {
       requireOpen(store, batch);
-      boolean onlyDeletes = validate(store, batch, encoded);
+      boolean onlyDeletes = validate(store, batch, pipeline.reader(lane, encoded));
       // The encoding decides, not the batch's flag: a caller may have written to it directly.
       boolean freesSpace = batch.isOnlyDeletes() ? onlyDeletes : batch.freesSpace();
       return batch.isEmpty() ? 0 : pipeline.commit(lane, encoded, durability, freesSpace);
@@ -76,7 +76,7 @@ final class BatchCommit {
     store.pipeline().lockAll();
     try {
       requireOpen(store, batch);
-      boolean _ = validate(store, batch, encoded);
+      boolean _ = validate(store, batch, store.pipeline().reader(0, encoded));
       return adoption.commit(durability, batch.freesSpace());
     } finally {
       store.pipeline().unlockAll();
@@ -114,9 +114,7 @@ final class BatchCommit {
    * Rejects mutations that recovery could not replay, and returns whether all are deletes. The
    * caller holds a lane, so no keyspace can be dropped before the commit.
    */
-  private static boolean validate(StoreCore store, WriteBatch batch, MutationWriter encoded) {
-    MutationReader reader =
-        new MutationReader().reset(encoded.array(), MutationWriter.HEADROOM_BYTES, encoded.end());
+  private static boolean validate(StoreCore store, WriteBatch batch, MutationReader reader) {
     boolean onlyDeletes = true;
     KeyspaceState keyspace = null;
     while (reader.next()) {

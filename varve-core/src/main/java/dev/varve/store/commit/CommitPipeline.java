@@ -66,6 +66,7 @@ public final class CommitPipeline {
   /** A buffer that grew past this for one commit is not kept. */
   private static final int SCRATCH_BYTES_KEPT = 1 << 20;
 
+  private static final byte[] NO_BYTES = {};
   private static final int SCRATCH_BYTES = 512;
   private static final int SCRATCH_BYTES_SMALL = 8 << 10;
 
@@ -85,6 +86,7 @@ public final class CommitPipeline {
   private final DiskBudget disk;
   private final EngineMoves moves;
   private final MutationWriter[] scratch;
+  private final MutationReader[] laneReaders;
   private final Flusher flusher;
   private final CatalogFile catalog;
 
@@ -142,7 +144,9 @@ public final class CommitPipeline {
     this.snapshotLimits = snapshotLimits;
     this.clock = clock;
     this.scratch = new MutationWriter[log.laneCount()];
+    this.laneReaders = new MutationReader[scratch.length];
     for (int i = 0; i < scratch.length; i++) {
+      laneReaders[i] = new MutationReader();
       scratch[i] = new MutationWriter(SCRATCH_BYTES);
     }
   }
@@ -198,7 +202,13 @@ public final class CommitPipeline {
 
   /// Gives the lane back.
   public void unlock(int lane) {
+    MutationReader _ = laneReaders[lane].reset(NO_BYTES, 0, 0);
     log.unlock(lane);
+  }
+
+  /// Returns the reader of a lane that this thread holds, positioned before a commit's mutations.
+  public MutationReader reader(int lane, MutationWriter writer) {
+    return laneReaders[lane].reset(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end());
   }
 
   /// Takes every lane: nobody else commits until [#unlockAll]. To be used for [#commit] is lane 0.
@@ -233,7 +243,7 @@ public final class CommitPipeline {
   /// Gives every lane back.
   public void unlockAll() {
     for (int lane = scratch.length - 1; lane >= 0; lane--) {
-      log.unlock(lane);
+      unlock(lane);
     }
   }
 
@@ -354,7 +364,7 @@ public final class CommitPipeline {
     if (!freesSpace) {
       disk.require(writer.byteSize());
     }
-    prepare(writer, plan);
+    prepare(lane, writer, plan);
     boolean through = isSynced(durability);
     long sequence;
     try {
@@ -414,12 +424,9 @@ public final class CommitPipeline {
   }
 
   /// As [Engine#prepare], for all that `writer` holds. Whoever calls has a lane.
-  void prepare(MutationWriter writer, @Nullable WritePlan plan) {
+  void prepare(int lane, MutationWriter writer, @Nullable WritePlan plan) {
     if (applier.prepares()) {
-      applier.prepare(
-          new MutationReader().reset(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end()),
-          plan,
-          budget.bytesMax());
+      applier.prepare(reader(lane, writer), plan, budget.bytesMax());
     }
   }
 

@@ -203,7 +203,7 @@ public final class PreparedTransactions {
         PreparedRecord.of(store.clock().wallMillis(), draft.writes, draft.dependencies);
     holds.requireFree(record);
     // What its commit would be refused for is better told now.
-    store.pipeline().prepare(draft.writes, null);
+    store.pipeline().prepare(0, draft.writes, null);
     MutationWriter entry = new MutationWriter(record.bytes().length + ROOM_BYTES);
     entry.put(Objects.requireNonNull(keyspace()).id(), preparedKey(checkId(id)), record.bytes());
     long sequence = store.pipeline().commit(0, entry, Durability.GROUP, false);

@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.setting.Notices;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.FaultPoint;
@@ -56,6 +57,7 @@ public final class Interrupts implements LockOwner {
 
   SqlMemory.@Nullable Account memory;
   @Nullable AdvisoryLocks advisoryLocks;
+  private @Nullable RowCodec codec;
 
   /// How long the current call has waited for memory.
   long memoryWaitNanos;
@@ -226,6 +228,21 @@ public final class Interrupts implements LockOwner {
   @Override
   public Activity activity() {
     return activity;
+  }
+
+  /// Returns the session's encoder of single rows.
+  RowCodec codec() {
+    if (codec == null) {
+      codec = new RowCodec();
+    }
+    return codec;
+  }
+
+  /// Frees an encoder that wide rows have enlarged.
+  void trimCodec() {
+    if (codec != null && codec.isLarge()) {
+      codec = null;
+    }
   }
 
   @Override

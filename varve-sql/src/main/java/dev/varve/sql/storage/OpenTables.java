@@ -63,7 +63,7 @@ public final class OpenTables {
     TableRows rows = new TableRows(transaction, table, writes, schema);
     rows.hold = hold;
     rows.statement = transaction.lastStatement();
-    tables = tables.isEmpty() ? new HashMap<>() : tables;
+    tables = tables.isEmpty() ? new HashMap<>(4) : tables;
     tables.put(table.id(), rows);
     return rows;
   }

@@ -450,8 +450,11 @@ public final class SqlStore {
 
   /// Returns the space in which schema changes take their locks.
   public SpaceState catalog() {
-    return spaces.computeIfAbsent(
-        CATALOG, _ -> new SpaceState(this, CATALOG, keyspace(CatalogRecords.NAME)));
+    SpaceState known = spaces.get(CATALOG);
+    return known != null
+        ? known
+        : spaces.computeIfAbsent(
+            CATALOG, _ -> new SpaceState(this, CATALOG, keyspace(CatalogRecords.NAME)));
   }
 
   /// Keeps [#nextId] from returning an id up to this one, and returns the last that is taken.

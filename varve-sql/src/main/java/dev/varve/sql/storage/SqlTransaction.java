@@ -969,6 +969,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     store.forget(obsolete);
     if (isWriter()) {
       store.writers.decrementAndGet();
+      interrupts.trimCodec();
     }
     // Table locks go first, because leaving also forgets the waits for this transaction.
     locks.release();

@@ -48,7 +48,6 @@ public final class TableRows {
   private final SqlTransaction transaction;
   private final byte @Nullable [] seriesPrefix;
   private final int timeColumn;
-  private final RowCodec codec = new RowCodec();
 
   /// Null if the table can have no values in pieces.
   private final @Nullable PieceWriter pieces;
@@ -302,7 +301,10 @@ public final class TableRows {
     add(
         context,
         key,
-        codec.encode(table, pieces == null ? row : pieces.store(context, row, null)),
+        transaction
+            .interrupts
+            .codec()
+            .encode(table, pieces == null ? row : pieces.store(context, row, null)),
         row,
         existing);
   }
@@ -393,7 +395,12 @@ public final class TableRows {
       watcher.replacing(node, row);
     }
     transaction.write(
-        node, codec.encode(table, pieces == null ? row : pieces.store(context, row, node)), 0);
+        node,
+        transaction
+            .interrupts
+            .codec()
+            .encode(table, pieces == null ? row : pieces.store(context, row, node)),
+        0);
     if (times != null) {
       times.updated(node.key);
     }

@@ -30,6 +30,8 @@ public final class WriteSet {
   static final int LOCK_BITS = 4;
 
   private static final int LEVELS = 12;
+  private static final int FLAT_NODES_MAX = 4;
+  private static final byte[] NO_KEY = {};
   private static final Node[] NO_LINKS = {};
 
   /// A value, or null for a deletion, and the change it makes to the number of rows.
@@ -54,7 +56,7 @@ public final class WriteSet {
   public static final class Node {
     public final WriteSet set;
     public final byte[] key;
-    private final @Nullable Node[] links;
+    private @Nullable Node[] links;
     public @Nullable Node next;
     public @Nullable Node previous;
     public byte locks;
@@ -131,14 +133,17 @@ public final class WriteSet {
   /// The [#filterBit] of every node, so that other writers seldom search a small set.
   private long filter;
 
-  private final Node head = new Node(this, new byte[0], LEVELS - 1);
-  private final Node[] tails = new Node[LEVELS];
-  private final Node[] path = new Node[LEVELS];
+  private final Node head = new Node(this, NO_KEY, 0);
+
+  /// The last node of each level. A set starts with one level, because most stay small.
+  private Node[] tails = {head};
+
+  private Node[] path = {head};
+  private int inserted;
 
   WriteSet(Transaction owner, SharedSpace space) {
     this.owner = owner;
     this.space = space;
-    Arrays.fill(tails, head);
   }
 
   /// Frees the nodes of a committing transaction. Every key of the space then counts as locked.
@@ -148,7 +153,7 @@ public final class WriteSet {
   }
 
   private void unlink() {
-    for (int level = 0; level < LEVELS; level++) {
+    for (int level = 0; level < tails.length; level++) {
       head.link(level, null);
     }
     Arrays.fill(tails, head);
@@ -360,7 +365,7 @@ public final class WriteSet {
 
   private Node search(byte[] key, boolean recordPath) {
     Node node = head;
-    for (int level = LEVELS - 1; level >= 0; level--) {
+    for (int level = tails.length - 1; level >= 0; level--) {
       for (Node next = node.link(level);
           next != null && isBefore(next, key);
           next = node.link(level)) {
@@ -389,7 +394,8 @@ public final class WriteSet {
     }
     int height =
         Math.min(
-            LEVELS - 1, Integer.numberOfTrailingZeros(ThreadLocalRandom.current().nextInt()) / 2);
+            tails.length - 1,
+            Integer.numberOfTrailingZeros(ThreadLocalRandom.current().nextInt()) / 2);
     Node node = new Node(this, key, height);
     if (staged != null && staged.mayHold(key)) {
       node.state = State.UNREAD;
@@ -406,7 +412,17 @@ public final class WriteSet {
     if (node.next != null) {
       node.next.previous = node;
     }
+    if (tails.length == 1 && ++inserted == FLAT_NODES_MAX) {
+      addLevels();
+    }
     return node;
+  }
+
+  private void addLevels() {
+    head.links = new Node[LEVELS - 1];
+    path = new Node[LEVELS];
+    tails = Arrays.copyOf(tails, LEVELS);
+    Arrays.fill(tails, 1, LEVELS, head);
   }
 
   /// Sets a key of an [unshared][Transaction#unshared] set.

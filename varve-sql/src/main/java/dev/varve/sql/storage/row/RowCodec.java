@@ -215,6 +215,11 @@ public final class RowCodec {
     return row.put(buffer, copied, size - copied).array();
   }
 
+  /// Returns whether the instance holds more memory than an idle session should.
+  public boolean isLarge() {
+    return buffer.length + largeBytes > 2048;
+  }
+
   private void forgetLarge() {
     if (largeBytes > 0) {
       large.clear();
