@@ -30,6 +30,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Executes a DDL statement inside a transaction.
@@ -58,9 +60,14 @@ public final class DdlExecutor {
       StatementContext context, FunctionRegistry functions, Ddl statement, boolean alone) {
     DdlExecutor executor = new DdlExecutor(context, functions);
     executor.alone = alone;
+    return executor.announce(statement, () -> executor.execute(statement));
+  }
+
+  /// Runs a statement between its event triggers, and reports if it raises the version.
+  private long announce(Ddl statement, LongSupplier work) {
+    StatementContext context = ddl.statement();
     int before = RequiredVersion.of(context.schema().catalog()).major();
-    long rows =
-        new EventTriggers(executor.ddl).around(statement, () -> executor.execute(statement));
+    long rows = new EventTriggers(ddl).around(statement, work);
     RequiredVersion now = RequiredVersion.of(context.schema().catalog());
     if (now.major() > before && !context.settings().hasFixedVersion()) {
       context.notice(
@@ -76,15 +83,22 @@ public final class DdlExecutor {
     return rows;
   }
 
-  /// Runs `CREATE TABLE AS EXECUTE`, and returns the number of rows.
+  /// Runs `CREATE TABLE AS` with a prepared query, and returns the number of rows.
   public static long create(
       StatementContext context,
       FunctionRegistry functions,
       CatalogCommand.CreateFromQuery create,
-      Prepared query,
+      Supplier<Prepared> query,
       @Nullable Object[] values) {
-    return new QueryTables(new DdlExecutor(context, functions).ddl.creating(create.persistence()))
-        .create(create, () -> query, values);
+    DdlExecutor executor = new DdlExecutor(context, functions);
+    Ddl statement = new Ddl.OfCatalog(create);
+    return executor.announce(
+        statement,
+        () -> {
+          Privileges.check(context, statement);
+          return new QueryTables(executor.ddl.creating(create.persistence()))
+              .create(create, query, values);
+        });
   }
 
   /// Runs the statement and returns the number of rows that `CREATE TABLE AS` inserted.

@@ -12,6 +12,7 @@ import dev.varve.sql.plan.CalledRoutines;
 import dev.varve.sql.plan.ColumnUses;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.CurrentRow;
+import dev.varve.sql.plan.PlanText;
 import dev.varve.sql.plan.PolicyUses;
 import dev.varve.sql.plan.ProcedureCall;
 import dev.varve.sql.plan.Rel;
@@ -26,8 +27,9 @@ import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.plan.distribute.DeputyPlans;
 import dev.varve.sql.plan.distribute.Distributor;
 import dev.varve.sql.plan.distribute.ShardLocks;
-import dev.varve.sql.plan.optimize.Folding;
 import dev.varve.sql.plan.optimize.Optimizer;
+import dev.varve.sql.plan.optimize.RunValues;
+import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.remote.Deputy;
@@ -43,7 +45,6 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -67,9 +68,6 @@ public final class Prepared {
 
   private static final int BASE_BYTES = 2048;
 
-  /// The most plans for given values that a statement keeps.
-  private static final int MAX_VARIANTS = 16;
-
   /// Runs an insert within the statement that created it.
   public interface RowInserter {
     /// Inserts the row of these parameters.
@@ -85,14 +83,6 @@ public final class Prepared {
   }
 
   private record Size(Table table, long rows) {}
-
-  /// The plans for the results of a statement's tests of parameters, and what is needed to make
-  /// more.
-  private record Variants(
-      Statement statement,
-      Supplier<Binder> binders,
-      ValueTests tests,
-      LinkedHashMap<List<@Nullable Boolean>, Prepared> plans) {}
 
   private final long bytes;
   private final int statistics;
@@ -127,20 +117,21 @@ public final class Prepared {
   private final PolicyUses policyUses;
   private final List<Integer> routines;
   private final List<Integer> views;
-  private final @Nullable Variants variants;
+  private final @Nullable CustomPlans variants;
+  private boolean hasLiterals;
   private @Nullable Execution reusable;
   private long checks;
   private volatile @Nullable Boolean streams;
 
-  /// @param known null for the general plan, which fits any values
+  /// @param known null for the generic plan, which fits any values
   private Prepared(
       Statement statement,
       StatementContext context,
       Supplier<Binder> binders,
       boolean runs,
-      Folding.@Nullable Tests known) {
+      @Nullable RunValues known) {
     Binder binder = binders.get();
-    ValueTests tests = new ValueTests();
+    RunProfiles profiles = new RunProfiles();
     schema = context.schema();
     tuning = context.tuning();
     reader = reader(context);
@@ -148,7 +139,9 @@ public final class Prepared {
     explain = statement instanceof Statement.Explain e ? e : null;
     Optimizer optimizer =
         new Optimizer(
-            context, binder.functions(), known != null ? known : tests.collecting(context));
+            context,
+            binder.functions(),
+            known != null ? known : profiles.answers(context, null, false));
     Statement inner =
         statement instanceof Statement.Declare declare
             ? declare.query()
@@ -222,11 +215,15 @@ public final class Prepared {
       optimizer.tableRows().forEach((table, rows) -> sizes.add(new Size(table, rows)));
     }
     tables = Rels.concat(optimizer.tableRows().keySet(), distributed);
+    if (!optimizer.hadChoices()) {
+      profiles.forgetMeasures();
+    }
     variants =
-        tests.isEmpty() || readsFiles || !distributed.isEmpty() || readsOneKey(command)
+        profiles.isEmpty() || readsFiles || !distributed.isEmpty() || readsOneKey(command)
             ? null
-            : new Variants(statement, binders, tests, new LinkedHashMap<>(4, 0.75f, true));
-    reusable = explain == null && variants == null ? instantiate() : null;
+            : new CustomPlans(
+                profiles, (run, values) -> plan(statement, run, binders, true, values));
+    reusable = explain == null && known == null && variants == null ? instantiate() : null;
   }
 
   /// A routine runs statements, so it must end while its transaction is open. Other effects must
@@ -291,7 +288,7 @@ public final class Prepared {
       StatementContext context,
       Supplier<Binder> binders,
       boolean runs,
-      Folding.@Nullable Tests known) {
+      @Nullable RunValues known) {
     try {
       return new Prepared(statement, context, binders, runs, known);
     } catch (SqlException e) {
@@ -413,7 +410,7 @@ public final class Prepared {
 
   /// Returns the estimated size of the plan.
   public long bytes() {
-    return variants == null ? bytes : bytes * (1 + variants.plans.size());
+    return variants == null ? bytes : bytes + variants.bytes(bytes);
   }
 
   /// Returns the columns of the result.
@@ -519,18 +516,32 @@ public final class Prepared {
     return plan.idle().run(context, parameters);
   }
 
-  private static Prepared variant(
-      Variants all, StatementContext context, @Nullable Object[] parameters) {
-    List<@Nullable Boolean> results = all.tests.results(context, parameters);
-    Prepared plan = all.plans.get(results);
-    if (plan == null) {
-      plan = plan(all.statement, context, all.binders, true, all.tests.given(results, context));
-      all.plans.put(results, plan);
-      if (all.plans.size() > MAX_VARIANTS) {
-        all.plans.pollFirstEntry();
-      }
-    }
-    return plan;
+  private Prepared variant(
+      CustomPlans custom, StatementContext context, @Nullable Object[] parameters) {
+    String mode =
+        hasLiterals || parameters.length == 0
+            ? "auto"
+            : context.settings().get(SettingTable.PLAN_CACHE_MODE);
+    Prepared plan =
+        switch (mode) {
+          case "force_generic_plan" -> this;
+          case "force_custom_plan" -> custom.plan(context, parameters, true);
+          default ->
+              explain == null
+                  ? custom.choose(this, context, parameters)
+                  : custom.plan(context, parameters, false);
+        };
+    return plan != this && context.streamsValues() && !plan.streamsValues() ? this : plan;
+  }
+
+  /// Declares that the parameters stand for literals, to which `plan_cache_mode` does not apply.
+  public void standsForLiterals() {
+    hasLiterals = true;
+  }
+
+  /// Returns the operators as text, without estimates.
+  List<String> shape() {
+    return PlanText.lines(command).stream().map(line -> line.depth() + line.title()).toList();
   }
 
   /// Takes the snapshots on shards that a later [#execute] in this context will read.

@@ -1,27 +1,37 @@
 package dev.varve.sql.plan;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Proves that the rows which satisfy some conditions are all in a partial index. It may miss an
 /// implication, but never claims a false one.
 public final class Implication {
-  /// A comparison of an expression with constants; `EQ` means any of them.
-  private record Test(Scalar subject, Op op, List<Scalar.Constant> values) {}
+  /// A comparison of an expression with values; `EQ` means any of them.
+  private record Test(Scalar subject, Op op, List<Scalar> values) {}
 
-  private Implication() {}
+  private final Predicate<Scalar> facts;
+
+  /// @param facts tests whether a comparison of two values that are not both constants is known to
+  ///   hold
+  public Implication(Predicate<Scalar> facts) {
+    this.facts = facts;
+  }
 
   /// Returns whether `predicate` is true wherever all `conditions` are.
   public static boolean holds(List<Scalar> conditions, Scalar predicate) {
+    return new Implication(_ -> false).proves(conditions, predicate);
+  }
+
+  /// Like [#holds], with the facts.
+  public boolean proves(List<Scalar> conditions, Scalar predicate) {
     return implies(Scalars.join(Op.AND, conditions), predicate);
   }
 
-  private static boolean implies(Scalar condition, Scalar predicate) {
+  private boolean implies(Scalar condition, Scalar predicate) {
     if (condition.equals(predicate) || predicate.equals(Scalars.TRUE)) {
       return true;
     }
@@ -42,6 +52,11 @@ public final class Implication {
     }
     Test known = test(condition);
     Test wanted = test(predicate);
+    if (wanted != null
+        && Scalars.isMembership(condition)
+        && condition.arg(0).equals(wanted.subject)) {
+      return holdsForElements(condition, wanted);
+    }
     return known != null
         && wanted != null
         && known.subject.equals(wanted.subject)
@@ -52,7 +67,10 @@ public final class Implication {
     if (condition.equals(subject)) {
       return true;
     }
-    if (condition.is(Op.IN) || condition.is(Op.LIKE) || condition.is(Op.ILIKE)) {
+    if (Scalars.isMembership(condition)
+        || condition.is(Op.IN)
+        || condition.is(Op.LIKE)
+        || condition.is(Op.ILIKE)) {
       return condition.arg(0).equals(subject);
     }
     return condition instanceof Scalar.Apply apply
@@ -72,12 +90,12 @@ public final class Implication {
         || !(apply.op().isComparison() || apply.is(Op.IN))) {
       return null;
     }
-    boolean swap = apply.op().isComparison() && apply.arg(0) instanceof Scalar.Constant;
+    boolean swap = apply.op().isComparison() && Scalars.columns(List.of(apply.arg(0))).isEmpty();
     List<Scalar> args = swap ? apply.args().reversed() : apply.args();
-    List<Scalar.Constant> values = new ArrayList<>();
+    List<Scalar> values = new ArrayList<>();
     for (Scalar value : args.subList(1, args.size())) {
-      if (!(unwidened(value) instanceof Scalar.Constant constant)
-          || constant.value() == null
+      Scalar constant = unwidened(value);
+      if (!Scalars.columns(List.of(constant)).isEmpty()
           || !isExact(constant.type(), args.getFirst().type())) {
         return null;
       }
@@ -100,25 +118,42 @@ public final class Implication {
     return a.isSame(b) || (a.isNumeric() && b.isNumeric() && !a.isFloat() && !b.isFloat());
   }
 
-  private static boolean implies(Test known, Test wanted) {
+  private boolean implies(Test known, Test wanted) {
     if (known.op == Op.EQ) {
       return known.values.stream()
           .allMatch(
-              value ->
-                  wanted.values.stream().anyMatch(other -> wanted.op.holds(compare(value, other))));
+              value -> wanted.values.stream().anyMatch(other -> compares(value, wanted.op, other)));
     }
-    int order = compare(known.values.getFirst(), wanted.values.getFirst());
+    Scalar bound = known.values.getFirst();
+    Scalar other = wanted.values.getFirst();
     if (known.op == Op.NE || wanted.op == Op.EQ) {
-      return known.op == wanted.op && order == 0;
+      return known.op == wanted.op && compares(bound, Op.EQ, other);
     }
     // The known values lie on one side of a bound, which they may include.
     int side = known.op == Op.LT || known.op == Op.LE ? -1 : 1;
-    return wanted.op.holds(side)
-        && (Integer.signum(order) == side
-            || (order == 0 && (!known.op.holds(0) || wanted.op.holds(0))));
+    boolean mayTouch = !known.op.holds(0) || wanted.op.holds(0);
+    Op beyond = mayTouch ? Op.GE : Op.GT;
+    return wanted.op.holds(side) && compares(bound, side > 0 ? beyond : beyond.mirrored(), other);
   }
 
-  private static int compare(Scalar.Constant a, Scalar.Constant b) {
-    return Values.compare(requireNonNull(a.value()), requireNonNull(b.value()));
+  private boolean holdsForElements(Scalar membership, Test wanted) {
+    Scalar element = membership.arg(2).arg(1);
+    Scalar passes =
+        Scalars.join(
+            Op.OR,
+            wanted.values.stream().map(value -> Scalars.test(wanted.op, element, value)).toList());
+    return isExact(element.type(), wanted.subject.type())
+        && facts.test(
+            Scalars.not(
+                Scalars.test(Op.ANY, Scalars.TRUE, membership.arg(1), Scalars.not(passes))));
+  }
+
+  private boolean compares(Scalar a, Op op, Scalar b) {
+    if (a instanceof Scalar.Constant left && b instanceof Scalar.Constant right) {
+      return left.value() != null
+          && right.value() != null
+          && op.holds(Values.compare(left.value(), right.value()));
+    }
+    return facts.test(Scalars.test(op, a, b));
   }
 }

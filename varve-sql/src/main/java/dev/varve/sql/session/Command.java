@@ -9,6 +9,7 @@ import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parsed;
@@ -48,6 +49,10 @@ public final class Command {
   private final boolean fetches;
   final boolean declares;
   final boolean changesRows;
+
+  /// The statement, if it is a `CREATE TABLE AS` with parameters.
+  final CatalogCommand.@Nullable CreateFromQuery fills;
+
   final @Nullable Name database;
   private final boolean returnsRows;
 
@@ -94,8 +99,14 @@ public final class Command {
     declares = statement instanceof Statement.Declare;
     calls = statement instanceof Statement.Call call ? call.call().qualifiedName() : null;
     argumentCount = statement instanceof Statement.Call call ? call.call().arguments().size() : 0;
+    fills =
+        parsed.parameterCount() > 0
+                && statement instanceof Ddl.OfCatalog(CatalogCommand.CreateFromQuery create)
+            ? create
+            : null;
     planned =
-        declares
+        fills != null
+            || declares
             || calls != null
             || !(statement instanceof Ddl || statement instanceof Statement.Control);
     executes =
@@ -112,12 +123,12 @@ public final class Command {
           case Statement.Fetch fetch -> !fetch.move();
           case Statement.Show _ -> true;
           case Statement.Execute execute -> execute.explain() != null;
-          default -> planned && !declares;
+          default -> planned && !declares && fills == null;
         };
     if (parsed.parameterCount() > 0 && !planned) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED,
-          "only queries, INSERT, UPDATE and DELETE can have parameters");
+          "only queries, changes of rows and CREATE TABLE AS can have parameters");
     }
     plannedClasses = new Class<?>[parsed.parameterCount()];
     plannedTypes = new SqlType[parsed.parameterCount()];
@@ -232,6 +243,13 @@ public final class Command {
     return fixedTypes();
   }
 
+  /// Returns the part of the statement that has a plan.
+  Statement planned() {
+    return fills == null
+        ? statement()
+        : Parser.parse(" ".repeat(fills.query().position()) + fills.query().text()).statement();
+  }
+
   boolean isPlanned() {
     return planned;
   }
@@ -251,7 +269,7 @@ public final class Command {
   /// rows with different nulls share one plan.
   Prepared plan(
       StatementContext context, FunctionRegistry functions, @Nullable Object[] parameters) {
-    return plan(statement(), context, functions, parameters);
+    return plan(planned(), context, functions, parameters);
   }
 
   /// @param executed the result of [#takeExecuted]
@@ -288,6 +306,9 @@ public final class Command {
     plan = null;
     plannedForCursor = forCursor;
     plan = Prepared.prepare(executed, context, functions, List.of(plannedTypes));
+    if (narrow) {
+      plan.standsForLiterals();
+    }
     return plan;
   }
 
@@ -321,7 +342,7 @@ public final class Command {
         fixedTypes == null
             ? declared.stream().map(type -> UserTypes.current(context.schema(), type)).toList()
             : fixedTypes(context.schema()).subList(0, declared.size());
-    Prepared typed = Prepared.prepare(statement(), context, functions, given);
+    Prepared typed = Prepared.prepare(planned(), context, functions, given);
     List<SqlType> inferred = typed.parameterTypes();
     List<SqlType> types =
         IntStream.range(0, inferred.size())
@@ -336,7 +357,7 @@ public final class Command {
                             : inferred.get(i).unconstrained())
             .toList();
     if (!types.equals(given)) {
-      typed = Prepared.prepare(statement(), context, functions, types);
+      typed = Prepared.prepare(planned(), context, functions, types);
     }
     List<ResultColumn> columns = returnsRows ? typed.columns() : List.of();
     described = new Described(context.schema(), declared, new Description(types, columns));

@@ -25,11 +25,25 @@ final class ExecuteStatement {
     if (create == null) {
       return session.dispatch(target, values, cancellation, written);
     }
+    return fill(session, functions, create, target, values);
+  }
+
+  /// Creates a table with the rows of a command's query.
+  static SqlResult fill(
+      Session session,
+      FunctionRegistry functions,
+      CatalogCommand.CreateFromQuery create,
+      Command target,
+      @Nullable Object[] values) {
     return FixedResult.count(
         session.run(
             c ->
                 DdlExecutor.create(
-                    c, functions, create, target.plan(c, functions, values), values)));
+                    c,
+                    functions,
+                    create,
+                    () -> target.plan(c, functions, values),
+                    c.pieces().forPlan(values))));
   }
 
   private static @Nullable Object[] arguments(

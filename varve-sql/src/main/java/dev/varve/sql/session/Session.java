@@ -26,6 +26,7 @@ import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.remote.ShardSession;
+import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.txn.Activity;
@@ -113,7 +114,7 @@ public final class Session implements AutoCloseable {
   public synchronized @Nullable Prepared describe(Command command) {
     List<SqlType> unknown = Collections.nCopies(command.parameterCount(), SqlType.NULL);
     Function<StatementContext, Prepared> plan =
-        context -> Prepared.prepare(command.statement(), context, functions, unknown);
+        context -> Prepared.prepare(command.planned(), context, functions, unknown);
     return command.isPlanned()
         ? guarded(command.sql(), new Cancellation(0), () -> run(plan))
         : null;
@@ -335,6 +336,10 @@ public final class Session implements AutoCloseable {
     }
     if (!command.isPlanned()) {
       return runUnplanned(statement);
+    }
+    CatalogCommand.CreateFromQuery create = command.fills;
+    if (create != null) {
+      return ExecuteStatement.fill(this, functions, create, command, values);
     }
     if (statement instanceof Statement.Call) {
       return routines.call(

@@ -95,6 +95,10 @@ public final class SettingTable {
               text -> integer(1, 1000).parse().apply(text, 0),
               value -> value == 0 ? "40" : value.toString()));
 
+  /// Whether a statement is planned with the values of its parameters.
+  public static final Setting<String> PLAN_CACHE_MODE =
+      add("plan_cache_mode", "auto", oneOf("auto", "force_generic_plan", "force_custom_plan"));
+
   /// How much of its graph an `ivfflat` index searches.
   public static final Setting<Integer> IVFFLAT_PROBES =
       add("ivfflat.probes", 1, integer(1, 32_768));
@@ -382,7 +386,6 @@ public final class SettingTable {
     hints(8, integer(1, Integer.MAX_VALUE), "from_collapse_limit join_collapse_limit");
     hints(12, integer(2, Integer.MAX_VALUE), "geqo_threshold");
     hints(100, integer(1, 10_000), "default_statistics_target");
-    hints("auto", oneOf("auto", "force_generic_plan", "force_custom_plan"), "plan_cache_mode");
   }
 
   private SettingTable() {}

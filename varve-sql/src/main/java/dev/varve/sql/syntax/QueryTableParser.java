@@ -50,15 +50,14 @@ record QueryTableParser(Tokens in, QueryParser queries) {
       throw in.expected("a list of columns with their types, or AS");
     }
     boolean executes = kind == ObjectKind.TABLE && in.at("execute");
+    int start = in.position();
+    if (executes) {
+      var _ = execute();
+    } else {
+      queries.query(queries.with(kind == ObjectKind.TABLE));
+    }
     Ddl.Source query =
-        in.source(
-            () -> {
-              if (executes) {
-                var _ = execute();
-              } else {
-                queries.query(queries.with(kind == ObjectKind.TABLE));
-              }
-            });
+        kind == ObjectKind.TABLE && !executes ? in.queryFrom(start) : in.sourceFrom(start);
     return new CatalogCommand.CreateFromQuery(
         kind, persistence, name, ifNotExists, columns, options, query, withData());
   }

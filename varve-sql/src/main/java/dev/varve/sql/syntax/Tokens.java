@@ -330,6 +330,11 @@ final class Tokens {
       throw new SqlException(SqlState.SYNTAX_ERROR, "a schema definition cannot have parameters")
           .at(start);
     }
+    return queryFrom(start);
+  }
+
+  /// Like [#sourceFrom], for the query that fills a new table, which may have parameters.
+  Ddl.Source queryFrom(int start) {
     return new Ddl.Source(sql.substring(start, previous.end()), start);
   }
 

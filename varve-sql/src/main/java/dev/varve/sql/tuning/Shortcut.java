@@ -14,7 +14,7 @@ public enum Shortcut {
   UNNESTING,
   /// A condition loses the branches that constants decide.
   CONSTANT_FOLDING,
-  /// A statement has a plan for each outcome of its tests of parameters.
+  /// A statement is planned with the values of its parameters.
   VALUE_PLANS,
   /// The body of a SQL function takes the place of a call.
   INLINED_FUNCTIONS,

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.plan.Immutability;
+import dev.varve.sql.plan.Implication;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
@@ -22,10 +23,10 @@ import dev.varve.sql.type.NameType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,11 +41,12 @@ final class Estimates {
   private static final double DEFAULT_DISTINCT = 100;
   private static final double ROWS_PER_INDEX_KEY = 10;
 
-  /// An array is mostly a parameter, so its length is a guess.
+  /// The assumed length of an unknown array.
   private static final double ARRAY_ELEMENTS = 10;
 
-  /// A range beyond the sample may still hold the newest rows.
-  private static final double MIN_RANGE_SHARE = 0.0005;
+  /// The leaves of a partitioned table, and the tables below a subquery, get statistics up to this
+  /// many.
+  private static final int MORE_SAMPLES_MAX = 16;
 
   /// Applications ask for narrow ranges, so two unknown bounds select far less than two guesses.
   private static final double UNKNOWN_RANGE_SHARE = 0.005;
@@ -53,6 +55,9 @@ final class Estimates {
   /// scan would conflict with every concurrent write in a serializable transaction.
   private static final long MIN_TABLE_ROWS = 100;
 
+  /// Functions that keep most values distinct.
+  private static final Set<String> SPELLINGS = Set.of("lower", "upper", "btrim", "md5");
+
   private static final Set<String> UNIQUE_SYSTEM_KEYS =
       Set.of("oid", "relname", "typname", "nspname", "conname", "indexrelid", "seqrelid");
 
@@ -60,6 +65,14 @@ final class Estimates {
   final IdentityHashMap<Rel, Double> planRows = new IdentityHashMap<>();
   final ComputedIndexes computed;
   final Tuning tuning;
+  private final RunValues values;
+
+  /// Whether a decision has asked for the statistics of a table.
+  boolean hadChoices;
+
+  private boolean joins;
+  private boolean scanning;
+  private int moreSamples;
   private final StatementContext context;
 
   /// The columns below a barrier, whose frequent values an estimate must not reveal.
@@ -68,7 +81,8 @@ final class Estimates {
   /// For a column of a union or of a stored `WITH` query, one whose values are much the same.
   private final IdentityHashMap<Scalar, Scalar> origins = new IdentityHashMap<>(0);
 
-  Estimates(StatementContext context, ComputedIndexes computed) {
+  Estimates(StatementContext context, ComputedIndexes computed, RunValues values) {
+    this.values = values;
     this.computed = computed;
     this.context = context;
     tuning = context.tuning();
@@ -123,7 +137,18 @@ final class Estimates {
   /// Makes sure that a large table has statistics.
   void gather(Table table) {
     if (!table.isVirtual() && isSampled(table)) {
+      hadChoices = true;
       var _ = TableStatistics.current(context, table);
+    }
+  }
+
+  /// Gathers statistics for a table that [#gatherBelow] could not see, but that may be joined.
+  void gatherIfJoined(Table table) {
+    if (joins
+        && TableStatistics.known(context, table) == null
+        && isSampled(table)
+        && moreSamples++ < MORE_SAMPLES_MAX) {
+      gather(table);
     }
   }
 
@@ -141,6 +166,8 @@ final class Estimates {
     boolean all = tables.stream().anyMatch(table -> storedRows(table) >= VERY_LARGE_ROWS);
     for (Table table : tables) {
       if (all ? storedRows(table) > 0 : isSampled(table)) {
+        hadChoices = true;
+        joins = true;
         var _ = TableStatistics.current(context, table);
       }
     }
@@ -150,7 +177,8 @@ final class Estimates {
   void derive(List<Var> columns, List<Var> sources) {
     for (int i = 0; i < columns.size(); i++) {
       Scalar source = origin(sources.get(i));
-      if (columns.get(i).table() == null && statistics(source) != null) {
+      Table table = columns.get(i).table();
+      if ((table == null || table.spansTables()) && statistics(source) != null) {
         origins.put(columns.get(i), source);
       }
     }
@@ -187,55 +215,100 @@ final class Estimates {
   /// Removes the restrictions that statistics can judge, and returns the share of rows that pass
   /// them. Two bounds on a column count as one range, which needs the values of both.
   double takeMeasured(List<Restriction> restrictions) {
-    Map<Var, double[]> ranges = new LinkedHashMap<>();
-    Set<Var> unknown = new HashSet<>();
+    Map<Object, List<Restriction>> groups = new LinkedHashMap<>();
     for (Restriction r : restrictions) {
-      if (r.values().stream().anyMatch(value -> constant(value, r.column()) == null)) {
-        unknown.add(r.column());
-      }
+      groups
+          .computeIfAbsent(
+              r.op() != Op.EQ && r.op().isComparison() ? r.column() : groups.size(),
+              _ -> new ArrayList<>())
+          .add(r);
     }
     double share = 1;
-    for (Iterator<Restriction> each = restrictions.iterator(); each.hasNext(); ) {
-      Restriction r = each.next();
-      ColumnStatistics known = hidden.contains(r.column()) ? null : statistics(r.column());
-      if (known == null
-          || unknown.contains(r.column())
-          || (r.op() == Op.IS_NULL && r.column().isPadded())) {
-        continue;
+    for (List<Restriction> group : groups.values()) {
+      double measured = share(group);
+      if (!Double.isNaN(measured)) {
+        share *= measured;
+        group.forEach(restrictions::remove);
       }
-      each.remove();
-      List<Object> values =
-          r.values().stream().map(v -> requireNonNull(constant(v, r.column()))).toList();
-      long rows = storedRows(requireNonNull(r.column().table()));
-      if (r.op() == Op.IS_NULL) {
-        share *= known.nullShare();
-      } else if (r.op() == Op.EQ) {
-        share *= Math.min(1, values.stream().mapToDouble(v -> known.shareOf(v, rows)).sum());
-      } else {
-        double[] range =
-            ranges.computeIfAbsent(r.column(), _ -> new double[] {0, 1 - known.nullShare()});
-        double below = known.shareBelow(values.getFirst(), r.op() == Op.LE || r.op() == Op.GT);
-        boolean upper = r.op() == Op.LT || r.op() == Op.LE;
-        range[upper ? 1 : 0] = upper ? Math.min(range[1], below) : Math.max(range[0], below);
-      }
-    }
-    for (double[] range : ranges.values()) {
-      share *= Math.max(MIN_RANGE_SHARE, range[1] - range[0]);
     }
     return share;
   }
 
-  /// Returns the value of a constant expression that can be compared with a column, or null.
-  private @Nullable Object constant(Scalar value, Var column) {
-    SqlType a = value.type();
-    SqlType b = column.type();
-    boolean comparable =
-        a.isSame(b) || (a.isNumeric() && b.isNumeric()) || (isLocalTime(a) && isLocalTime(b));
-    try {
-      return comparable ? evaluate(value) : null;
-    } catch (SqlException _) {
-      return null; // The statement reports it if it evaluates the expression.
+  /// Returns the share of rows that pass one restriction or the bounds of one range, or NaN.
+  private double share(List<Restriction> group) {
+    Restriction first = group.getFirst();
+    Var column = first.column();
+    ColumnStatistics known = hidden.contains(column) ? null : statistics(column);
+    if (known == null) {
+      return Double.NaN;
     }
+    if (first.values().isEmpty()) {
+      return first.op() != Op.IS_NULL
+          ? Math.max(Measure.Share.RANGE_MIN, 1 - known.nullShare())
+          : column.isPadded() && !scanning ? Double.NaN : known.nullShare();
+    }
+    long rows = storedRows(requireNonNull(column.table()));
+    Scalar array = first.array();
+    List<Scalar> operands =
+        array != null
+            ? List.of(array)
+            : group.stream()
+                .flatMap(r -> r.values().stream())
+                .limit(Measure.Share.VALUES_MAX)
+                .toList();
+    if (!operands.stream()
+        .allMatch(
+            each ->
+                isComparable(
+                        array != null && each.type().isArray()
+                            ? each.type().element()
+                            : each.type(),
+                        column.type())
+                    && Folding.isFixed(each))) {
+      return Double.NaN;
+    }
+    if (array == null && first.op() == Op.EQ && known.common().isEmpty()) {
+      return Math.min(1, first.values().size() * (1 - known.nullShare()) / known.distinctIn(rows));
+    }
+    return measure(
+        new Measure.Share(
+            known,
+            rows,
+            array != null ? List.of(Op.ANY) : group.stream().map(Restriction::op).toList(),
+            operands,
+            Math.max(1, (double) first.values().size() / Measure.Share.VALUES_MAX)));
+  }
+
+  /// Like [#selectivity], for stored rows, to which no outer join has added nulls.
+  double storedShare(List<Scalar> conditions) {
+    scanning = true;
+    double share = selectivity(conditions);
+    scanning = false;
+    return share;
+  }
+
+  /// Returns the result of a measure, or NaN.
+  double measure(Measure measure) {
+    try {
+      @Nullable Object[] literals = measure.operands().stream().map(this::evaluate).toArray();
+      if (!Arrays.asList(literals).contains(null)) {
+        return measure.of(literals);
+      }
+    } catch (SqlException _) {
+      return Double.NaN; // The statement reports it if it evaluates the expression.
+    }
+    return measure.operands().stream().allMatch(Folding::isFixed)
+        ? values.measure(measure)
+        : Double.NaN;
+  }
+
+  /// Estimates the length of an array.
+  double elements(Scalar array) {
+    return Math.max(1, number(array, ARRAY_ELEMENTS));
+  }
+
+  private static boolean isComparable(SqlType a, SqlType b) {
+    return a.isSame(b) || (a.isNumeric() && b.isNumeric()) || (isLocalTime(a) && isLocalTime(b));
   }
 
   /// Returns the value of an expression if it is the same in every run, or else null.
@@ -251,13 +324,10 @@ final class Estimates {
     return type.kind() == SqlType.Kind.DATE || type.kind() == SqlType.Kind.TIMESTAMP;
   }
 
-  /// Returns the value of a constant integer expression, or else a guess.
+  /// Returns the value of an integer expression in this run, or else a guess.
   double number(Scalar value, double otherwise) {
-    try {
-      return evaluate(value) instanceof Long number ? number.doubleValue() : otherwise;
-    } catch (SqlException _) {
-      return otherwise;
-    }
+    double known = value == Scalars.NULL ? Double.NaN : measure(new Measure.Count(value));
+    return Double.isNaN(known) ? otherwise : known;
   }
 
   /// Evaluates casts, sums, products and `COALESCE` of literals. Returns null for anything else.
@@ -317,6 +387,9 @@ final class Estimates {
     }
     Table table = column.table();
     double rows = (double) Math.max(1, storedRows(table));
+    if (isUnique(value) && value instanceof Var own) {
+      return (double) Math.max(1, storedRows(requireNonNull(own.table())));
+    }
     if (isUnique(column)) {
       return rows;
     }
@@ -344,7 +417,19 @@ final class Estimates {
     if (isUnique(a) != isUnique(b) && statistics(isUnique(a) ? b : a) == null) {
       return 1 / distinct(isUnique(a) ? a : b);
     }
-    return 1 / Math.max(distinct(a), distinct(b));
+    return presentShare(a) * presentShare(b) / Math.max(distinct(a), distinct(b));
+  }
+
+  /// Filters may have removed the nulls already, so they count only in part.
+  private double presentShare(Scalar value) {
+    ColumnStatistics known = hidden.contains(value) ? null : statistics(value);
+    return known == null ? 1 : Math.max(0.25, 1 - known.nullShare());
+  }
+
+  /// Returns whether the conditions of this run imply the predicate of a partial index.
+  boolean implies(List<Scalar> conditions, Scalar predicate) {
+    return new Implication(test -> Folding.isFixed(test) && Boolean.TRUE.equals(values.holds(test)))
+        .proves(conditions, predicate);
   }
 
   /// Estimates how many values of a key lie in the range of `other`, if the key covers a much wider
@@ -378,7 +463,8 @@ final class Estimates {
       if (own.size() == 1) {
         restrictions.addAll(own);
       } else {
-        share *= guess(condition);
+        double measured = own.isEmpty() ? Double.NaN : share(own);
+        share *= Double.isNaN(measured) ? guess(condition) : measured;
       }
     }
     share *= takeMeasured(restrictions);
@@ -415,7 +501,9 @@ final class Estimates {
       case AND -> selectivity(apply.args());
       case OR -> Math.min(1, apply.args().stream().mapToDouble(this::selectivity).sum());
       case NOT ->
-          Math.max(isMeasured(apply.arg(0)) ? MIN_RANGE_SHARE : 0.1, 1 - selectivity(apply.arg(0)));
+          Math.max(
+              isMeasured(apply.arg(0)) ? Measure.Share.RANGE_MIN : 0.1,
+              1 - selectivity(apply.arg(0)));
       case EQ, SAME ->
           apply.arg(0) instanceof Var && apply.arg(1) instanceof Var
               ? joinSelectivity(apply.arg(0), apply.arg(1))
@@ -426,22 +514,32 @@ final class Estimates {
               : Math.min(0.5, (apply.args().size() - 1) * oneValue(apply.arg(0)));
       case ANY ->
           Scalars.isMembership(apply)
-              ? Math.min(0.33, ARRAY_ELEMENTS * oneValue(apply.arg(0)))
+              ? Math.min(0.33, elements(apply.arg(1)) * oneValue(apply.arg(0)))
               : 0.33;
       case NE ->
-          isMeasured(apply) ? Math.max(MIN_RANGE_SHARE, 1 - selectivity(Scalars.not(apply))) : 0.9;
+          isMeasured(apply)
+              ? Math.max(Measure.Share.RANGE_MIN, 1 - selectivity(Scalars.not(apply)))
+              : 0.9;
       case IS_NULL, LIKE, ILIKE -> 0.1;
       default -> 0.33;
     };
   }
 
-  private boolean isMeasured(Scalar condition) {
+  boolean isMeasured(Scalar condition) {
     Set<Var> columns = Scalars.columns(List.of(condition));
     return columns.size() == 1 && statistics(columns.iterator().next()) != null;
   }
 
   /// Without information the guess is cautious, because too low an estimate leads to many lookups.
   private double oneValue(Scalar value) {
+    if (value instanceof Scalar.Call call
+        && SPELLINGS.contains(call.name())
+        && call.args().size() == 1) {
+      return oneValue(call.arg(0));
+    }
+    if (Conditions.isWidened(value)) {
+      return oneValue(value.arg(0));
+    }
     double distinct = origins.containsKey(value) ? Math.min(10, distinct(value)) : distinct(value);
     return 1
         / (distinct == DEFAULT_DISTINCT && !isUnique(value) && statistics(value) == null

@@ -14,19 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Removes the branches of a condition that do not depend on the row, so that indexes and joins can
 /// use the rest. Only tests are folded: parameters and other values stay in the plan.
-public final class Folding {
-  /// Decides tests that have one result for a whole run of a statement.
-  public interface Tests {
-    /// Decides nothing.
-    Tests UNKNOWN = _ -> null;
+final class Folding {
 
-    /// Returns whether a test is true, or null if that is unknown or the test fails.
-    @Nullable Boolean holds(Scalar test);
-  }
+  private final RunValues tests;
 
-  private final Tests tests;
-
-  Folding(Tests tests) {
+  Folding(RunValues tests) {
     this.tests = tests;
   }
 
@@ -47,7 +39,7 @@ public final class Folding {
 
   /// Returns whether an expression has one value for a run, and can be evaluated without effects. A
   /// routine or a domain's constraint may have some, whatever it declares.
-  private static boolean isFixed(Scalar scalar) {
+  static boolean isFixed(Scalar scalar) {
     return !Scalars.any(
         scalar,
         part ->
@@ -72,7 +64,7 @@ public final class Folding {
         && decide(Scalars.test(Op.IS_NULL, scalar)) != null;
   }
 
-  private @Nullable Boolean decide(Scalar test) {
+  @Nullable Boolean decide(Scalar test) {
     return isFixed(test) ? tests.holds(test) : null;
   }
 

@@ -22,6 +22,7 @@ import dev.varve.sql.plan.distribute.Distributor;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -63,16 +64,16 @@ public final class Optimizer {
 
   /// Creates an optimizer for one statement.
   public Optimizer(StatementContext context, FunctionRegistry functions) {
-    this(context, functions, Folding.Tests.UNKNOWN);
+    this(context, functions, RunValues.UNKNOWN);
   }
 
-  /// Creates an optimizer that folds the tests whose results are known.
-  public Optimizer(StatementContext context, FunctionRegistry functions, Folding.Tests tests) {
+  /// Creates an optimizer that uses what is known of the values of a run.
+  public Optimizer(StatementContext context, FunctionRegistry functions, RunValues tests) {
     this.context = context;
     folding = new Folding(tests);
     inlining = new ScalarInlining(context, functions);
     shared = new SharedFilters(folding);
-    estimates = new Estimates(context, new ComputedIndexes(context, functions));
+    estimates = new Estimates(context, new ComputedIndexes(context, functions), tests);
     joins = new JoinPlanner(this, estimates);
     streams = new StreamPlanner(this, estimates);
   }
@@ -127,6 +128,11 @@ public final class Optimizer {
   /// Returns the ids of the functions whose calls were replaced by their expressions.
   public Set<Integer> inlinedFunctions() {
     return inlining.inlined;
+  }
+
+  /// Returns whether other estimates might have led to another plan.
+  public boolean hadChoices() {
+    return estimates.hadChoices;
   }
 
   /// Returns the table sizes on which the plan is based.
@@ -250,7 +256,7 @@ public final class Optimizer {
                   filters);
           case Rel.Rows r -> leaf(r, r.rows().size(), filters);
           case Rel.Functions r ->
-              leaf(r, r.calls().stream().mapToDouble(Optimizer::rows).max().orElse(1), filters);
+              leaf(r, r.calls().stream().mapToDouble(this::rows).max().orElse(1), filters);
           case Rel.Returned r ->
               withLookup(r.columns(), filters, applied -> leaf(r, UNKNOWN_LIMIT, applied));
           case Rel.Gather r ->
@@ -279,17 +285,30 @@ public final class Optimizer {
         : best;
   }
 
-  private static double number(Scalar value, double otherwise) {
-    return constant(value) instanceof Long number ? number.doubleValue() : otherwise;
-  }
-
-  private static double rows(TableCall call) {
+  private double rows(TableCall call) {
     TableFunction function = TableCall.functionOf(call.call());
-    return function == null
-        ? 1
-        : function
+    if (function == null) {
+      return 1;
+    }
+    // Other arguments can be costly to compute, and say nothing about the number of rows.
+    boolean counts =
+        call.call().args().stream()
+            .map(Scalar::type)
+            .allMatch(
+                type ->
+                    type.isArray()
+                        || type.isNumeric()
+                        || type.isDateTime()
+                        || type.isSame(SqlType.INTERVAL));
+    double known =
+        !counts || !estimates.hadChoices
+            ? Double.NaN
+            : estimates.measure(new Measure.Results((Scalar.Call) call.call()));
+    return Double.isNaN(known)
+        ? function
             .estimate()
-            .applyAsDouble(call.call().args().stream().map(Optimizer::constant).toArray());
+            .applyAsDouble(call.call().args().stream().map(Optimizer::constant).toArray())
+        : known;
   }
 
   private static @Nullable Object constant(Scalar value) {
@@ -653,7 +672,7 @@ public final class Optimizer {
     double count =
         limit.count() == Scalars.NULL
             ? Double.POSITIVE_INFINITY
-            : number(limit.count(), UNKNOWN_LIMIT);
+            : estimates.number(limit.count(), UNKNOWN_LIMIT);
     Candidate ranked = new SearchPlanner(context, estimates).ranked(limit, count, this);
     Candidate input =
         ranked != null
@@ -661,7 +680,7 @@ public final class Optimizer {
             : plan(
                 limit.input(),
                 List.of(),
-                new Goal(List.of(), Math.max(1, count + number(limit.offset(), 0))));
+                new Goal(List.of(), Math.max(1, count + estimates.number(limit.offset(), 0))));
     return estimates.candidate(
         new Rel.Limit(input.plan(), limit.count(), limit.offset()),
         Math.min(count, input.rows()),

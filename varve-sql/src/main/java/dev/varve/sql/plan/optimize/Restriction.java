@@ -65,6 +65,11 @@ record Restriction(Var column, Op op, List<Scalar> values, @Nullable Scalar sour
     };
   }
 
+  /// Returns the array of `= ANY`, or null.
+  @Nullable Scalar array() {
+    return !values.isEmpty() && values.getFirst().is(Op.ELEMENTS) ? values.getFirst().arg(0) : null;
+  }
+
   private static boolean hasFloats(Scalar value) {
     return (value.type().isArray() ? value.type().element() : value.type()).isFloat();
   }

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.plan.Access;
-import dev.varve.sql.plan.Implication;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
@@ -261,7 +260,7 @@ final class ScanPlanner {
   /// the conditions allow.
   private @Nullable Candidate computed(Index index) {
     IndexExpressions bound = estimates.computed.of(scan, index);
-    if (bound == null || !Implication.holds(conditions, bound.predicate())) {
+    if (bound == null || !estimates.implies(conditions, bound.predicate())) {
       return null;
     }
     if (index.isInverted()) {

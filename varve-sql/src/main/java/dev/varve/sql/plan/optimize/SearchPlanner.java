@@ -2,7 +2,6 @@ package dev.varve.sql.plan.optimize;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.plan.Access;
-import dev.varve.sql.plan.Implication;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
@@ -180,7 +179,7 @@ final class SearchPlanner {
       return scan.columns().get(index.columns().getFirst());
     }
     IndexExpressions bound = estimates.computed.of(scan, index);
-    return bound != null && Implication.holds(conditions, bound.predicate())
+    return bound != null && estimates.implies(conditions, bound.predicate())
         ? bound.key().getFirst()
         : null;
   }

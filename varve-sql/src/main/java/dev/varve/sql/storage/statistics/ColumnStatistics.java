@@ -134,7 +134,11 @@ public record ColumnStatistics(
   }
 
   private double otherShare() {
-    return Math.max(0, 1 - nullShare - frequencies.stream().mapToDouble(f -> f).sum());
+    double share = 1 - nullShare;
+    for (int i = 0; i < frequencies.size(); i++) {
+      share -= frequencies.get(i);
+    }
+    return Math.max(0, share);
   }
 
   /// Estimates the share of rows that have a value.
@@ -159,8 +163,13 @@ public record ColumnStatistics(
 
   private double position(Object value) {
     int below = 0;
-    while (below < histogram.size() && Values.compare(histogram.get(below), value) < 0) {
-      below++;
+    for (int end = histogram.size(); below < end; ) {
+      int middle = (below + end) >>> 1;
+      if (Values.compare(histogram.get(middle), value) < 0) {
+        below = middle + 1;
+      } else {
+        end = middle;
+      }
     }
     if (below == 0 || below == histogram.size()) {
       return below == 0 ? 0 : 1;
