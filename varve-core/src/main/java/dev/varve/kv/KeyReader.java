@@ -1,6 +1,9 @@
 package dev.varve.kv;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.math.BigDecimal;
+import java.nio.ByteOrder;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.UUID;
@@ -10,6 +13,9 @@ import java.util.UUID;
 ///
 /// @threads one at a time
 public final class KeyReader {
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
   private final byte[] bytes;
   private int position;
   private int mask;
@@ -145,6 +151,11 @@ public final class KeyReader {
   }
 
   private long readUnsigned(int count) {
+    if (count == Long.BYTES && bytes.length - position >= count) {
+      position += count;
+      long word = (long) LONG.get(bytes, position - count);
+      return mask == 0 ? word : ~word;
+    }
     long value = 0;
     for (int i = 0; i < count; i++) {
       value = (value << Byte.SIZE) | readByte();

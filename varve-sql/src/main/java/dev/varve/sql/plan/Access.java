@@ -86,7 +86,10 @@ public sealed interface Access {
   ///
   /// @param prefix the allowed values of each leading column; an empty list means `IS NULL`
   /// @param optional whether a full scan may replace a range that turns out to be large
-  /// @param zones bounds by which a scan of a time series skips segments
+  /// @param zones bounds by which a scan skips segments of a time series, or values of the first
+  ///   skipped column
+  /// @param tests conditions that an entry must pass before its row is fetched. A filter above has
+  ///   them too.
   record Range(
       Index index,
       List<List<Scalar>> prefix,
@@ -94,7 +97,9 @@ public sealed interface Access {
       @Nullable Bound high,
       boolean reverse,
       boolean optional,
-      List<Zone> zones)
+      List<Zone> zones,
+      IndexRanges.Skip skip,
+      List<Scalar> tests)
       implements Access {
     /// Creates a range without zone bounds.
     public Range(
@@ -104,7 +109,8 @@ public sealed interface Access {
         @Nullable Bound high,
         boolean reverse,
         boolean optional) {
-      this(index, prefix, low, high, reverse, optional, List.of());
+      this(
+          index, prefix, low, high, reverse, optional, List.of(), IndexRanges.Skip.NONE, List.of());
     }
 
     @Override
@@ -122,12 +128,16 @@ public sealed interface Access {
           end(low),
           end(high),
           reverse,
-          optional);
+          optional,
+          skip);
     }
 
     private static IndexRanges.End end(@Nullable Bound bound) {
       if (bound == null) {
         return IndexRanges.End.OPEN;
+      }
+      if (bound == Bound.NOT_NULL) {
+        return IndexRanges.End.NOT_NULL;
       }
       if (bound.value().is(Op.PREFIX_END)) {
         return IndexRanges.End.EXCLUSIVE_IF_GIVEN;
@@ -231,7 +241,10 @@ public sealed interface Access {
   }
 
   /// An end of a range on the column after the prefix.
-  record Bound(Scalar value, boolean inclusive) {}
+  record Bound(Scalar value, boolean inclusive) {
+    /// The lower end of all values. It is compared by identity.
+    public static final Bound NOT_NULL = new Bound(Scalars.NULL, false);
+  }
 
   /// Asks an inverted index for rows that may satisfy several conditions, each with one operand.
   record Terms(Index index, List<InvertedSearch.Probe> probes, List<Scalar> operands)

@@ -102,15 +102,22 @@ public final class Implication {
       values.add(constant);
     }
     return new Test(
-        args.getFirst(),
+        unwidened(args.getFirst()),
         apply.is(Op.IN) ? Op.EQ : swap ? apply.op().mirrored() : apply.op(),
         values);
   }
 
-  /// A dump writes the integers that it compares with wider columns as `(0)::numeric`.
+  /// A dump writes the integers that it compares with wider columns as `(0)::numeric`, and a
+  /// `varchar` as `(state)::text`.
   private static Scalar unwidened(Scalar value) {
     boolean widens = value.type().equals(SqlType.DECIMAL) || value.type().equals(SqlType.BIGINT);
-    return widens && value.is(Op.CAST) && value.arg(0).type().isInteger() ? value.arg(0) : value;
+    return value.is(Op.CAST)
+            && (widens
+                ? value.arg(0).type().isInteger()
+                : value.type().equals(SqlType.TEXT)
+                    && value.arg(0).type().unconstrained().equals(SqlType.TEXT))
+        ? value.arg(0)
+        : value;
   }
 
   /// Returns whether the two compare without rounding or another conversion.

@@ -4,6 +4,7 @@ import dev.varve.sql.table.InvertedSearch;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -128,6 +129,10 @@ public final class PlanText {
           (r.leftKeys().isEmpty() ? "Block Loop Join " : "Hash Join ")
               + r.type()
               + on(r.leftKeys(), r.rightKeys(), r.conditions());
+      case Rel.SortedJoin r ->
+          (r.band().closest() ? "As-Of Join " : "Range Join ")
+              + r.type()
+              + on(r.leftKeys(), r.rightKeys(), Rels.concat(r.band().conditions(), r.conditions()));
       case Rel.LoopJoin r -> "Nested Loop Join " + r.type();
       case Rel.Union r ->
           (r.order().isEmpty() ? "Append" : "Merge Append")
@@ -183,7 +188,8 @@ public final class PlanText {
               + " using "
               + a.index().name()
               + bounds(a)
-              + (a.reverse() ? " backward" : "");
+              + (a.reverse() ? " backward" : "")
+              + (a.tests().isEmpty() ? "" : ", testing " + list(a.tests(), " AND "));
     };
   }
 
@@ -211,9 +217,16 @@ public final class PlanText {
 
   private static String bounds(Access.Range range) {
     StringJoiner text = new StringJoiner(", ", " [", "]").setEmptyValue("");
-    range.prefix().forEach(values -> text.add(values.isEmpty() ? "NULL" : list(values, " or ")));
-    zoneMaps(range.zones()).forEach(text::add);
-    if (range.low() != null) {
+    List<String> leading = new ArrayList<>();
+    range.prefix().forEach(values -> leading.add(values.isEmpty() ? "NULL" : list(values, " or ")));
+    leading.addAll(range.skip().position(), Collections.nCopies(range.skip().width(), "each"));
+    leading.forEach(text::add);
+    if (range.skip().width() == 0) {
+      zoneMaps(range.zones()).forEach(text::add);
+    }
+    if (range.low() == Access.Bound.NOT_NULL) {
+      text.add("NOT NULL");
+    } else if (range.low() != null) {
       text.add((range.low().inclusive() ? ">= " : "> ") + of(range.low().value()));
     }
     if (range.high() != null) {

@@ -229,6 +229,47 @@ public sealed interface Rel {
       List<Scalar> conditions)
       implements Binary {}
 
+  /// Sorts both inputs, and joins each left row with the right rows that have equal keys and a
+  /// point within its bounds.
+  record SortedJoin(
+      JoinType type,
+      Rel left,
+      Rel right,
+      List<Scalar> leftKeys,
+      List<Scalar> rightKeys,
+      Band band,
+      List<Scalar> conditions)
+      implements Binary {}
+
+  /// The bounds that a left row of a [SortedJoin] sets for a value of the right rows.
+  ///
+  /// @param descending whether `from` is the upper bound
+  /// @param closest whether only the match nearest to `from` counts. The join then keeps the left
+  ///   order.
+  record Band(
+      Scalar point,
+      Access.Bound from,
+      Access.@Nullable Bound to,
+      boolean descending,
+      boolean closest) {
+    /// Returns the values of the bounds.
+    public List<Scalar> bounds() {
+      return to == null ? List.of(from.value()) : List.of(from.value(), to.value());
+    }
+
+    /// Returns the bounds as comparisons.
+    public List<Scalar> conditions() {
+      return to == null
+          ? List.of(condition(from, descending))
+          : List.of(condition(from, descending), condition(to, !descending));
+    }
+
+    private Scalar condition(Access.Bound bound, boolean upper) {
+      Op op = bound.inclusive() ? Op.GE : Op.GT;
+      return Scalars.test(upper ? op.mirrored() : op, point, bound.value());
+    }
+  }
+
   /// Runs the right input for each left row, whose columns it may read. Keeps the left order.
   record LoopJoin(JoinType type, Rel left, Rel right) implements Binary {}
 

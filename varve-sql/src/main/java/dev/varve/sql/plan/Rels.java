@@ -75,6 +75,9 @@ public final class Rels {
       case Rel.HashLookup r -> concat(r.keys(), r.values());
       case Rel.Join r -> r.conditions();
       case Rel.HashJoin r -> concat(concat(r.leftKeys(), r.rightKeys()), r.conditions());
+      case Rel.SortedJoin r ->
+          concat(
+              concat(r.leftKeys(), r.rightKeys()), concat(r.band().conditions(), r.conditions()));
       case Rel.Window r ->
           Stream.of(r.spec().start(), r.spec().end())
               .flatMap(b -> Stream.ofNullable(b.offset()))

@@ -21,6 +21,23 @@ public final class Scalars {
   public static final Scalar ZERO = new Scalar.Constant(0L, SqlType.BIGINT);
   public static final Scalar ONE = new Scalar.Constant(1L, SqlType.BIGINT);
 
+  /// Common functions that return null for a null.
+  private static final Set<String> STRICT =
+      Set.of(
+          "->",
+          "->>",
+          "@>",
+          "<@",
+          "&&",
+          "lower",
+          "upper",
+          "length",
+          "btrim",
+          "starts_with",
+          "extract",
+          "date_part",
+          "date_trunc");
+
   private Scalars() {}
 
   /// Applies an operator with a boolean result.
@@ -221,28 +238,28 @@ public final class Scalars {
 
   /// Returns whether a condition cannot be true when all the columns are null.
   public static boolean rejectsNulls(Scalar condition, Set<Var> columns) {
-    if (condition.is(Op.NOT) && condition.arg(0).is(Op.IS_NULL)) {
-      return columns.contains(condition.arg(0).arg(0));
-    }
-    if (condition instanceof Var) {
-      return columns.contains(condition);
-    }
     if (condition.is(Op.OR)) {
-      return cannotFail(condition)
-          && condition.args().stream().allMatch(branch -> rejectsNulls(branch, columns));
+      return condition.args().stream().allMatch(branch -> rejectsNulls(branch, columns));
     }
     if (condition.is(Op.AND)) {
       return condition.args().stream().anyMatch(term -> rejectsNulls(term, columns));
     }
-    if (condition.is(Op.IN)
-        || condition.is(Op.LIKE)
-        || condition.is(Op.ILIKE)
-        || condition.is(Op.NOT)
-        || isMembership(condition)) {
-      return columns.contains(condition.arg(0));
+    if (condition.is(Op.NOT) && condition.arg(0).is(Op.IS_NULL)) {
+      return isNull(condition.arg(0).arg(0), columns);
     }
-    return condition instanceof Scalar.Apply apply
-        && apply.op().isComparison()
-        && (columns.contains(apply.arg(0)) || columns.contains(apply.arg(1)));
+    return isNull(isMembership(condition) ? condition.arg(0) : condition, columns);
+  }
+
+  private static boolean isNull(Scalar value, Set<Var> columns) {
+    if (value.is(Op.IN) || value.is(Op.LIKE) || value.is(Op.ILIKE) || value.is(Op.NOT)) {
+      return isNull(value.arg(0), columns);
+    }
+    boolean strict =
+        value instanceof Scalar.Call call
+            ? call.function().routine() == 0 && STRICT.contains(call.name())
+            : value instanceof Scalar.Apply apply && apply.op().isStrict();
+    return strict
+        ? value.args().stream().anyMatch(arg -> isNull(arg, columns))
+        : value instanceof Var && columns.contains(value);
   }
 }

@@ -1,6 +1,8 @@
 package dev.varve.sql.plan;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /// A column to sort by.
 public record SortKey(Var column, boolean descending, boolean nullsFirst) {
@@ -19,5 +21,11 @@ public record SortKey(Var column, boolean descending, boolean nullsFirst) {
     return column
         + (descending ? " DESC" : "")
         + (nullsFirst == descending ? "" : nullsFirst ? " NULLS FIRST" : " NULLS LAST");
+  }
+
+  /// Keeps the first key for each column, since a later one changes no order.
+  public static List<SortKey> distinct(List<SortKey> keys) {
+    Set<Var> seen = new HashSet<>();
+    return keys.stream().filter(key -> seen.add(key.column())).toList();
   }
 }

@@ -73,6 +73,7 @@ public final class Streaming {
       case Rel.Scan _,
           Rel.Lock _,
           Rel.HashJoin _,
+          Rel.SortedJoin _,
           Rel.HashLookup _,
           Rel.Functions _,
           Rel.CommonScan _ ->

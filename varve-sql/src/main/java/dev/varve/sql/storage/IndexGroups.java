@@ -16,16 +16,23 @@ public final class IndexGroups {
   private final Table table;
   private final Index index;
   private final int[] columns;
+  private final boolean reverse;
   private @Nullable KeyRange rest;
 
-  /// Prepares to find the values of `width` columns, among the entries that start with `prefix`.
+  /// Prepares to find the values of `width` columns, among the entries of a range.
   public IndexGroups(
-      StatementContext context, Table table, Index index, @Nullable Object[] prefix, int width) {
+      StatementContext context,
+      Table table,
+      Index index,
+      IndexRange range,
+      int width,
+      boolean reverse) {
+    this.reverse = reverse;
     this.context = context;
     this.table = table;
     this.index = index;
     columns = index.columns().stream().limit(width).mapToInt(i -> i).toArray();
-    rest = Keys.range(table, index, IndexRange.equalTo(prefix));
+    rest = Keys.range(table, index, range);
   }
 
   /// Returns the next values, or null at the end.
@@ -33,19 +40,19 @@ public final class IndexGroups {
     if (rest == null) {
       return null;
     }
-    Entries entries = context.entries(index.space(), rest, false);
-    Entries rows =
-        index.holdsRows()
-            ? entries
-            : new Entries.Indexed(entries, key -> context.indexedRow(table, key));
-    try (RowCursor cursor = context.cursor(table, rows, columns)) {
+    Entries entries = context.entries(index.space(), rest, reverse);
+    try (RowCursor cursor = IndexedRows.cursor(context, table, index, entries, columns)) {
       if (!cursor.next()) {
         rest = null;
         return null;
       }
       @Nullable Object[] values = cursor.row();
       KeyRange group = KeyRange.prefix(requireNonNull(Keys.prefix(table, index, values)));
-      KeyRange after = rest.intersect(KeyRange.atLeast(requireNonNull(group.to())));
+      KeyRange after =
+          rest.intersect(
+              reverse
+                  ? KeyRange.lessThan(requireNonNull(group.from()))
+                  : KeyRange.atLeast(requireNonNull(group.to())));
       rest = after.isEmpty() ? null : after;
       return values;
     }

@@ -1,6 +1,10 @@
 package dev.varve.sql.storage;
 
+import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.row.Entries;
+import dev.varve.sql.storage.row.KeyRows;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -41,5 +45,20 @@ final class IndexedRows implements UnaryOperator<byte[]> {
               + " the index has changed");
     }
     return row;
+  }
+
+  /// Returns the rows of an ordered index's entries, without fetching them if the entries suffice.
+  static RowCursor cursor(
+      StatementContext context, Table table, Index index, Entries entries, int[] columns) {
+    if (index.holdsRows()) {
+      return context.cursor(table, entries, columns);
+    }
+    IndexedRows fetch = new IndexedRows(context, table, columns);
+    return context.cursor(
+        table,
+        KeyRows.covers(table, index, columns) && context.tuning().allows(Shortcut.INDEX_ONLY)
+            ? new KeyRows(entries, table, index, columns, fetch)
+            : new Entries.Indexed(entries, fetch),
+        columns);
   }
 }

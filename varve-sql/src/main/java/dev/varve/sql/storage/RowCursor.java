@@ -68,14 +68,20 @@ public final class RowCursor implements AutoCloseable {
   public boolean defer(boolean[] late) {
     if (rows instanceof SeriesEntries series) {
       series.defer(late);
-      deferred = late;
+    } else if (table.space().columnar() || !decoder().defer(late)) {
+      return false;
     }
-    return rows instanceof SeriesEntries;
+    deferred = late;
+    return true;
   }
 
   /// Stores a deferred column of some rows of the last batch at the start of a cleared vector.
   public void fill(int column, int[] chosen, int count, ColumnVector into) {
-    ((SeriesEntries) rows).fill(column, chosen, count, into);
+    if (rows instanceof SeriesEntries series) {
+      series.fill(column, chosen, count, into);
+    } else {
+      decoder().fill(column, chosen, count, into);
+    }
     if (pieces != null) {
       pieces.resolve(table, columns[column], into, count);
     }
@@ -156,11 +162,8 @@ public final class RowCursor implements AutoCloseable {
     }
     int count = rows.readBatch(into, max);
     if (count < 0) {
-      if (batches == null) {
-        batches = new BatchDecoder(table, columns, context.tuning());
-      }
-      count = batches.read(rows, into, max);
-      if (!batches.hasMetReferences()) {
+      count = decoder().read(rows, into, max);
+      if (!decoder().hasMetReferences()) {
         return count;
       }
     }
@@ -176,10 +179,14 @@ public final class RowCursor implements AutoCloseable {
   /// They are valid until the next call.
   ByteStrings nextStored(ColumnVector[] into) {
     context.checkCancelled();
+    return decoder().readStored(rows, into);
+  }
+
+  private BatchDecoder decoder() {
     if (batches == null) {
       batches = new BatchDecoder(table, columns, context.tuning());
     }
-    return batches.readStored(rows, into);
+    return batches;
   }
 
   @Override

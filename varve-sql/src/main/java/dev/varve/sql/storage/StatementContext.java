@@ -53,6 +53,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -781,13 +782,24 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     if (keys == null) {
       return fetch(table, List.of(), columns);
     }
-    Entries entries = entries(index.space(), keys, reverse);
-    return cursor(
-        table,
-        index.holdsRows()
-            ? entries
-            : new Entries.Indexed(entries, new IndexedRows(this, table, columns)),
-        columns);
+    return IndexedRows.cursor(this, table, index, entries(index.space(), keys, reverse), columns);
+  }
+
+  /// Scans one range after another.
+  public RowCursor scan(
+      Table table, Index index, Iterator<IndexRange> ranges, boolean reverse, int[] columns) {
+    Supplier<@Nullable Entries> following =
+        () -> {
+          while (ranges.hasNext()) {
+            checkCancelled();
+            KeyRange keys = Keys.range(table, index, ranges.next());
+            if (keys != null) {
+              return entries(index.space(), keys, reverse);
+            }
+          }
+          return null;
+        };
+    return IndexedRows.cursor(this, table, index, new Entries.Chained(following), columns);
   }
 
   /// Returns the kind of an index that is not ordered.

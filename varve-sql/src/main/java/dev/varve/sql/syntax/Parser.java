@@ -219,6 +219,6 @@ public final class Parser {
     }
     queries.allowsInto = allowsInto;
     Query query = queries.query(with);
-    return queries.into == null ? query : queries.into.statement(in.sourceFrom(start));
+    return queries.into == null ? query : queries.into.statement(in.queryFrom(start));
   }
 }

@@ -20,12 +20,15 @@ public record Query(
   }
 
   /// One entry of `WITH`: a query, or at the top level also a statement that changes rows.
+  ///
+  /// @param repeated whether it is `NOT MATERIALIZED`
   public record CommonTable(
       Name name,
       List<Name> columns,
       Statement statement,
       boolean recursive,
       boolean materialized,
+      boolean repeated,
       @Nullable Search search,
       @Nullable Cycle cycle) {}
 

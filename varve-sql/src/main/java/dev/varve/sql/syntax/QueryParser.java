@@ -86,7 +86,8 @@ final class QueryParser {
     Name name = in.name();
     List<Name> columns = in.optionalNames();
     in.expect("as");
-    boolean materialized = !in.accept("not", "materialized") && in.accept("materialized");
+    boolean repeated = in.accept("not", "materialized");
+    boolean materialized = !repeated && in.accept("materialized");
     in.chain();
     int outer = in.enter();
     in.expect("(");
@@ -108,6 +109,7 @@ final class QueryParser {
         statement,
         recursive,
         materialized,
+        repeated,
         in.accept("search") ? search() : null,
         in.accept("cycle") ? cycle() : null);
   }

@@ -2,6 +2,7 @@ package dev.varve.sql.table;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.IndexGroups;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.row.IndexRange;
@@ -12,6 +13,7 @@ import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -29,7 +31,8 @@ public record IndexRanges(
     End low,
     End high,
     boolean reverse,
-    boolean optional)
+    boolean optional,
+    Skip skip)
     implements RowSource {
   /// The ranges are abandoned when they hold more than one in this many rows of a large table.
   private static final int INDEX_SHARE = 16;
@@ -41,7 +44,15 @@ public record IndexRanges(
     INCLUSIVE,
     EXCLUSIVE,
     /// Exclusive, or open if the operand is null.
-    EXCLUSIVE_IF_GIVEN
+    EXCLUSIVE_IF_GIVEN,
+    /// Excludes only nulls. Its operand has no meaning.
+    NOT_NULL
+  }
+
+  /// Columns among the leading ones that take each of their stored values, and have no [Choices].
+  /// The zones bound the first of them.
+  public record Skip(int position, int width) {
+    public static final Skip NONE = new Skip(0, 0);
   }
 
   /// The operands that give the allowed values of a leading column. None means `IS NULL`.
@@ -73,7 +84,7 @@ public record IndexRanges(
   public @Nullable Pieces split(Request request) {
     StatementContext statement = request.statement();
     List<IndexRange> ranges =
-        KeyPieces.isLarge(statement, table, statement.rowCount(table))
+        skip.width == 0 && KeyPieces.isLarge(statement, table, statement.rowCount(table))
             ? ranges(request.operands())
             : List.of();
     // The transaction's reads cover only the first range so far.
@@ -132,10 +143,47 @@ public record IndexRanges(
       if (abandoned || opened == ranges.size()) {
         return null;
       }
+      if (skip.width > 0 || (ranges.size() > 1 && !index.space().columnar())) {
+        opened = ranges.size();
+        return request
+            .statement()
+            .scan(
+                table,
+                index,
+                skip.width > 0 ? skipping() : ranges.iterator(),
+                reverse,
+                request.columns());
+      }
       RowCursor cursor =
           request.statement().scan(table, index, ranges.get(opened++), reverse, request.columns());
       cursor.narrow(bounds);
       return cursor;
+    }
+
+    private Iterator<IndexRange> skipping() {
+      List<@Nullable Object[]> heads = prefixes(request.operands(), 0, skip.position, 0);
+      return new SkippingRanges(
+          (reverse ? heads.reversed() : heads)
+              .stream()
+                  .map(
+                      head ->
+                          new IndexGroups(
+                              request.statement(),
+                              table,
+                              index,
+                              new IndexRange(head, bound(false), true, bound(true), true),
+                              skip.position + skip.width,
+                              reverse))
+                  .iterator(),
+          ranges);
+    }
+
+    private @Nullable Object bound(boolean upper) {
+      return bounds.stream()
+          .filter(each -> each.upper() == upper)
+          .findFirst()
+          .map(ZoneBound::value)
+          .orElse(null);
     }
 
     /// The first rows are read before the size is estimated, because most ranges end among them.
@@ -162,16 +210,18 @@ public record IndexRanges(
     return Zone.bounds(zones, arguments, leading.stream().mapToInt(Choices::count).sum());
   }
 
-  /// Returns the ranges in scan order.
+  /// Returns the ranges in scan order, from the column after the skipped ones on.
   private List<IndexRange> ranges(@Nullable Object[] arguments) {
     int end = arguments.length;
     Object to = high == End.OPEN ? null : arguments[--end];
-    Object from = low == End.OPEN ? null : arguments[--end];
+    Object from =
+        low == End.OPEN ? null : low == End.NOT_NULL ? IndexRange.NOT_NULL : arguments[--end];
     if (matchesNothing(high, to) || matchesNothing(low, from)) {
       return List.of();
     }
     List<IndexRange> ranges = new ArrayList<>();
-    for (@Nullable Object[] prefix : prefixes(arguments)) {
+    for (@Nullable Object[] prefix :
+        prefixes(arguments, skip.position, leading.size(), skip.width)) {
       ranges.add(new IndexRange(prefix, from, low == End.INCLUSIVE, to, high == End.INCLUSIVE));
     }
     return reverse ? ranges.reversed() : ranges;
@@ -181,19 +231,22 @@ public record IndexRanges(
     return operand == null && (end == End.INCLUSIVE || end == End.EXCLUSIVE);
   }
 
-  private List<@Nullable Object[]> prefixes(@Nullable Object[] arguments) {
+  /// Combines the choices from `from` up to `to`, which follow `skipped` other columns.
+  private List<@Nullable Object[]> prefixes(
+      @Nullable Object[] arguments, int from, int to, int skipped) {
     List<@Nullable Object[]> prefixes = new ArrayList<>();
-    prefixes.add(new Object[leading.size()]);
-    for (int column = 0, at = 0; column < leading.size(); column++) {
+    prefixes.add(new Object[to - from]);
+    for (int column = 0, at = 0; column < to; column++) {
       int end = at + leading.get(column).count;
-      if (end == at) {
+      if (end == at || column < from) {
+        at = end;
         continue;
       }
       if (end == at + 1
           && !leading.get(column).arrays
           && prefixes.size() == 1
           && arguments[at] != null) {
-        prefixes.getFirst()[column] = arguments[at++];
+        prefixes.getFirst()[column - from] = arguments[at++];
         continue;
       }
       TreeSet<Object> choices = new TreeSet<>(Values::compare);
@@ -207,8 +260,9 @@ public record IndexRanges(
       }
       List<@Nullable Object[]> longer = new ArrayList<>();
       for (@Nullable Object[] prefix : prefixes) {
-        for (Object choice : index.descending().get(column) ? choices.descendingSet() : choices) {
-          prefix[column] = choice;
+        for (Object choice :
+            index.descending().get(column + skipped) ? choices.descendingSet() : choices) {
+          prefix[column - from] = choice;
           longer.add(prefix.clone());
         }
       }

@@ -4,8 +4,14 @@ package dev.varve.sql.tuning;
 public enum Shortcut {
   /// A scan reads an index.
   INDEX_SCAN,
+  /// The columns of an index and of the primary key are read and tested without their row.
+  INDEX_ONLY,
   /// A join looks up each outer row in an index.
   INDEX_JOIN,
+  /// A semi join looks up its left rows for each distinct key of its right ones.
+  REVERSED_SEMI_JOIN,
+  /// The subqueries of a select list run after the joins and limits above it.
+  LATE_SUBQUERIES,
   /// A correlated subquery builds a temporary index.
   HASH_LOOKUP,
   /// A correlated subquery remembers its result for each combination of outer values.
@@ -63,8 +69,7 @@ public enum Shortcut {
   ORDERED_WINDOW,
   /// A sort below a limit drops rows early.
   TOP_ROWS,
-  /// A scan of the column store reads some columns, and a grouping computes averages, only for the
-  /// rows that pass.
+  /// A scan decodes some columns, and a grouping computes averages, only for the rows that pass.
   DEFERRED_COLUMNS,
   /// `count`, `min`, `max` and a top-k sort read the headers of segments.
   SEGMENT_HEADERS,

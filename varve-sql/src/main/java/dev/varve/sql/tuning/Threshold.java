@@ -43,6 +43,12 @@ public enum Threshold {
 
   /// The rows of a table that gets statistics and skip scans. Every plan on a smaller one is fast.
   SAMPLED_ROWS(1000, 1),
+  /// The cost of the best other scan, in percent of that of one which skips columns of an index.
+  SKIP_SCAN_PERCENT(150, 0),
+  /// The cost of the best other join, in percent of that of a sorted one.
+  SORTED_JOIN_PERCENT(150, 0),
+  /// The cost that a lateral join must save to become an ordinary one, which loses its order.
+  UNNESTED_LATERAL_SAVING(1000, Integer.MIN_VALUE),
   /// The rows of a subquery's temporary index from which the subquery becomes a join.
   DECORRELATED_ROWS(1000, 0),
   /// The branches of an `OR` that is read as a list of keys, not branch by branch.

@@ -46,7 +46,18 @@ enum Configuration {
 
   SMALL_BATCHES(with(fastPaths(), Map.of(BATCH_ROWS, 2))),
   /// An operator has memory for one or two rows.
-  SPILLS(Map.of(SPILL_BYTES, 64, BATCH_ROWS, 1, BACKLOG_BYTES, 1, INDEX_SORT_BYTES, 200)),
+  SPILLS(
+      Map.of(
+          SPILL_BYTES,
+          64,
+          BATCH_ROWS,
+          1,
+          BACKLOG_BYTES,
+          1,
+          INDEX_SORT_BYTES,
+          200,
+          Threshold.SORTED_JOIN_PERCENT,
+          0)),
   STAGING(Map.of(STAGED_BYTES, 1, STAGED_FILE_BYTES, 500, STAGED_STEP_KEYS, 2, BULK_WRITES, 1)),
   PARALLEL(
       with(fastPaths(), Map.of(DIVIDED_RANGE_ROWS, 0, DIVIDED_MEMORY_ROWS, 2, SHARED_GROUPS, 4))),

@@ -57,7 +57,8 @@ final class JoinFilter {
       case Rel.Scan r
           when r.columns().contains(column)
               && !r.table().isVirtual()
-              && (r.access() instanceof Access.Full || r.access() instanceof Access.Range) ->
+              && (r.access() instanceof Access.Full
+                  || (r.access() instanceof Access.Range range && range.tests().isEmpty())) ->
           targets.add(new Target(this, r, column));
       case Rel.Filter r -> descend(r.input(), column);
       case Rel.Sort r -> descend(r.input(), column);

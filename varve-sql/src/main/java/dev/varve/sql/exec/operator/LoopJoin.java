@@ -20,6 +20,9 @@ final class LoopJoin extends Operator.Pipe {
   private int innerRow;
   private int wanted;
 
+  /// Whether the consumer may stop early, so that the rows at hand are returned first.
+  private boolean limited;
+
   /// @param single says whether a run must return each row before it computes the next
   LoopJoin(
       JoinType type,
@@ -39,6 +42,7 @@ final class LoopJoin extends Operator.Pipe {
   public void open(long expectedRows) {
     super.open(expectedRows);
     wanted = firstBatch(expectedRows);
+    limited = expectedRows != ALL_ROWS;
     outer = input.next();
     outerRow = 0;
     inner = null;
@@ -53,12 +57,14 @@ final class LoopJoin extends Operator.Pipe {
         int before = out.size;
         step(outer);
         bytes += out.bytes(before, out.size);
+      } else if (limited && out.size > 0) {
+        break;
       } else {
         outer = input.next();
         outerRow = 0;
       }
     }
-    wanted = nextBatch(wanted);
+    wanted = nextBatch(wanted, limited);
     return out.size == 0 ? null : out;
   }
 

@@ -65,6 +65,10 @@ public abstract class Operator implements Source {
     return Math.min(Batch.MAX_ROWS, 4 * size);
   }
 
+  static int nextBatch(int size, boolean limited) {
+    return Math.min(nextBatch(size), limited ? 2 * size : Batch.MAX_ROWS);
+  }
+
   /// An operator that opens and closes with its only input.
   abstract static class Pipe extends Operator {
     final Operator input;

@@ -168,6 +168,11 @@ public final class OperatorBuilder {
     if (rel instanceof Rel.Scan scan && scan.table().spansTables()) {
       throw new IllegalArgumentException("partitions not planned");
     }
+    if (rel instanceof Rel.Scan scan
+        && scan.access() instanceof Access.Range range
+        && !range.tests().isEmpty()) {
+      return testedScan(scan, range.tests(), among(scan.columns(), needed));
+    }
     return measured(
         rel,
         switch (rel) {
@@ -230,6 +235,7 @@ public final class OperatorBuilder {
                 input.layout);
           }
           case Rel.HashJoin r -> hashJoin(r, needed);
+          case Rel.SortedJoin r -> sortedJoin(r, needed);
           case Rel.LoopJoin r -> loopJoin(r, needed);
           case Rel.HashLookup r -> hashLookup(r, needed);
           case Rel.Union r -> union(r, needed);
@@ -270,6 +276,26 @@ public final class OperatorBuilder {
         layout);
   }
 
+  /// The measurement counts the entries, and not only those that pass.
+  private Node testedScan(Rel.Scan scan, List<Scalar> tests, List<Var> layout) {
+    List<Var> indexed = among(scan.columns(), plus(Set.of(scan.columns().getLast()), tests));
+    Operator entries = scan(scan, indexed).operator;
+    Measurement measurement = measurement(scan);
+    Operator keys =
+        new Filter(
+            checked(measurement == null ? entries : measurement.wrap(entries)),
+            compiler(indexed).compile(Scalars.join(Op.AND, tests)),
+            new int[] {indexed.size() - 1});
+    return new Node(
+        checked(new RowFetch(environment, checked(keys), scan.table(), layout)), layout);
+  }
+
+  private @Nullable Measurement measurement(Rel rel) {
+    return measurements == null || hidden
+        ? null
+        : measurements.computeIfAbsent(rel, _ -> new Measurement());
+  }
+
   private Node functions(Rel.Functions functions, List<Var> layout) {
     RowSource source = new FunctionRows(functions.calls().stream().map(TableCall::source).toList());
     Evaluator[] operands =
@@ -291,10 +317,7 @@ public final class OperatorBuilder {
 
   /// Adds an operator's measurement, and the join filters of a scan.
   private Node measured(Rel rel, Node node) {
-    Measurement measurement =
-        measurements == null || hidden
-            ? null
-            : measurements.computeIfAbsent(rel, _ -> new Measurement());
+    Measurement measurement = measurement(rel);
     Operator rows = measurement == null ? node.operator : measurement.wrap(node.operator);
     for (int i = prefilters.size() - 1; i >= 0; i--) {
       if (prefilters.get(i).scan() == rel) {
@@ -575,6 +598,31 @@ public final class OperatorBuilder {
             join.leftKeys().size(),
             condition,
             filters),
+        layout);
+  }
+
+  private Node sortedJoin(Rel.SortedJoin join, Set<Var> needed) {
+    Set<Var> carried = plus(needed, join.conditions());
+    Rel.Band band = join.band();
+    Node left = keyed(join.left(), Rels.concat(join.leftKeys(), band.bounds()), carried);
+    Node right = keyed(join.right(), Rels.concat(join.rightKeys(), List.of(band.point())), carried);
+    Var number = new Var("number", SqlType.BIGINT);
+    List<Var> layout =
+        Rels.concat(
+            band.closest() ? Rels.concat(left.layout, List.of(number)) : left.layout, right.layout);
+    Operator rows =
+        new SortedJoin(
+            workspace,
+            join,
+            band.closest() ? new Numbered(left.operator, null) : left.operator,
+            right.operator,
+            join.conditions().isEmpty()
+                ? null
+                : compiler(layout).compile(Scalars.join(Op.AND, join.conditions())));
+    return new Node(
+        band.closest()
+            ? sorted(checked(rows), RowOrder.of(List.of(SortKey.ascending(number)), layout), false)
+            : rows,
         layout);
   }
 

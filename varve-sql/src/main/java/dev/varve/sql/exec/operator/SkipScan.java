@@ -64,8 +64,9 @@ final class SkipScan extends Operator {
                 environment.statement(),
                 table,
                 range.index(),
-                Arrays.copyOf(values, range.prefix().size()),
-                access.width());
+                IndexRange.equalTo(Arrays.copyOf(values, range.prefix().size())),
+                access.width(),
+                false);
   }
 
   @Override

@@ -41,8 +41,12 @@ sealed class SourceScan extends Operator {
   private boolean @Nullable [] deferred;
   private boolean abandonedIndex;
   private int wanted;
+  private boolean limited;
   private long rowsRead = Integer.MAX_VALUE;
   private int threads;
+
+  /// Whether the last run was too short to repay deferring columns.
+  private boolean isShort;
 
   /// `columns` holds the position in the source of each column of `layout`.
   SourceScan(
@@ -93,7 +97,12 @@ sealed class SourceScan extends Operator {
                 || environment.tuning.reaches(Threshold.DIVIDED_RANGE_ROWS, rowsRead)
             ? run
             : null;
+    isShort =
+        source instanceof IndexRanges ranges
+            && !ranges.table().space().columnar()
+            && rowsRead < environment.tuning.get(Threshold.COLUMN_DECODING_ROWS);
     rowsRead = 0;
+    limited = expectedRows != ALL_ROWS;
     start(source.open(run), firstBatch(expectedRows));
   }
 
@@ -153,7 +162,10 @@ sealed class SourceScan extends Operator {
   @Override
   boolean defer(boolean[] late) {
     deferred =
-        rows != null && environment.tuning.allows(Shortcut.DEFERRED_COLUMNS) && rows.defer(late)
+        rows != null
+                && !isShort
+                && environment.tuning.allows(Shortcut.DEFERRED_COLUMNS)
+                && rows.defer(late)
             ? late
             : null;
     return deferred != null;
@@ -211,7 +223,7 @@ sealed class SourceScan extends Operator {
     request = null;
     out.clear().reserve(wanted);
     out.size = rows == null ? 0 : rows.read(out.columns, Batch.limit(environment.tuning, wanted));
-    wanted = out.size < wanted ? wanted : nextBatch(wanted);
+    wanted = out.size < wanted ? wanted : nextBatch(wanted, limited);
     rowsRead += out.size;
     environment.functions().checkCancelled();
     if (out.size == 0) {

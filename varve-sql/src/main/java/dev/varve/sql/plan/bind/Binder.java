@@ -83,6 +83,9 @@ public final class Binder {
   /// The changes in `WITH`, each after those that it reads.
   final List<Command.Nested> nested = new ArrayList<>();
 
+  /// The number of times that a `WITH` query was bound again.
+  int repeatedQueries;
+
   /// The id and plan of each view that was expanded, inner views first.
   final List<Map.Entry<Integer, Rel>> expanded = new ArrayList<>();
 

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Binds one `WITH` clause. With `RECURSIVE`, an entry may read later ones, which are bound first.
 final class WithBinder {
+  /// Each level of `NOT MATERIALIZED` can double a statement. Further readers share one result.
+  private static final int REPEATS_MAX = 32;
+
   private final Binder binder;
   private final QueryBinder queries;
   private final Scope scope;
@@ -149,12 +152,33 @@ final class WithBinder {
             named.plan(),
             named.columns(),
             (table.materialized() && rows == null) || !query.locking().isEmpty());
+    Map<String, Supplier<@Nullable Relation>> visible =
+        table.repeated() ? new HashMap<>(scope.commonTables) : Map.of();
     return () -> {
+      if (table.repeated()
+          && !table.recursive()
+          && definition.canInline()
+          && binder.meanings == null
+          && binder.repeatedQueries++ < REPEATS_MAX) {
+        return again(query, visible).renamed(table.columns());
+      }
       binder.uses.addAll(uses);
       Rel.CommonScan scan = definition.reference();
       NanosecondTimes.inherit(scan.columns(), definition.query().columns());
       return new Relation(scan, scan.columns(), named.names());
     };
+  }
+
+  /// Binds a query for one more reader, among the entries that preceded it.
+  private Relation again(Query query, Map<String, Supplier<@Nullable Relation>> visible) {
+    Map<String, Supplier<@Nullable Relation>> all = new HashMap<>(scope.commonTables);
+    scope.commonTables.clear();
+    scope.commonTables.putAll(visible);
+    try {
+      return queries.bind(query, scope);
+    } finally {
+      scope.commonTables.putAll(all);
+    }
   }
 
   /// Returns null if the query is not a union whose last part reads the query itself.

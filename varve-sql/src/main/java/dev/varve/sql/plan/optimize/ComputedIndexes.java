@@ -1,9 +1,11 @@
 package dev.varve.sql.plan.optimize;
 
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.bind.IndexExpressions;
@@ -12,6 +14,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Binds each partial or expression index once for each scan, however often the scan is planned.
@@ -45,15 +48,31 @@ final class ComputedIndexes {
   /// Returns whether an index of the input may be in the order of computed columns. If so, notes
   /// their expressions for [#column].
   boolean mayOrder(Rel.Compute compute) {
-    Rel input = compute.input() instanceof Rel.Filter filter ? filter.input() : compute.input();
-    if (!(input instanceof Rel.Scan scan)
-        || scan.table().indexes().stream().noneMatch(Index::isComputed)) {
+    if (Scalars.columns(compute.values()).stream().noneMatch(ComputedIndexes::hasComputedIndex)) {
       return false;
     }
     for (int i = 0; i < compute.columns().size(); i++) {
       definitions.put(compute.columns().get(i), compute.values().get(i));
     }
     return true;
+  }
+
+  private static boolean hasComputedIndex(Var column) {
+    Table table = column.table();
+    return table != null && table.indexes().stream().anyMatch(Index::isComputed);
+  }
+
+  /// Returns whether [#mayOrder] has noted a column's expression.
+  boolean defines(Var column) {
+    return definitions.containsKey(column);
+  }
+
+  /// Returns the columns from which a goal's sort columns are computed.
+  Set<Var> sources(Goal goal) {
+    return Scalars.columns(
+        SortKey.columns(goal.order()).stream()
+            .map(column -> definitions.getOrDefault(column, column))
+            .toList());
   }
 
   /// Returns a column that stands for an expression: the one that a goal sorts by, or a new one.

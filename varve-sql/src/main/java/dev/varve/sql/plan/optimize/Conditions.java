@@ -8,6 +8,7 @@ import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -123,6 +124,38 @@ final class Conditions {
                 || (to.equals(SqlType.INTEGER) && from.equals(SqlType.SMALLINT))));
   }
 
+  /// Adds `1 = 2` for `a = 1` and `a = 2`. A filter tests that before it reads any row.
+  static List<Scalar> withAgreement(List<Scalar> conditions) {
+    List<Scalar> all = new ArrayList<>(conditions);
+    Map<Var, Scalar> values = new HashMap<>();
+    for (Scalar c : conditions) {
+      if (c.is(Op.EQ)
+          && c.arg(0) instanceof Var column
+          && Folding.isFixed(c.arg(1))
+          && Scalars.cannotFail(c)
+          && Scalars.hashable(column, c.arg(1).type()) == column) {
+        Scalar earlier = values.putIfAbsent(column, c.arg(1));
+        if (earlier != null && !earlier.equals(c.arg(1))) {
+          all.add(Scalars.test(Op.EQ, earlier, c.arg(1)));
+        }
+      }
+    }
+    return all;
+  }
+
+  /// Returns whether a condition allows only values of a column that equal each other.
+  static boolean fix(List<Scalar> conditions, Var column, Set<Var> own) {
+    for (Scalar condition : conditions) {
+      int side = condition.is(Op.EQ) ? condition.args().indexOf(column) : -1;
+      if (side >= 0
+          && !Scalars.reads(condition.arg(1 - side), own)
+          && Scalars.hashable(column, condition.arg(1 - side).type()) == column) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   static boolean isFixed(Scalar value) {
     return !Scalars.isVolatile(value)
         && !Scalars.any(value, part -> part instanceof Var || part instanceof Subquery);
@@ -148,7 +181,7 @@ final class Conditions {
     return keys;
   }
 
-  private static boolean readsOnly(Scalar value, Set<Var> own, Set<Var> other) {
+  static boolean readsOnly(Scalar value, Set<Var> own, Set<Var> other) {
     return Scalars.reads(value, own) && !Scalars.reads(value, other);
   }
 }

@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.plan.Immutability;
 import dev.varve.sql.plan.Implication;
+import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
@@ -37,6 +38,12 @@ import org.jspecify.annotations.Nullable;
 /// conditions.
 final class Estimates {
 
+  private static final double UNIT_ROW_BYTES = 128;
+  private static final double TREND_MIN = 0.95;
+
+  /// A sort below a join keeps all its rows, even under a limit.
+  private static final double FULL_SORT_COST = 12;
+
   private static final long VERY_LARGE_ROWS = 100_000;
   private static final double DEFAULT_DISTINCT = 100;
   private static final double ROWS_PER_INDEX_KEY = 10;
@@ -63,7 +70,9 @@ final class Estimates {
 
   final IdentityHashMap<Table, Long> tableRows = new IdentityHashMap<>(4);
   final IdentityHashMap<Rel, Double> planRows = new IdentityHashMap<>();
+  private final IdentityHashMap<Rel, Candidate> candidates = new IdentityHashMap<>();
   final ComputedIndexes computed;
+  final ReadColumns read = new ReadColumns();
   final Tuning tuning;
   private final RunValues values;
 
@@ -71,7 +80,10 @@ final class Estimates {
   boolean hadChoices;
 
   private boolean joins;
-  private boolean scanning;
+
+  /// The columns of the table whose stored rows are being estimated, or none.
+  private List<Var> scanned = List.of();
+
   private int moreSamples;
   private final StatementContext context;
 
@@ -89,9 +101,61 @@ final class Estimates {
   }
 
   Candidate candidate(Rel plan, double rows, double cost, boolean ordered) {
-    double bounded = Math.clamp(rows, 1, 1e18);
-    planRows.put(plan, bounded);
-    return new Candidate(plan, bounded, Math.min(cost, 1e100), ordered);
+    return candidate(plan, rows, cost, startup(plan, cost), ordered);
+  }
+
+  Candidate candidate(Rel plan, double rows, double cost, double startup, boolean ordered) {
+    double total = Math.min(cost, 1e100);
+    Candidate candidate =
+        new Candidate(plan, Math.clamp(rows, 1, 1e18), total, Math.min(startup, total), ordered);
+    planRows.put(plan, candidate.rows());
+    candidates.put(plan, candidate);
+    return candidate;
+  }
+
+  /// Returns the last estimates of a plan.
+  Candidate of(Rel plan) {
+    Candidate known = candidates.get(plan);
+    return known != null ? known : new Candidate(plan, 1, 0, 0, false);
+  }
+
+  /// Gives a plan the estimates of an equivalent one.
+  Candidate like(Candidate old, Rel plan) {
+    return candidate(plan, old.rows(), old.cost(), old.startup(), old.ordered());
+  }
+
+  private double startup(Rel plan, double cost) {
+    return switch (plan) {
+      case Rel.Scan _ -> ScanPlanner.SEEK_COST;
+      case Rel.Filter _, Rel.Compute _, Rel.Barrier _, Rel.Lock _ ->
+          of(((Rel.Unary) plan).input()).startup();
+      case Rel.LoopJoin r -> of(r.left()).startup() + indexing(r.right());
+      case Rel.HashJoin r
+          when r.type().returnsPairs() || r.type() == JoinType.SEMI || r.type() == JoinType.ANTI ->
+          of(r.left()).startup() + of(r.right()).cost() + of(r.right()).rows();
+      case Rel.Union _ ->
+          Rels.inputs(plan).stream().mapToDouble(input -> of(input).startup()).sum();
+      case Rel.Functions _, Rel.Rows _, Rel.FileScan _, Rel.HashLookup _ -> 0;
+      default -> cost;
+    };
+  }
+
+  /// Returns the cost of a plan's temporary indexes, which all its runs share.
+  double indexing(Rel plan) {
+    return plan instanceof Rel.HashLookup lookup
+        ? 2 * (of(lookup.input()).cost() + of(lookup.input()).rows())
+        : Rels.inputs(plan).stream().mapToDouble(this::indexing).sum();
+  }
+
+  /// Adds a sort unless the rows are in a goal's order.
+  Candidate sorted(Candidate input, Goal goal) {
+    return input.ordered() || goal.order().isEmpty()
+        ? input
+        : candidate(
+            new Rel.Sort(input.plan(), goal.order()),
+            input.rows(),
+            input.cost() + FULL_SORT_COST * input.rows(),
+            true);
   }
 
   Candidate filter(Candidate input, List<Scalar> conditions) {
@@ -127,6 +191,12 @@ final class Estimates {
 
   double rows(Table table) {
     return (double) Math.max(MIN_TABLE_ROWS, storedRows(table));
+  }
+
+  /// Returns the cost of scanning one row of a table.
+  double rowCost(Table table) {
+    TableStatistics known = TableStatistics.known(context, table);
+    return known == null ? 1 : Math.max(1, (double) known.rowBytes() / UNIT_ROW_BYTES);
   }
 
   /// Returns whether a table is large enough to need statistics for itself.
@@ -245,7 +315,7 @@ final class Estimates {
     if (first.values().isEmpty()) {
       return first.op() != Op.IS_NULL
           ? Math.max(Measure.Share.RANGE_MIN, 1 - known.nullShare())
-          : column.isPadded() && !scanning ? Double.NaN : known.nullShare();
+          : column.isPadded() && scanned.isEmpty() ? Double.NaN : known.nullShare();
     }
     long rows = storedRows(requireNonNull(column.table()));
     Scalar array = first.array();
@@ -280,10 +350,10 @@ final class Estimates {
   }
 
   /// Like [#selectivity], for stored rows, to which no outer join has added nulls.
-  double storedShare(List<Scalar> conditions) {
-    scanning = true;
+  double storedShare(Rel.Scan scan, List<Scalar> conditions) {
+    scanned = scan.columns();
     double share = selectivity(conditions);
-    scanning = false;
+    scanned = List.of();
     return share;
   }
 
@@ -300,6 +370,15 @@ final class Estimates {
     return measure.operands().stream().allMatch(Folding::isFixed)
         ? values.measure(measure)
         : Double.NaN;
+  }
+
+  /// Returns 1 or -1 if a column's values rise or fall with the stored order of the rows, and
+  /// otherwise 0.
+  int trend(Var column) {
+    ColumnStatistics known = hidden.contains(column) ? null : statistics(column);
+    return known == null || Math.abs(known.correlation()) < TREND_MIN
+        ? 0
+        : (int) Math.signum(known.correlation());
   }
 
   /// Estimates the length of an array.
@@ -455,7 +534,10 @@ final class Estimates {
     double share = 1;
     List<Restriction> restrictions = new ArrayList<>();
     for (Scalar condition : conditions) {
-      List<Var> columns = List.copyOf(Scalars.columns(List.of(condition)));
+      List<Var> columns =
+          Scalars.columns(List.of(condition)).stream()
+              .filter(each -> scanned.isEmpty() || scanned.contains(each))
+              .toList();
       List<Restriction> own =
           columns.size() == 1 && statistics(columns.getFirst()) != null
               ? Restriction.of(condition, columns)
@@ -494,6 +576,9 @@ final class Estimates {
   }
 
   private double guess(Scalar condition) {
+    if (condition.is(Op.EQ) && Folding.isFixed(condition)) {
+      return 1;
+    }
     if (!(condition instanceof Scalar.Apply apply)) {
       return 0.5;
     }

@@ -22,7 +22,8 @@ final class FileHints {
           filter.is(Op.OR)
               ? KeyLists.implied(filter, scan.columns())
               : Restriction.of(filter, scan.columns())) {
-        if (Scalars.columns(r.values()).isEmpty()
+        if (r.op() != Op.NOT
+            && Scalars.columns(r.values()).isEmpty()
             && r.values().stream().noneMatch(v -> v.is(Op.ELEMENTS) || v.is(Op.PREFIX_END))) {
           int column = scan.positions().get(scan.columns().indexOf(r.column()));
           conditions.add(new FileRows.Condition(column, test(r.op()), r.values().size()));

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// The order that a consumer needs and the number of rows that it will read.
 record Goal(List<SortKey> order, double limit) {
   static final Goal NONE = new Goal(List.of(), Double.POSITIVE_INFINITY);
+  static final Goal FIRST = new Goal(List.of(), 1);
+  private static final double SORT_COST = 4;
 
   boolean isLimited() {
     return Double.isFinite(limit);
@@ -22,15 +24,23 @@ record Goal(List<SortKey> order, double limit) {
   /// Returns the cost of reaching the goal: an ordered plan can stop early, and another needs a
   /// sort.
   double cost(Candidate candidate) {
-    if (order.isEmpty()) {
-      return candidate.cost();
-    }
-    return candidate.ordered()
-        ? candidate.cost() * Math.min(1, limit / candidate.rows())
-        : candidate.cost() + candidate.rows() * (isLimited() ? 0.5 : 4);
+    return order.isEmpty() || candidate.ordered()
+        ? candidate.startup()
+            + (candidate.cost() - candidate.startup()) * Math.min(1, limit / candidate.rows())
+        : candidate.cost() + candidate.rows() * (isLimited() ? 0.5 : SORT_COST);
+  }
+
+  /// Returns the goal for an input of which each row yields this many.
+  Goal scaled(double factor) {
+    return new Goal(order, Math.max(1, limit / factor));
   }
 
   Candidate cheaper(Candidate first, @Nullable Candidate second) {
     return second != null && cost(second) < cost(first) ? second : first;
+  }
+
+  /// Returns the cost of a known plan in percent of another's.
+  long percent(Candidate known, Candidate other) {
+    return (long) (100 * cost(known) / cost(other));
   }
 }

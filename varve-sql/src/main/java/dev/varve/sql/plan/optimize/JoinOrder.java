@@ -1,12 +1,13 @@
 package dev.varve.sql.plan.optimize;
 
+import dev.varve.sql.plan.Effect;
 import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
-import dev.varve.sql.plan.Subquery;
+import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.tuning.Threshold;
 import java.util.ArrayList;
@@ -80,13 +81,13 @@ final class JoinOrder {
           new Part(
               1L << singles.size(),
               leaf.columns,
-              optimizer.plan(leaf.plan, leaf.filters, Goal.NONE)));
+              optimizer.input(leaf.plan, leaf.filters, Goal.NONE)));
     }
     joining.forEach(this::addEdge);
     Part connected =
         estimates.tuning.reaches(Threshold.GREEDY_JOIN_TABLES, leaves.size()) ? null : exhaustive();
     Candidate best = (connected == null ? greedy() : connected).candidate;
-    return estimates.filter(goal.isLimited() ? pipelined(goal, best) : best, last);
+    return estimates.filter(goal.limit() < best.rows() ? pipelined(goal, best) : best, last);
   }
 
   private void flatten(Rel rel) {
@@ -150,10 +151,10 @@ final class JoinOrder {
               condition,
               term ->
                   leavesOf(term) == leaf
-                      && term instanceof Scalar.Apply
                       && !Preconditions.mayFail(term)
-                      && term.args().stream()
-                          .allMatch(arg -> arg.args().isEmpty() && !(arg instanceof Subquery)));
+                      && Effect.of(term) == Effect.NONE
+                      && Scalars.subqueries(List.of(term)).isEmpty()
+                      && optimizer.hasHarmlessValues(term));
       leaves.get(i).filters.addAll(Conditions.simplify(List.of(implied)));
     }
   }
@@ -172,7 +173,12 @@ final class JoinOrder {
   /// one match for each row of the larger table.
   private void addEdge(Scalar condition) {
     long mask = leavesOf(condition);
-    double selectivity = condition.is(Op.OR) ? 0.5 : estimates.selectivity(condition);
+    double selectivity =
+        condition.is(Op.OR)
+                && !condition.args().stream()
+                    .allMatch(branch -> branch.is(Op.EQ) && leavesOf(branch) == mask)
+            ? 0.5
+            : estimates.selectivity(condition);
 
     double earlier =
         edges.stream()
@@ -246,25 +252,55 @@ final class JoinOrder {
 
   /// Looks for a chain of index joins that starts in the goal's order and so can stop at its limit.
   private Candidate pipelined(Goal goal, Candidate general) {
-    for (int i = 0; i < leaves.size(); i++) {
+    Candidate best = general;
+    for (int i = 0; i < leaves.size() && optimizer.mayExplore(); i++) {
       Leaf leaf = leaves.get(i);
-      if (leaf.plan instanceof Rel.Scan && goal.within(leaf.columns) == goal) {
-        Candidate first = optimizer.plan(leaf.plan, leaf.filters, goal);
+      Goal own = inTermsOf(leaf, goal).scaled(general.rows() / singles.get(i).candidate.rows());
+      Candidate first = joins.leading(leaf.plan, leaf.filters, leaf.columns, own);
+      if (first != null) {
         Candidate chain =
-            first.ordered() || goal.order().isEmpty()
+            own.cost(first) < goal.cost(best)
                 ? extend(new Part(1L << i, leaf.columns, first))
                 : null;
-        if (chain != null
-            && chain.cost() * Math.min(1, goal.limit() / general.rows()) < goal.cost(general) / 2) {
-          return chain;
+        if (chain != null && goal.cost(chain) < goal.cost(general) / 2) {
+          best = goal.cheaper(best, chain);
         }
       }
     }
-    return general;
+    return best;
+  }
+
+  /// Replaces the sort columns that the joins equate with a leaf's.
+  private Goal inTermsOf(Leaf leaf, Goal goal) {
+    return new Goal(
+        goal.order().stream()
+            .map(
+                key ->
+                    new SortKey(
+                        equalColumn(key.column(), leaf), key.descending(), key.nullsFirst()))
+            .toList(),
+        goal.limit());
+  }
+
+  private Var equalColumn(Var column, Leaf leaf) {
+    for (Edge edge : edges) {
+      int side = edge.condition.is(Op.EQ) ? edge.condition.args().indexOf(column) : -1;
+      if (side >= 0
+          && edge.condition.arg(1 - side) instanceof Var other
+          && leaf.columns.contains(other)
+          && Scalars.hashable(other, column.type()) == other
+          && Scalars.hashable(column, other.type()) == column) {
+        return other;
+      }
+    }
+    return column;
   }
 
   private @Nullable Candidate extend(Part chain) {
-    for (Part next : singles) {
+    for (Part next :
+        singles.stream()
+            .sorted(Comparator.comparingDouble(part -> rows(chain, part, between(chain, part))))
+            .toList()) {
       Candidate joined =
           (next.leaves & chain.leaves) == 0
               ? loop(chain, next, between(chain, next), Double.POSITIVE_INFINITY)
@@ -299,10 +335,14 @@ final class JoinOrder {
     Conditions.Keys keys =
         Conditions.keys(on.stream().map(Edge::condition).toList(), a.columns, b.columns);
     Candidate best = joins.hash(JoinType.INNER, a.candidate, b.candidate, keys, rows(a, b, on));
+    best =
+        new SortedJoins(optimizer, estimates)
+            .ranged(JoinType.INNER, a.candidate, b.candidate, keys, best);
     best = Goal.NONE.cheaper(best, loop(a, b, on, best.cost()));
     return Goal.NONE.cheaper(best, loop(b, a, on, best.cost()));
   }
 
+  /// @param costLimit infinite if the join must be a loop
   private @Nullable Candidate loop(Part outer, Part inner, List<Edge> on, double costLimit) {
     if (on.isEmpty()
         || Long.bitCount(inner.leaves) > 1
@@ -310,11 +350,11 @@ final class JoinOrder {
       return null;
     }
     Leaf leaf = leaves.get(Long.numberOfTrailingZeros(inner.leaves));
+    List<Scalar> all = Rels.concat(leaf.filters, on.stream().map(Edge::condition).toList());
     Candidate probe =
-        joins.probe(
-            leaf.plan,
-            Rels.concat(leaf.filters, on.stream().map(Edge::condition).toList()),
-            outer.columns);
+        Double.isFinite(costLimit)
+            ? joins.probe(leaf.plan, all, outer.columns, Goal.NONE)
+            : joins.orderedProbe(leaf.plan, all, outer.columns, Goal.NONE);
     return probe == null
         ? null
         : joins.loop(JoinType.INNER, outer.candidate, probe, rows(outer, inner, on));

@@ -14,6 +14,7 @@ import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the algorithm of a join, and plans outer, semi and anti joins.
@@ -21,7 +22,7 @@ final class JoinPlanner {
   private static final double BUILD_COST = 1.5;
   private static final double PROBE_COST = 0.4;
   private static final int MAX_PROBED_SOURCES = 5;
-  private static final int MAX_PROBED_JOIN = 3;
+
   private static final int MANY_MATCHES = 32;
   private static final Scalar NO_MATCH = new Scalar.Constant(null, SqlType.BOOLEAN);
 
@@ -54,12 +55,19 @@ final class JoinPlanner {
       return new JoinOrder(optimizer, this, estimates)
           .plan(join.left(), join.right(), Rels.concat(on, filters), goal);
     }
-    Set<Var> leftColumns = Rels.columns(join.left());
-    List<Scalar> after = new ArrayList<>(filters);
+    return oneSided(join, on, filters, goal);
+  }
+
+  /// Plans an outer, semi or anti join.
+  private Candidate oneSided(Rel.Join join, List<Scalar> all, List<Scalar> filters, Goal goal) {
+    JoinType type = join.type();
     boolean full = type == JoinType.FULL;
+    Set<Var> leftColumns = Rels.columns(join.left());
+    Set<Var> rightColumns = Rels.columns(join.right());
+    List<Scalar> after = new ArrayList<>(filters);
+    List<Scalar> on = new ArrayList<>(all);
     List<Scalar> leftFilters =
         Conditions.take(after, f -> !full && !Scalars.reads(f, rightColumns));
-    Candidate loopSide = full ? null : probe(join.right(), on, leftColumns);
     List<Scalar> rightFilters =
         Conditions.take(
             on,
@@ -68,36 +76,132 @@ final class JoinPlanner {
                     && !Scalars.reads(c, leftColumns)
                     && !Scalars.isVolatile(c)
                     && (type.returnsPairs() || !Preconditions.mayFail(c, rightColumns)));
-    for (int i = 0; !full && (loopSide == null || !isPlain(join.right())) && i < on.size(); i++) {
+    Candidate left = optimizer.input(join.left(), leftFilters, Goal.NONE);
+    boolean onlyTests = !type.returnsPairs() || dropsMatches(after, join.right(), all);
+    Candidate probe =
+        full ? null : probe(join.right(), all, leftColumns, onlyTests ? Goal.FIRST : Goal.NONE);
+    for (int i = 0; !full && (probe == null || !isPlain(join.right())) && i < on.size(); i++) {
       rightFilters.addAll(Conditions.carriedOver(on.get(i), leftFilters, rightColumns));
     }
-    Goal leftGoal = loopSide != null && goal.isLimited() ? goal.within(leftColumns) : Goal.NONE;
-    Candidate left = optimizer.plan(join.left(), leftFilters, leftGoal);
-    Candidate right = optimizer.plan(join.right(), rightFilters, Goal.NONE);
-    double rows =
-        left.rows()
-            * (type.returnsPairs() ? Math.max(1, right.rows() * estimates.selectivity(on)) : 0.5);
+    Candidate right = optimizer.input(join.right(), rightFilters, Goal.NONE);
     Conditions.Keys keys = Conditions.keys(on, leftColumns, rightColumns);
+    double matches = right.rows() * estimates.selectivity(on);
+    double factor =
+        type.returnsPairs()
+            ? Math.max(1, matches)
+            : type == JoinType.SEMI ? Math.min(0.9, matches) : Math.max(0.5, 1 - matches);
+    double rows = left.rows() * factor;
+    Candidate best = unindexed(type, left, right, keys, leftColumns, rightColumns, rows);
+    best =
+        estimates.filter(
+            type == JoinType.SEMI
+                ? goal.cheaper(best, reversed(join.left(), leftFilters, right, on, best))
+                : best,
+            after);
+    BinaryOperator<Candidate> loops =
+        (outer, each) ->
+            estimates.filter(
+                loop(
+                    type,
+                    outer,
+                    onlyTests && type.returnsPairs() ? first(each, Goal.FIRST) : each,
+                    rows),
+                after);
+    best = probe == null ? best : goal.cheaper(best, loops.apply(left, probe));
+    Candidate each =
+        !full && goal.limit() < best.rows()
+            ? orderedProbe(join.right(), all, leftColumns, onlyTests ? Goal.FIRST : Goal.NONE)
+            : null;
+    Candidate leading =
+        each == null
+            ? null
+            : leading(
+                join.left(), leftFilters, leftColumns, goal.scaled(best.rows() / left.rows()));
+    return each == null || leading == null ? best : goal.cheaper(best, loops.apply(leading, each));
+  }
+
+  /// Plans the input that gives a chain of loops its order, or returns null if it cannot.
+  @Nullable Candidate leading(Rel input, List<Scalar> filters, Set<Var> columns, Goal goal) {
+    if (!optimizer.mayExplore()
+        || (goal.within(columns) != goal && !columns.containsAll(estimates.computed.sources(goal)))
+        || Rels.isVolatile(input)) {
+      return null;
+    }
+    Candidate rows = optimizer.input(input, filters, goal);
+    rows = goal.within(columns) == goal ? optimizer.streams.sort(input, filters, goal, rows) : rows;
+    return rows.ordered() || goal.within(columns) == goal ? estimates.sorted(rows, goal) : null;
+  }
+
+  private Candidate unindexed(
+      JoinType type,
+      Candidate left,
+      Candidate right,
+      Conditions.Keys keys,
+      Set<Var> leftColumns,
+      Set<Var> rightColumns,
+      double rows) {
     double cost = hashCost(left, right, !keys.left().isEmpty(), rows);
     guard(keys.rest(), rightColumns, keys.left(), keys.right());
     guard(keys.rest(), leftColumns, keys.right(), keys.left());
-    Candidate best =
+    Candidate hashed =
         estimates.candidate(hash(type, left, right, keys, rows).plan(), rows, cost, false);
-    if (loopSide != null) {
-      Candidate loop = loop(type, left, loopSide, rows);
-      best =
-          leftGoal.isLimited()
-                  && goal.order().isEmpty()
-                  && after.isEmpty()
-                  && goal.limit() * loopSide.cost() < right.cost()
-              ? loop
-              : goal.cheaper(best, loop);
+    return new SortedJoins(optimizer, estimates).ranged(type, left, right, keys, hashed);
+  }
+
+  /// Returns whether a filter above a left join keeps only the rows without a match.
+  private static boolean dropsMatches(List<Scalar> filters, Rel right, List<Scalar> on) {
+    return filters.stream()
+        .anyMatch(
+            f ->
+                f.is(Op.IS_NULL)
+                    && f.arg(0) instanceof Var column
+                    && (rejectNulls(on, Set.of(column))
+                        || (right instanceof Rel.Scan scan
+                            && scan.columns().contains(column)
+                            && column.ordinal() >= 0
+                            && scan.table().columns().get(column.ordinal()).notNull())));
+  }
+
+  /// Plans a semi join that looks up the left rows for each distinct key of the right ones.
+  private @Nullable Candidate reversed(
+      Rel left, List<Scalar> leftFilters, Candidate right, List<Scalar> on, Candidate general) {
+    Set<Var> rightColumns = Rels.columns(right.plan());
+    List<Var> keys = Scalars.columns(on).stream().filter(rightColumns::contains).toList();
+    double groups =
+        Math.min(
+            right.rows(),
+            keys.stream()
+                .mapToDouble(
+                    key -> estimates.isStored(key) ? estimates.distinct(key) : right.rows())
+                .reduce(1, (a, b) -> a * b));
+    if (right.cost() + groups * ScanPlanner.GET_COST > general.cost()
+        || !keys.stream().allMatch(key -> Conditions.fix(on, key, rightColumns))
+        || !on.stream().allMatch(c -> Preconditions.isOnGroups(c, rightColumns, keys))
+        || !estimates.tuning.allows(Shortcut.REVERSED_SEMI_JOIN)) {
+      return null;
     }
-    return estimates.filter(best, after);
+    Candidate probe = probe(left, Rels.concat(leftFilters, on), rightColumns, Goal.NONE);
+    return probe == null
+        ? null
+        : loop(
+            JoinType.INNER,
+            estimates.candidate(
+                new Rel.Aggregate(right.plan(), keys, List.of()),
+                groups,
+                right.cost() + right.rows(),
+                false),
+            probe,
+            general.rows());
+  }
+
+  /// Keeps the first row of a plan.
+  Candidate first(Candidate rows, Goal goal) {
+    return estimates.candidate(
+        new Rel.Limit(rows.plan(), Scalars.ONE, Scalars.NULL), 1, goal.cost(rows), false);
   }
 
   private static boolean rejectNulls(List<Scalar> filters, Set<Var> columns) {
-    return filters.stream().anyMatch(filter -> Scalars.rejectsNulls(filter, columns));
+    return filters.stream().anyMatch(filter -> Preconditions.rejectsNulls(filter, columns));
   }
 
   /// Turns the conditions on one side alone into a key that is null if they fail. They are then
@@ -152,49 +256,70 @@ final class JoinPlanner {
     return estimates.candidate(
         new Rel.LoopJoin(type, left.plan(), right.plan()),
         rows,
-        left.cost() + left.rows() * right.cost(),
+        left.cost()
+            + left.rows() * (type.returnsPairs() ? right.cost() : Goal.FIRST.cost(right))
+            + (optimizer.isRepeated() ? 0 : estimates.indexing(right.plan())),
         left.ordered());
   }
 
   /// Plans the inner side of an index join, or returns null if no index applies.
-  @Nullable Candidate probe(Rel inner, List<Scalar> conditions, Set<Var> outer) {
+  @Nullable Candidate probe(Rel inner, List<Scalar> conditions, Set<Var> outer, Goal goal) {
+    Candidate each = repeated(inner, conditions, goal);
+    return each != null
+            && seeksBy(each.plan(), outer)
+            && estimates.tuning.allows(Shortcut.INDEX_JOIN)
+        ? each
+        : null;
+  }
+
+  /// Like [#probe], for a join that must keep the order of its outer rows. A temporary index will
+  /// do.
+  @Nullable Candidate orderedProbe(Rel inner, List<Scalar> conditions, Set<Var> outer, Goal goal) {
+    Candidate each =
+        canRepeat(inner)
+            ? repeated(inner, conditions, goal)
+            : probe(inner, conditions, outer, goal);
+    return each == null
+            || !(seeksBy(each.plan(), outer) || estimates.indexing(each.plan()) > 0)
+            || !estimates.tuning.allows(Shortcut.INDEX_JOIN)
+        ? null
+        : estimates.candidate(
+            each.plan(),
+            each.rows(),
+            Math.max(ScanPlanner.GET_COST, each.cost()),
+            Math.max(ScanPlanner.GET_COST, each.startup()),
+            false);
+  }
+
+  private @Nullable Candidate repeated(Rel inner, List<Scalar> conditions, Goal goal) {
     if (inner instanceof Rel.CommonScan scan && scan.table().canInline()) {
-      return probe(scan.table().query().logical(), conditions, outer);
+      return repeated(scan.table().query().logical(), conditions, goal);
     }
-    if (!(canProbe(inner)
+    if (!(isPlain(inner)
+            || (optimizer.mayExplore() && canRepeat(inner))
             || (estimates.tuning.reaches(Threshold.PROBED_SYSTEM_ROWS, largestSystemTable(inner))
                 && isSmall(inner)))
         || Rels.isVolatile(inner)
         || conditions.stream().anyMatch(Scalars::isVolatile)) {
       return null;
     }
-    Candidate candidate = optimizer.repeatedly(() -> optimizer.plan(inner, conditions, Goal.NONE));
-    return seeksBy(candidate.plan(), outer) && estimates.tuning.allows(Shortcut.INDEX_JOIN)
-        ? candidate
-        : null;
+    return optimizer.repeatedly(() -> optimizer.input(inner, conditions, goal));
   }
 
-  /// Returns whether a join key can reach a scan: directly, or through the keys of a grouping or a
-  /// window, or in each branch of a union.
-  static boolean canProbe(Rel inner) {
-    return isPlain(inner) || (isSmall(inner) && passesKeys(inner, false));
-  }
-
-  private static boolean passesKeys(Rel rel, boolean nested) {
-    if (!Scalars.subqueries(Rels.expressions(rel)).isEmpty()) {
-      return false;
-    }
+  /// Returns whether a plan reads only local rows that are cheap to open, and takes no locks.
+  static boolean canRepeat(Rel rel) {
     return switch (rel) {
       case Rel.Scan scan -> !scan.table().isVirtual();
-      case Rel.Filter _, Rel.Compute _, Rel.Sort _ -> passesKeys(((Rel.Unary) rel).input(), nested);
-      case Rel.Aggregate r -> !r.keys().isEmpty() && passesKeys(r.input(), true);
-      case Rel.Window r -> !r.spec().partition().isEmpty() && passesKeys(r.input(), true);
-      case Rel.Union _ -> Rels.inputs(rel).stream().allMatch(input -> passesKeys(input, true));
-      case Rel.Join _ ->
-          nested
-              && sources(rel) <= MAX_PROBED_JOIN
-              && Rels.inputs(rel).stream().allMatch(JoinPlanner::isPlain);
-      default -> false;
+      case Rel.CommonScan scan ->
+          !scan.table().canInline() || canRepeat(scan.table().query().logical());
+      case Rel.Gather _,
+          Rel.Lock _,
+          Rel.FileScan _,
+          Rel.CopyScan _,
+          Rel.Recursive _,
+          Rel.WorkScan _ ->
+          false;
+      default -> Rels.inputs(rel).stream().allMatch(JoinPlanner::canRepeat);
     };
   }
 

@@ -6,7 +6,6 @@ import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.function.TableFunction;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.CommonTable;
-import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Recheck;
 import dev.varve.sql.plan.Rel;
@@ -26,9 +25,11 @@ import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -43,12 +44,13 @@ public final class Optimizer {
   static final double UNKNOWN_LIMIT = 100;
   private static final double ROUND_TRIP_COST = 500;
   private static final int MAX_UNNESTED = 32;
+  private static final int MAX_STEPS = 5000;
 
   private final StatementContext context;
   private final Estimates estimates;
   private final JoinPlanner joins;
   private final Folding folding;
-  private final StreamPlanner streams;
+  final StreamPlanner streams;
   private final ScalarInlining inlining;
   private final SharedFilters shared;
   private final IdentityHashMap<Rel, Candidate> pinned = new IdentityHashMap<>(2);
@@ -57,6 +59,11 @@ public final class Optimizer {
   private boolean repeated;
 
   private int decorrelations;
+  private int steps;
+
+  private record Request(List<Scalar> filters, Goal goal, boolean repeated) {}
+
+  private IdentityHashMap<Rel, Map<Request, Candidate>> inputs = new IdentityHashMap<>(2);
 
   /// The expressions for which each subquery may become a join. A second join of the same subquery
   /// would introduce its columns twice.
@@ -92,6 +99,8 @@ public final class Optimizer {
   }
 
   private Command withNested(Command command) {
+    estimates.read.add(command.expressions());
+    estimates.read.add(command.source());
     optimizeSubqueries(command.expressions());
     Command planned =
         command.with(
@@ -108,7 +117,7 @@ public final class Optimizer {
   }
 
   private Rel optimize(Rel logical, Goal goal) {
-    Rel plan = plan(logical, List.of(), goal).plan();
+    Rel plan = apart(() -> plan(logical, List.of(), goal)).plan();
     Rels.visit(
         plan,
         rel -> {
@@ -148,7 +157,7 @@ public final class Optimizer {
   private void optimizeSubqueries(List<Scalar> expressions) {
     for (Subquery subquery : Scalars.subqueries(expressions)) {
       boolean exists = subquery.kind() == Subquery.Kind.EXISTS;
-      Goal goal = exists ? new Goal(List.of(), 1) : Goal.NONE;
+      Goal goal = exists ? Goal.FIRST : Goal.NONE;
       subquery.optimize(
           logical -> {
             // EXISTS does not evaluate its select list, even if that is volatile.
@@ -204,7 +213,7 @@ public final class Optimizer {
   }
 
   /// Returns whether the rows come from a sort, whose order a join would not keep.
-  private static boolean isSorted(Rel rel) {
+  static boolean isSorted(Rel rel) {
     return switch (rel) {
       case Rel.Sort _ -> true;
       case Rel.Aggregate _ -> false;
@@ -225,6 +234,7 @@ public final class Optimizer {
   /// Plans the rows of `rel` that pass the filters, none of which is volatile.
   Candidate plan(Rel rel, List<Scalar> filters, Goal goal) {
     context.checkCancelled();
+    steps++;
     Candidate best =
         switch (rel) {
           case Rel.Scan r -> scan(r, filters, goal);
@@ -232,12 +242,13 @@ public final class Optimizer {
           case Rel.Barrier r -> barrier(r, filters, goal);
           case Rel.Lock r -> lock(r, filters, goal);
           case Rel.Compute r -> compute(r, filters, goal);
-          case Rel.Join r -> joins.plan(r, filters, goal);
-          case Rel.LoopJoin r -> lateral(r, filters, goal);
+          case Rel.Join r -> new LateSubqueries(estimates).apply(joins.plan(r, filters, goal));
+          case Rel.LoopJoin r -> new LateralPlanner(this, joins, estimates).plan(r, filters, goal);
           case Rel.Aggregate r -> aggregate(r, filters, goal);
           case Rel.Window r -> window(r, filters, goal);
           case Rel.Sort r -> sort(r, filters, goal);
-          case Rel.Limit r -> estimates.filter(limit(r), filters);
+          case Rel.Limit r ->
+              new LateSubqueries(estimates).apply(estimates.filter(limit(r), filters));
           case Rel.Union r -> new UnionPlanner(this, estimates, r, false).plan(filters, goal);
           case Rel.GapFill r -> gapFill(r, filters);
           case Rel.CommonScan r ->
@@ -277,12 +288,54 @@ public final class Optimizer {
                           FileHints.pushed(r, applied),
                           r.source().layout().estimatedRows(),
                           applied));
-          case Rel.HashJoin _, Rel.HashLookup _, Rel.BestOfGroups _ ->
+          case Rel.HashJoin _, Rel.SortedJoin _, Rel.HashLookup _, Rel.BestOfGroups _ ->
               throw new IllegalArgumentException("already optimized");
         };
     return best.ordered() && goal.order().isEmpty()
-        ? new Candidate(best.plan(), best.rows(), best.cost(), false)
+        ? new Candidate(best.plan(), best.rows(), best.cost(), best.startup(), false)
         : best;
+  }
+
+  /// Like [#plan], for an input that each order of the joins around it asks for again.
+  Candidate input(Rel rel, List<Scalar> filters, Goal goal) {
+    Request request = new Request(List.copyOf(filters), goal, repeated);
+    Map<Request, Candidate> known = inputs.computeIfAbsent(rel, _ -> new HashMap<>(2));
+    Candidate found = known.get(request);
+    if (found == null) {
+      found = plan(rel, filters, goal);
+      known.put(request, found);
+    }
+    return found;
+  }
+
+  /// Plans a part that shares no operator with the rest, although it may read the same logical
+  /// plan.
+  Candidate apart(Supplier<Candidate> planner) {
+    IdentityHashMap<Rel, Map<Request, Candidate>> others = inputs;
+    inputs = new IdentityHashMap<>(2);
+    Candidate planned = planner.get();
+    inputs = others;
+    return planned;
+  }
+
+  /// Returns whether there is time for alternatives that plan a whole input again. They nest, so
+  /// their number can grow exponentially.
+  boolean mayExplore() {
+    return steps < MAX_STEPS;
+  }
+
+  /// Returns whether the parts of a condition that read no row cannot fail, so that nothing needs
+  /// to guard them.
+  boolean hasHarmlessValues(Scalar part) {
+    return Scalars.columns(List.of(part)).isEmpty()
+        ? Scalars.cannotFail(part) || folding.decide(Scalars.test(Op.IS_NULL, part)) != null
+        : part.args().stream()
+            .limit(part.is(Op.ANY) ? 2 : Long.MAX_VALUE)
+            .allMatch(this::hasHarmlessValues);
+  }
+
+  boolean isRepeated() {
+    return repeated;
   }
 
   private double rows(TableCall call) {
@@ -358,7 +411,11 @@ public final class Optimizer {
         filters,
         applied ->
             new ScanPlanner(
-                    context, estimates, scan, applied, applied == filters ? goal : Goal.NONE)
+                    context,
+                    estimates,
+                    scan,
+                    Conditions.withAgreement(applied),
+                    applied == filters ? goal : Goal.NONE)
                 .best());
   }
 
@@ -442,7 +499,7 @@ public final class Optimizer {
         Comparator.comparing(
             c -> Scalars.isCorrelated(c) || (c.is(Op.NOT) && c.arg(0) instanceof Subquery)));
     for (Scalar condition : conditions) {
-      Rel joined = unnested < MAX_UNNESTED ? Unnesting.join(input, condition) : null;
+      Rel joined = unnested < MAX_UNNESTED ? Unnesting.join(input, condition, folding) : null;
       if (joined == null || !estimates.tuning.allows(Shortcut.UNNESTING)) {
         pushed.add(condition);
       } else {
@@ -519,28 +576,6 @@ public final class Optimizer {
     return estimates.candidate(plan, input.rows(), input.cost(), input.ordered());
   }
 
-  private Candidate lateral(Rel.LoopJoin join, List<Scalar> filters, Goal goal) {
-    Set<Var> rightColumns = Rels.columns(join.right());
-    List<Scalar> after = new ArrayList<>(filters);
-    Rel inner = join.right();
-    if (join.type() == JoinType.INNER && inner instanceof Rel.Filter on) {
-      // A condition on the left rows may guard a function that would fail for the others.
-      List<Scalar> rest = new ArrayList<>(on.conditions());
-      Set<Var> own = Rels.columns(on.input());
-      after.addAll(Conditions.take(rest, f -> !Scalars.reads(f, own) && !Scalars.isVolatile(f)));
-      inner = Rels.filter(on.input(), rest);
-    }
-    Candidate left =
-        plan(
-            join.left(),
-            Conditions.take(after, f -> !Scalars.reads(f, rightColumns)),
-            goal.within(Rels.columns(join.left())));
-    Rel each = inner;
-    Candidate right = repeatedly(() -> plan(each, List.of(), Goal.NONE));
-    return estimates.filter(
-        joins.loop(join.type(), left, right, left.rows() * right.rows()), after);
-  }
-
   private Candidate aggregate(Rel.Aggregate aggregate, List<Scalar> filters, Goal goal) {
     List<Scalar> after = new ArrayList<>(filters);
     List<Scalar> before =
@@ -549,6 +584,15 @@ public final class Optimizer {
             Rels.concat(aggregate.keys(), Rels.results(aggregate.calls())),
             aggregate.keys(),
             f -> !aggregate.keys().isEmpty() && !Scalars.isCorrelated(f));
+    if (aggregate.calls().isEmpty()
+        && !aggregate.keys().isEmpty()
+        && aggregate.keys().stream()
+            .allMatch(key -> Conditions.fix(before, key, Rels.columns(aggregate)))
+        && !Rels.isVolatile(aggregate)
+        && estimates.tuning.allows(Shortcut.FIRSTS_OF_GROUPS)) {
+      return estimates.filter(
+          joins.first(plan(aggregate.input(), before, Goal.FIRST), Goal.FIRST), after);
+    }
     Candidate all = plan(aggregate.input(), before, Goal.NONE);
     Candidate input = Goal.NONE.cheaper(all, extremes(aggregate));
     input = Goal.NONE.cheaper(input, FirstsPlanner.ofAggregate(this, estimates, aggregate, before));
@@ -567,42 +611,43 @@ public final class Optimizer {
   /// For nothing but `min` and `max` of indexed columns, plans an input of one row for each.
   private @Nullable Candidate extremes(Rel.Aggregate aggregate) {
     Rel input = aggregate.input();
-    Rel base = input;
-    while ((base instanceof Rel.Filter || base instanceof Rel.Barrier)
-        && Scalars.subqueries(Rels.expressions(base)).isEmpty()) {
-      base = ((Rel.Unary) base).input();
-    }
+
     if (!aggregate.keys().isEmpty()
         || aggregate.calls().isEmpty()
-        || !(base instanceof Rel.Scan || (base instanceof Rel.Union && JoinPlanner.canProbe(base)))
+        || !aggregate.calls().stream()
+            .allMatch(
+                call ->
+                    call.is(AggregateFunction.Intrinsic.MIN)
+                        || call.is(AggregateFunction.Intrinsic.MAX))
+        || !JoinPlanner.canRepeat(input)
+        || !mayExplore()
         || Rels.isVolatile(input)
         || !estimates.tuning.allows(Shortcut.INDEXED_EXTREMES)) {
       return null;
     }
     List<Var> columns =
-        base instanceof Rel.Union union ? union.columns() : ((Rel.Scan) base).columns();
+        aggregate.calls().stream().flatMap(call -> call.inputs().stream()).distinct().toList();
     List<Rel.Branch> branches = new ArrayList<>();
     double cost = 0;
     for (SetCall call : aggregate.calls()) {
       boolean max = call.is(AggregateFunction.Intrinsic.MAX);
-      if (!max && !call.is(AggregateFunction.Intrinsic.MIN)) {
-        return null;
-      }
+
       Var column = call.args().getFirst();
       Goal first = new Goal(List.of(new SortKey(column, max, max)), 1);
       Candidate ordered =
-          plan(
-              input,
-              column.nullable()
-                  ? List.of(Scalars.not(Scalars.test(Op.IS_NULL, column)))
-                  : List.of(),
-              first);
+          apart(
+              () ->
+                  plan(
+                      input,
+                      column.nullable()
+                          ? List.of(Scalars.not(Scalars.test(Op.IS_NULL, column)))
+                          : List.of(),
+                      first));
       if (!ordered.ordered()) {
         return null;
       }
       cost += first.cost(ordered);
-      branches.add(
-          new Rel.Branch(new Rel.Limit(ordered.plan(), Scalars.ONE, Scalars.NULL), columns));
+      branches.add(new Rel.Branch(joins.first(ordered, first).plan(), columns));
     }
     return estimates.candidate(
         branches.size() == 1 ? branches.getFirst().plan() : new Rel.Union(branches, columns),
@@ -629,8 +674,13 @@ public final class Optimizer {
   }
 
   private Candidate sort(Rel.Sort sort, List<Scalar> filters, Goal outer) {
+    boolean satisfies =
+        Collections.indexOfSubList(SortKey.distinct(sort.keys()), SortKey.distinct(outer.order()))
+            == 0;
     Goal goal =
-        new Goal(sort.keys(), outer.order().isEmpty() ? outer.limit() : Double.POSITIVE_INFINITY);
+        new Goal(
+            sort.keys(),
+            outer.order().isEmpty() || satisfies ? outer.limit() : Double.POSITIVE_INFINITY);
     Candidate input =
         new NearestPlanner(estimates, goal)
             .improve(plan(sort.input(), filters, goal), sort.input(), filters);
@@ -639,7 +689,8 @@ public final class Optimizer {
         input.ordered() ? input.plan() : new Rel.Sort(input.plan(), sort.keys()),
         input.rows(),
         goal.cost(input),
-        sort.keys().equals(outer.order()));
+        goal.cost(input),
+        satisfies);
   }
 
   /// Returns a logical operator that stands for a finished plan. No filter or join key enters it.
@@ -674,17 +725,12 @@ public final class Optimizer {
             ? Double.POSITIVE_INFINITY
             : estimates.number(limit.count(), UNKNOWN_LIMIT);
     Candidate ranked = new SearchPlanner(context, estimates).ranked(limit, count, this);
-    Candidate input =
-        ranked != null
-            ? ranked
-            : plan(
-                limit.input(),
-                List.of(),
-                new Goal(List.of(), Math.max(1, count + estimates.number(limit.offset(), 0))));
+    Goal goal = new Goal(List.of(), Math.max(1, count + estimates.number(limit.offset(), 0)));
+    Candidate input = ranked != null ? ranked : plan(limit.input(), List.of(), goal);
     return estimates.candidate(
         new Rel.Limit(input.plan(), limit.count(), limit.offset()),
         Math.min(count, input.rows()),
-        input.cost(),
+        goal.cost(input),
         false);
   }
 

@@ -105,6 +105,7 @@ final class PartitionPlanner {
     List<Var> ordered = new ArrayList<>();
     scan.table().columns().forEach(column -> ordered.add(own.get(leaf.columnIndex(column.name()))));
     ordered.add(own.getLast());
+    estimates.read.addSources(scan.columns(), ordered);
     estimates.hideLike(scan.columns().getLast(), own);
     return new Rel.Branch(new Rel.Scan(leaf, scan.alias(), own, new Access.Full()), ordered);
   }

@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /// The two questions that a rewrite asks before it moves an expression: whether the expression can
 /// fail on rows that it would not have seen, and whether it tells equal keys apart.
@@ -61,11 +62,30 @@ final class Preconditions {
 
   /// Returns whether a plan may fail on some of its rows.
   static boolean mayFail(Rel plan) {
+    return mayFail(plan, _ -> true);
+  }
+
+  /// Columns that nothing reads are not computed, and views have many.
+  private static boolean mayFailForItsResult(Subquery subquery) {
+    ReadColumns read = new ReadColumns();
+    read.add(List.of(subquery));
+    return mayFail(subquery.logical(), read::has);
+  }
+
+  /// Likewise, if only some of its computed columns are read.
+  static boolean mayFail(Rel plan, Predicate<Var> read) {
     if (plan instanceof Rel.CommonScan scan && scan.table().canInline()) {
-      return mayFail(scan.table().query().logical());
+      return mayFail(scan.table().query().logical(), read);
     }
-    return Rels.expressions(plan).stream().anyMatch(Preconditions::mayFail)
-        || Rels.inputs(plan).stream().anyMatch(Preconditions::mayFail);
+    List<Scalar> values = Rels.expressions(plan);
+    return IntStream.range(0, values.size())
+            .anyMatch(
+                i ->
+                    (!(plan instanceof Rel.Compute compute)
+                            || read.test(compute.columns().get(i))
+                            || Scalars.isVolatile(values.get(i)))
+                        && mayFail(values.get(i)))
+        || Rels.inputs(plan).stream().anyMatch(input -> mayFail(input, read));
   }
 
   private static boolean mayFail(Scalar scalar, Predicate<Scalar> readsRow) {
@@ -80,10 +100,14 @@ final class Preconditions {
           subquery.correlation().isEmpty()
               || (subquery.kind() != Subquery.Kind.VALUE
                   && subquery.kind() != Subquery.Kind.ROW
-                  && !mayFail(subquery.logical()));
+                  && !mayFailForItsResult(subquery));
       case Scalar.Apply apply ->
           switch (apply.op()) {
-            case ADD, SUBTRACT, MULTIPLY, DIVIDE, REMAINDER, NEGATE -> false;
+            case ADD, SUBTRACT, MULTIPLY, NEGATE -> false;
+            case DIVIDE, REMAINDER ->
+                apply.type().isInteger()
+                    && apply.arg(1) instanceof Scalar.Constant(Long divisor, SqlType _)
+                    && divisor > 0;
             case LIKE, ILIKE -> Scalars.columns(apply.args().subList(1, 3)).isEmpty();
             case CAST -> widens(apply.arg(0).type(), apply.type());
             default -> true;
@@ -100,6 +124,16 @@ final class Preconditions {
             || from.isSame(to)
             || (ordered && (from.isInteger() || from.isFloat()) && to.isNumeric())
             || (ordered && from.isDateTime() && to.isDateTime()));
+  }
+
+  /// Returns whether a condition cannot be true when all the columns are null. One that may fail
+  /// must not reach the rows that an outer join drops, so it counts only if it tests a column
+  /// itself.
+  static boolean rejectsNulls(Scalar condition, Set<Var> columns) {
+    return Scalars.rejectsNulls(condition, columns)
+        && (!mayFail(condition)
+            || condition.args().stream()
+                .anyMatch(arg -> arg instanceof Var && columns.contains(arg)));
   }
 
   /// Removes and returns the conditions that may apply before rows are grouped by `keys`.

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A condition in the form `column op values`, where the values are known before the scan starts.
 ///
-/// @param op `EQ` (any of the values), `IS_NULL` or an inequality
+/// @param op `EQ` (any of the values), `IS_NULL`, `NOT` (not null) or an inequality
 /// @param source the condition that this restriction replaces, or null if it only narrows one
 record Restriction(Var column, Op op, List<Scalar> values, @Nullable Scalar source) {
   /// Returns the restrictions that a condition places on the columns of a scan.
@@ -24,8 +24,14 @@ record Restriction(Var column, Op op, List<Scalar> values, @Nullable Scalar sour
     if (condition instanceof Scalar.Call call) {
       return prefix(call, columns);
     }
-    if (!(condition instanceof Scalar.Apply apply)) {
+    if (!(Conditions.withoutWidening(condition) instanceof Scalar.Apply apply)) {
       return List.of();
+    }
+    if (apply.is(Op.NOT)
+        && apply.arg(0).is(Op.IS_NULL)
+        && apply.arg(0).arg(0) instanceof Var present
+        && columns.contains(present)) {
+      return List.of(new Restriction(present, Op.NOT, List.of(), condition));
     }
     boolean swap = apply.op().isComparison() && !columns.contains(apply.arg(0));
     List<Scalar> args = swap ? apply.args().reversed() : apply.args();

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.plan.Access;
+import dev.varve.sql.plan.Effect;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
@@ -15,19 +16,31 @@ import dev.varve.sql.plan.bind.IndexExpressions;
 import dev.varve.sql.plan.bind.SystemColumns;
 import dev.varve.sql.storage.DerivedKind;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.row.KeyRows;
+import dev.varve.sql.table.IndexRanges;
 import dev.varve.sql.tuning.Shortcut;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TidType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses how to read one table.
 final class ScanPlanner {
   static final double GET_COST = 15;
-  private static final double SEEK_COST = 30;
+  static final double SEEK_COST = 30;
+  private static final double ENTRY_COST = 2;
+
+  /// Entries are tested before their rows are fetched if at most this share passes.
+  private static final double TESTED_SHARE_MAX = 0.5;
+
+  /// The share of rows with one value of an indexed expression, which has no statistics.
+  private static final double EXPRESSION_SELECTIVITY = 0.005;
 
   /// Optimistic, because the executor abandons a range that turns out to be large.
   private static final double BOUND_SELECTIVITY = 0.04;
@@ -49,9 +62,12 @@ final class ScanPlanner {
   private final List<Restriction> restrictions = new ArrayList<>();
   private final double tableRows;
   private final double resultRows;
+  private final double rowCost;
 
   /// The key of the partial or expression index that is being planned.
   private List<Var> computedKey = List.of();
+
+  private List<Scalar> predicate = List.of();
 
   ScanPlanner(
       StatementContext context,
@@ -63,7 +79,8 @@ final class ScanPlanner {
     this.estimates = estimates;
     this.scan = scan;
     this.conditions = conditions;
-    this.goal = goal;
+    // Matches are often not spread evenly, so a limit alone does not favor a scan over an index.
+    this.goal = goal.order().isEmpty() ? Goal.NONE : goal;
     conditions.forEach(condition -> restrictions.addAll(Restriction.of(condition, scan.columns())));
     conditions.stream()
         .filter(condition -> KeyLists.isLong(condition, estimates.tuning))
@@ -71,9 +88,12 @@ final class ScanPlanner {
     restrictions.sort(Comparator.comparingInt(restriction -> restriction.values().size()));
     if (hasChoice()) {
       estimates.gather(scan.table());
+    } else if (!conditions.isEmpty()) {
+      estimates.gatherIfJoined(scan.table());
     }
+    rowCost = estimates.rowCost(scan.table());
     tableRows = estimates.rows(scan.table());
-    resultRows = estimates.storedRows(scan.table()) * estimates.selectivity(conditions);
+    resultRows = estimates.storedRows(scan.table()) * estimates.storedShare(scan, conditions);
   }
 
   /// Returns whether several indexes compete, none of which finds a single row. A range that is the
@@ -82,7 +102,7 @@ final class ScanPlanner {
     int usable = 0;
     for (Index index : scan.table().accessPaths()) {
       if (index.isOrdered()) {
-        if (index.unique() && equalities(index).size() == index.columns().size()) {
+        if (index.unique() && equalities(index, 0).size() == index.columns().size()) {
           return false;
         }
         Var first = column(index, 0);
@@ -90,9 +110,23 @@ final class ScanPlanner {
             restrictions.stream().anyMatch(r -> r.column() == first) || direction(index) != 0
                 ? 1
                 : 0;
+        usable += needsStatistics(index) ? 2 : 0;
       }
     }
-    return usable > 1;
+    return usable > 1
+        || (!conditions.isEmpty()
+            && scan.table().indexes().stream()
+                .anyMatch(index -> index.shape().predicate() != null));
+  }
+
+  /// Returns whether an index could be read in a way that cannot give up.
+  private boolean needsStatistics(Index index) {
+    int fixed = equalities(index, 0).size();
+    return skipped(index, fixed) > 0
+        || (!index.holdsRows()
+            && (find(index, fixed, Op.NOT, Op.NOT) != null
+                || (direction(index) != 0 && conditions.size() > fixed)
+                || (restrictions.isEmpty() && covers(index))));
   }
 
   Candidate best() {
@@ -190,7 +224,7 @@ final class ScanPlanner {
   private Candidate fullScan() {
     boolean zoned = scan.table().space().columnar() && scan.table().series() == null;
     Access.Full all = new Access.Full(zoned ? zones(null) : List.of());
-    return finish(all, tableRows, SEEK_COST + tableRows, false, conditions);
+    return finish(all, tableRows, SEEK_COST + tableRows * rowCost, false, conditions);
   }
 
   private Candidate bestSingleIndex() {
@@ -203,15 +237,33 @@ final class ScanPlanner {
     }
     for (Index index : scan.table().indexes()) {
       if (index.isReadable() && index.isComputed() && context.derivedKind(index.kind()) == null) {
-        best = goal.cheaper(best, computed(index));
+        Candidate found = computed(index);
+        best = found != null && isSafer(found, best, index) ? found : goal.cheaper(best, found);
+      }
+    }
+    for (Index index : scan.table().accessPaths()) {
+      Candidate skipping = index.isOrdered() ? skipping(index) : null;
+      if (skipping != null
+          && estimates.tuning.reaches(Threshold.SKIP_SCAN_PERCENT, goal.percent(best, skipping))) {
+        best = skipping;
       }
     }
     return goal.cheaper(best, byAddress());
   }
 
+  /// The rows of a partial index are often at one end of the table, as those of a queue are. An
+  /// ordered scan of the table only seems to reach them early.
+  private boolean isSafer(Candidate partial, Candidate best, Index index) {
+    return index.shape().predicate() != null
+        && goal.isLimited()
+        && partial.ordered()
+        && best.cost() > tableRows
+        && resultRows < tableRows / 2;
+  }
+
   private @Nullable Candidate byAddress() {
     Var key = scan.columns().getLast();
-    if (!key.used() || scan.table().series() != null) {
+    if (conditions.stream().noneMatch(each -> Scalars.reads(each, List.of(key)))) {
       return null;
     }
     Var address = new Var("ctid", TidType.TID);
@@ -277,7 +329,10 @@ final class ScanPlanner {
       }
     }
     computedKey = key;
-    return range(index);
+    predicate = Scalars.split(Op.AND, bound.predicate());
+    Candidate found = range(index);
+    predicate = List.of();
+    return found;
   }
 
   /// Reads each branch of an `OR` through its own index, without the rows of earlier branches.
@@ -307,7 +362,10 @@ final class ScanPlanner {
 
   private Candidate finish(
       Access access, double scanned, double cost, boolean ordered, List<Scalar> rest) {
-    boolean searches = access instanceof Access.Search || access instanceof Access.Terms;
+    boolean searches =
+        access instanceof Access.Search
+            || access instanceof Access.Terms
+            || (access instanceof Access.Range range && range.index().isComputed() && !ordered);
     double rows =
         access instanceof Access.Lookup ? 1 : searches ? Math.min(scanned, resultRows) : resultRows;
     double shown =
@@ -348,17 +406,43 @@ final class ScanPlanner {
   }
 
   private @Nullable Candidate range(Index index) {
-    List<Restriction> used = equalities(index);
+    return range(index, equalities(index, 0), IndexRanges.Skip.NONE);
+  }
+
+  /// Plans a range for each stored value of the columns that precede a restricted one.
+  private @Nullable Candidate skipping(Index index) {
+    List<Restriction> fixed = equalities(index, 0);
+    int width = skipped(index, fixed.size());
+    return width == 0 || !estimates.isSampled(scan.table())
+        ? null
+        : range(
+            index,
+            Rels.concat(fixed, equalities(index, fixed.size() + width)),
+            new IndexRanges.Skip(fixed.size(), width));
+  }
+
+  /// Returns the distance from a column of an index to the next restricted one, or 0.
+  private int skipped(Index index, int position) {
+    for (int next = position + 1;
+        next < index.columns().size() && !index.space().columnar();
+        next++) {
+      Var column = column(index, next);
+      if (restrictions.stream().anyMatch(r -> r.column() == column && r.op() != Op.NOT)) {
+        return next - position;
+      }
+    }
+    return 0;
+  }
+
+  /// @param used the equalities on the leading columns
+  private @Nullable Candidate range(Index index, List<Restriction> used, IndexRanges.Skip skip) {
     List<List<Scalar>> prefix = used.stream().map(Restriction::values).toList();
-    double seeks =
-        prefix.stream()
-            .mapToDouble(values -> Math.max(1, values.size()))
-            .reduce(1, (a, b) -> a * b);
+    double seeks = used.stream().mapToDouble(this::choices).reduce(1, (a, b) -> a * b);
     boolean unique =
         index.unique()
             && prefix.size() == index.columns().size()
             && prefix.stream().noneMatch(List::isEmpty);
-    if (unique && index.primary() && seeks == 1) {
+    if (unique && index.primary() && prefix.stream().allMatch(values -> values.size() == 1)) {
       return finish(
           new Access.Lookup(prefix.stream().map(List::getFirst).toList()),
           1,
@@ -366,29 +450,161 @@ final class ScanPlanner {
           true,
           without(used));
     }
-    Access.Bound low = bound(index, prefix.size(), Op.GT, Op.GE, used);
-    Access.Bound high = bound(index, prefix.size(), Op.LT, Op.LE, used);
+    int next = prefix.size() + skip.width();
+    Access.Bound low = bound(index, next, Op.GT, Op.GE, used);
+    Access.Bound high = bound(index, next, Op.LT, Op.LE, used);
+    Restriction present = find(index, next, Op.NOT, Op.NOT);
+    if (low == null && high == null && present != null && !index.holdsRows()) {
+      low = Access.Bound.NOT_NULL;
+      used.add(present);
+    }
     int direction = direction(index);
-    List<Access.Zone> zones = index.space().columnar() ? zones(column(index, 0)) : List.of();
+    List<Access.Zone> zones =
+        index.space().columnar() ? zones(column(index, 0)) : new ArrayList<>();
     boolean partial = index.shape().predicate() != null;
-    if (used.isEmpty() && direction == 0 && zones.isEmpty() && !partial) {
+    boolean covered = covers(index);
+    if (used.isEmpty() && direction == 0 && zones.isEmpty() && !partial && !covered) {
       return null;
     }
+    List<Scalar> rest = without(used);
     double rows = unique ? seeks : scannedRows(used) * (zones.isEmpty() ? 1 : ZONE_SELECTIVITY);
-    rows = partial ? Math.max(1, rows * BOUND_SELECTIVITY) : rows;
-    boolean covering = index.holdsRows();
+    if (skip.width() > 0) {
+      double share = boundSkipped(index, skip.position(), zones);
+      rows = Math.max(1, rows * share);
+      seeks = (seeks + 1) * groups(index, skip, used.subList(0, skip.position()), share);
+    }
+    rows = partial ? Math.max(1, rows * predicateShare(used)) : rows;
+    List<Scalar> tests = covered || unique ? List.of() : entryTests(index, rest);
     boolean optional =
-        !covering
+        !index.holdsRows()
+            && !covered
             && !unique
             && direction == 0
+            && tests.isEmpty()
+            && skip.width() == 0
             && used.stream().allMatch(r -> Scalars.columns(r.values()).isEmpty());
-    double cost = seeks * SEEK_COST + rows * (covering ? 1 : 1 + GET_COST);
-    return finish(
-        new Access.Range(index, prefix, low, high, direction < 0, optional, zones),
-        rows,
-        cost,
-        direction != 0,
-        optional ? conditions : without(used));
+    double perRow =
+        index.holdsRows()
+            ? rowCost
+            : covered
+                ? ENTRY_COST
+                : tests.isEmpty()
+                    ? rowCost + GET_COST
+                    : ENTRY_COST + (rowCost + GET_COST) * estimates.storedShare(scan, tests);
+    Candidate found =
+        finish(
+            new Access.Range(index, prefix, low, high, direction < 0, optional, zones, skip, tests),
+            rows,
+            seeks * SEEK_COST + rows * perRow,
+            direction != 0,
+            optional ? conditions : rest);
+    return direction == 0
+        ? found
+        : estimates.candidate(
+            found.plan(),
+            found.rows(),
+            found.cost(),
+            found.startup() + found.cost() * shareBeforeMatches(used),
+            true);
+  }
+
+  /// Estimates the share of an ordered scan that precedes its first match, because a bounded column
+  /// rises or falls with the sort key, as a time does with an id.
+  private double shareBeforeMatches(List<Restriction> used) {
+    SortKey key = goal.order().getFirst();
+    int direction = estimates.trend(key.column()) * (key.descending() ? -1 : 1);
+    double share = 0;
+    for (Restriction r : restrictions) {
+      boolean lower = r.op() == Op.GT || r.op() == Op.GE;
+      if (r.column() != key.column()
+          && r.op() != Op.EQ
+          && r.op().isComparison()
+          && !used.contains(r)
+          && direction * estimates.trend(r.column()) == (lower ? 1 : -1)) {
+        share = Math.max(share, 1 - estimates.takeMeasured(new ArrayList<>(List.of(r))));
+      }
+    }
+    return share;
+  }
+
+  private double choices(Restriction restriction) {
+    Scalar array = restriction.array();
+    return array != null ? estimates.elements(array) : Math.max(1, restriction.values().size());
+  }
+
+  /// Adds the bounds of a skipped column, and returns the share of rows within them.
+  private double boundSkipped(Index index, int position, List<Access.Zone> zones) {
+    List<Restriction> bounds =
+        Stream.of(find(index, position, Op.GT, Op.GE), find(index, position, Op.LT, Op.LE))
+            .filter(Objects::nonNull)
+            .toList();
+    bounds.forEach(
+        r ->
+            zones.add(
+                new Access.Zone(
+                    r.column(), r.op() == Op.LT || r.op() == Op.LE, r.values().getFirst())));
+    return scannedRows(bounds) / tableRows;
+  }
+
+  /// Estimates the different values of the skipped columns.
+  private double groups(
+      Index index, IndexRanges.Skip skip, List<Restriction> before, double share) {
+    double groups = 1;
+    for (int i = 0; i < skip.width(); i++) {
+      groups *= estimates.distinct(column(index, skip.position() + i));
+    }
+    return Math.max(1, share * Math.min(groups, scannedRows(before)));
+  }
+
+  /// Estimates the share of a range's rows that a partial index has.
+  private double predicateShare(List<Restriction> used) {
+    List<Var> restricted = used.stream().map(Restriction::column).toList();
+    List<Scalar> others =
+        predicate.stream().filter(each -> !Scalars.reads(each, restricted)).toList();
+    return estimates.isSampled(scan.table()) && others.stream().allMatch(estimates::isMeasured)
+        ? estimates.storedShare(scan, others)
+        : BOUND_SELECTIVITY;
+  }
+
+  /// Returns whether a secondary index has all columns that the statement reads. The column store
+  /// reads few columns faster than any index.
+  private boolean covers(Index index) {
+    return !scan.table().space().columnar()
+        && has(index, scan.columns().stream().filter(estimates.read::has));
+  }
+
+  private boolean has(Index index, Stream<Var> columns) {
+    return !index.holdsRows()
+        && KeyRows.covers(scan.table(), index, columns.mapToInt(Var::ordinal).toArray())
+        && estimates.tuning.allows(Shortcut.INDEX_ONLY);
+  }
+
+  /// Returns the conditions that the entries of an index decide, if they save enough fetches.
+  private List<Scalar> entryTests(Index index, List<Scalar> rest) {
+    List<Scalar> tests =
+        rest.stream()
+            .filter(
+                c ->
+                    Scalars.reads(c, scan.columns())
+                        && !predicate.contains(c)
+                        && !Preconditions.mayFail(c)
+                        && Effect.of(c) == Effect.NONE
+                        && Scalars.subqueries(List.of(c)).isEmpty()
+                        && !Scalars.any(
+                            c,
+                            part ->
+                                part instanceof Scalar.Call call
+                                    && call.name().equals(Scalar.Call.MATCHES))
+                        && Restriction.of(c, scan.columns()).stream()
+                            .noneMatch(r -> r.source() == null)
+                        && has(
+                            index,
+                            Scalars.columns(List.of(c)).stream().filter(scan.columns()::contains)))
+            .toList();
+    return estimates.isSampled(scan.table())
+            && estimates.storedShare(scan, tests) <= TESTED_SHARE_MAX
+        ? tests
+        : List.of();
   }
 
   private List<Access.Zone> zones(@Nullable Var time) {
@@ -409,12 +625,12 @@ final class ScanPlanner {
     return zones;
   }
 
-  private List<Restriction> equalities(Index index) {
+  private List<Restriction> equalities(Index index, int first) {
     List<Restriction> used = new ArrayList<>();
     double ranges = 1;
-    for (Restriction next = find(index, 0, Op.EQ, Op.IS_NULL);
+    for (Restriction next = find(index, first, Op.EQ, Op.IS_NULL);
         next != null;
-        next = find(index, used.size(), Op.EQ, Op.IS_NULL)) {
+        next = find(index, first + used.size(), Op.EQ, Op.IS_NULL)) {
       boolean unbounded = next.values().stream().anyMatch(value -> value.is(Op.ELEMENTS));
       double count = unbounded ? ARRAY_RANGES : Math.max(1, next.values().size());
       if (ranges > 1 && count > 1 && ranges * count > MAX_COMBINED_RANGES) {
@@ -432,17 +648,20 @@ final class ScanPlanner {
     if (estimates.isSampled(scan.table())) {
       rows *= estimates.takeMeasured(guessed);
     }
+    guessed.removeIf(restriction -> restriction.op() == Op.NOT);
     for (Restriction restriction : guessed) {
       Scalar first = restriction.op() == Op.EQ ? restriction.values().getFirst() : null;
       double share =
           first instanceof Var
               ? estimates.joinSelectivity(restriction.column(), first)
-              : 1 / estimates.distinct(restriction.column());
+              : restriction.column().table() == null
+                  ? EXPRESSION_SELECTIVITY
+                  : 1 / estimates.distinct(restriction.column());
       double capped =
           first instanceof Var && tableRows == estimates.storedRows(scan.table())
               ? share
               : Math.min(share, BOUND_SELECTIVITY / 2);
-      rows *= first == null ? BOUND_SELECTIVITY : Math.min(1, capped * restriction.values().size());
+      rows *= first == null ? BOUND_SELECTIVITY : Math.min(1, capped * choices(restriction));
     }
     return Math.max(1, rows);
   }
@@ -452,6 +671,15 @@ final class ScanPlanner {
     Restriction restriction = find(index, position, exclusive, inclusive);
     if (restriction == null) {
       return null;
+    }
+    for (Restriction other : restrictions) {
+      if (other != restriction
+          && other.column() == restriction.column()
+          && (other.op() == exclusive || other.op() == inclusive)) {
+        estimates.gather(scan.table());
+        restriction =
+            scannedRows(List.of(other)) < scannedRows(List.of(restriction)) ? other : restriction;
+      }
     }
     used.add(restriction);
     return new Access.Bound(restriction.values().getFirst(), restriction.op() == inclusive);
@@ -491,8 +719,12 @@ final class ScanPlanner {
         primary == null || primary.isOutdated() || index.unique()
             ? order(index)
             : Rels.concat(order(index), order(primary));
-    List<SortKey> wanted = goal.order().stream().filter(key -> !isFixed(key.column())).toList();
-    if (wanted.size() > stored.size() && !index.primary()) {
+    stored = SortKey.distinct(stored);
+    List<SortKey> wanted =
+        SortKey.distinct(goal.order().stream().filter(key -> !isFixed(key.column())).toList());
+    if (wanted.size() > stored.size()
+        && !(index.isKey()
+            && index.columns().stream().map(scan.columns()::get).noneMatch(this::mayBeNull))) {
       return 0;
     }
     int direction = 1;
@@ -501,7 +733,7 @@ final class ScanPlanner {
       int needed = key.descending() == stored.get(i).descending() ? 1 : -1;
       boolean nullsMisplaced =
           (key.nullsFirst() == stored.get(i).nullsFirst()) != (needed > 0)
-              && key.column().nullable();
+              && mayBeNull(key.column());
       if (key.column() != stored.get(i).column()
           || nullsMisplaced
           || (i > 0 && needed != direction)) {
@@ -518,6 +750,14 @@ final class ScanPlanner {
             i -> new SortKey(column(index, i), index.descending().get(i), index.nullsFirst(i)))
         .filter(key -> !isFixed(key.column()))
         .toList();
+  }
+
+  private boolean mayBeNull(Var column) {
+    return column.nullable()
+        && !(column.ordinal() >= 0
+            && scan.columns().contains(column)
+            && scan.table().columns().get(column.ordinal()).notNull())
+        && restrictions.stream().noneMatch(r -> r.column() == column && r.op() != Op.IS_NULL);
   }
 
   private boolean isFixed(Var column) {

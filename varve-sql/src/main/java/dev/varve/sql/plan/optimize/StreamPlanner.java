@@ -14,7 +14,6 @@ import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.tuning.Shortcut;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -48,7 +47,12 @@ final class StreamPlanner {
       return general;
     }
     List<SortKey> keys = goal.order();
-    int indexed = (int) keys.stream().takeWhile(key -> isIndexed(key.column())).count();
+    int indexed =
+        (int)
+            keys.stream()
+                .takeWhile(
+                    key -> isIndexed(key.column()) || estimates.computed.defines(key.column()))
+                .count();
     for (int count = Math.min(indexed, keys.size() - 1); count > 0; count--) {
       List<SortKey> prefix = keys.subList(0, count);
       Goal partial = new Goal(prefix, goal.limit() + rowsPerKey(prefix, general.rows()));
@@ -81,7 +85,9 @@ final class StreamPlanner {
         goal.order().isEmpty() ? indexOrders(aggregate.keys()) : List.of(goal.order());
     Candidate best = general;
     for (List<SortKey> order : orders) {
-      if (best != general || !order.stream().allMatch(key -> isIndexed(key.column()))) {
+      if (best != general
+          || !(aggregate.input() instanceof Rel.Union
+              || order.stream().allMatch(key -> isIndexed(key.column())))) {
         break;
       }
       double groups = goal.limit() / estimates.selectivity(after) + 1;
@@ -147,9 +153,9 @@ final class StreamPlanner {
     }
     List<SortKey> leading =
         goal.order().stream().takeWhile(key -> spec.partition().contains(key.column())).toList();
-    List<SortKey> partition = distinct(Rels.concat(leading, ascending(spec.partition())));
-    List<SortKey> keys = distinct(Rels.concat(partition, spec.order()));
-    List<SortKey> wanted = distinct(goal.order());
+    List<SortKey> partition = SortKey.distinct(Rels.concat(leading, ascending(spec.partition())));
+    List<SortKey> keys = SortKey.distinct(Rels.concat(partition, spec.order()));
+    List<SortKey> wanted = SortKey.distinct(goal.order());
     boolean ordered = wanted.size() <= keys.size() && wanted.equals(keys.subList(0, wanted.size()));
     if (!isIndexed(keys.getFirst().column()) || (cutoff == null && !ordered)) {
       return general;
@@ -199,12 +205,6 @@ final class StreamPlanner {
 
   private static List<SortKey> ascending(List<Var> columns) {
     return columns.stream().map(SortKey::ascending).toList();
-  }
-
-  /// Keeps the first key for each column, since a later one changes no order.
-  private static List<SortKey> distinct(List<SortKey> keys) {
-    Set<Var> seen = new HashSet<>();
-    return keys.stream().filter(key -> seen.add(key.column())).toList();
   }
 
   /// Finds an upper bound on a rank among the filters of a window with one partition.
@@ -263,8 +263,11 @@ final class StreamPlanner {
       Candidate general, Candidate stream, double spent, Goal goal, Shortcut shortcut) {
     // The goal charges an ordered plan only for its share of the rows.
     double share =
-        goal.order().isEmpty() || !stream.ordered() ? 1 : Math.min(1, goal.limit() / stream.rows());
-    Candidate priced = new Candidate(stream.plan(), stream.rows(), spent / share, stream.ordered());
+        !goal.order().isEmpty() && !stream.ordered()
+            ? 1
+            : Math.min(1, goal.limit() / stream.rows());
+    Candidate priced =
+        estimates.candidate(stream.plan(), stream.rows(), spent / share, 0, stream.ordered());
     return MARGIN * goal.cost(priced) < goal.cost(general) && estimates.tuning.allows(shortcut)
         ? priced
         : general;

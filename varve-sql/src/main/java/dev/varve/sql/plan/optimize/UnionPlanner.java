@@ -35,7 +35,11 @@ record UnionPlanner(Optimizer optimizer, Estimates estimates, Rel.Union union, b
                     ? !Scalars.isCorrelated(f)
                     : !Scalars.any(
                         f,
-                        part -> part instanceof Subquery || part.args().size() > MAX_PUSHED_SIZE));
+                        part ->
+                            (part instanceof Subquery subquery
+                                    && (!subquery.args().isEmpty()
+                                        || !subquery.correlation().isEmpty()))
+                                || part.args().size() > MAX_PUSHED_SIZE));
     boolean mayMerge =
         !goal.order().isEmpty()
             && goal.within(union.columns()) == goal
@@ -51,16 +55,20 @@ record UnionPlanner(Optimizer optimizer, Estimates estimates, Rel.Union union, b
       for (int i = 0; i < union.columns().size(); i++) {
         renamed.put(union.columns().get(i), branch.columns().get(i));
       }
-      Goal own = mayMerge ? renamed(goal, renamed) : Goal.NONE;
+      Goal own = mayMerge ? renamed(goal, renamed) : goal.order().isEmpty() ? goal : Goal.NONE;
       Candidate part =
-          optimizer.plan(
-              branch.plan(), before.stream().map(f -> Scalars.replace(f, renamed)).toList(), own);
+          optimizer.apart(
+              () ->
+                  optimizer.plan(
+                      branch.plan(),
+                      before.stream().map(f -> Scalars.replace(f, renamed)).toList(),
+                      own));
       appended.add(new Rel.Branch(part.plan(), branch.columns()));
       Rel sorted =
           part.ordered() || !mayMerge
               ? part.plan()
               : estimates
-                  .candidate(new Rel.Sort(part.plan(), own.order()), part.rows(), 0, true)
+                  .candidate(new Rel.Sort(part.plan(), own.order()), part.rows(), part.cost(), true)
                   .plan();
       merged.add(new Rel.Branch(sorted, branch.columns()));
       anyOrdered |= part.ordered();

@@ -19,7 +19,7 @@ final class Unnesting {
   private Unnesting() {}
 
   /// Returns a join that applies the condition to the input, or null if there is none.
-  static @Nullable Rel join(Rel input, Scalar condition) {
+  static @Nullable Rel join(Rel input, Scalar condition, Folding folding) {
     boolean negated = condition.is(Op.NOT);
     if (!((negated ? condition.arg(0) : condition) instanceof Subquery subquery)
         || subquery.kind() == Subquery.Kind.VALUE
@@ -50,7 +50,13 @@ final class Unnesting {
               subquery.logical(), subquery.columns().stream().distinct().toList(), List.of()),
           on);
     }
-    Rel inner = liftCorrelation(subquery.logical(), outer, on);
+    Rel inner =
+        liftCorrelation(
+            subquery.kind() == Subquery.Kind.EXISTS
+                ? unlimited(subquery.logical(), folding)
+                : subquery.logical(),
+            outer,
+            on);
     if (!Collections.disjoint(Rels.correlation(inner), outer)) {
       return null;
     }
@@ -77,6 +83,21 @@ final class Unnesting {
     Scalar unknown =
         Scalars.when(Scalars.test(Op.IS_NULL, subquery.arg(0)), Subquery.exists(rows), anyNull);
     return new Rel.Join(JoinType.ANTI, Rels.filter(input, List.of(Scalars.not(unknown))), rows, on);
+  }
+
+  /// Removes the operators that do not change whether there is a row.
+  private static Rel unlimited(Rel rel, Folding folding) {
+    return switch (rel) {
+      case Rel.Limit r
+          when r.offset() == Scalars.NULL
+              && Boolean.TRUE.equals(
+                  folding.decide(Scalars.test(Op.GT, r.count(), Scalars.ZERO))) ->
+          unlimited(r.input(), folding);
+      case Rel.Aggregate r when r.calls().isEmpty() && !r.keys().isEmpty() ->
+          unlimited(r.input(), folding);
+      case Rel.Sort _, Rel.Compute _ -> unlimited(((Rel.Unary) rel).input(), folding);
+      default -> rel;
+    };
   }
 
   private static Rel liftCorrelation(Rel rel, Set<Var> outer, List<Scalar> lifted) {

@@ -5,11 +5,15 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.ByteStrings;
 import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.SqlType;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// Gathers rows in a buffer that fits the CPU cache, then decodes them column by column.
 public final class BatchDecoder {
+  /// Decoding one object costs as much as this many numbers.
+  private static final int LATE_NUMBERS_MIN = 4;
+
   private static final int CHUNK_ROWS = 256;
   private static final int CHUNK_BYTES = 24 << 10;
 
@@ -37,6 +41,16 @@ public final class BatchDecoder {
 
   private int gatheredEnd;
 
+  /// The columns that [#fill] decodes, or none. Each batch is then one chunk.
+  private boolean[] late = {};
+
+  /// For each row, the slot of the field at [#starts] while late columns are decoded.
+  private int[] slots = {};
+
+  private int[] chosenStarts = {};
+  private int[] chosenEnds = {};
+  private byte[][] keys = {};
+
   public BatchDecoder(Table table, int[] columns, Tuning tuning) {
     this.table = table;
     this.columns = columns;
@@ -60,7 +74,10 @@ public final class BatchDecoder {
     }
     int total = 0;
     long size = 0;
-    while (total < max && size < BATCH_BYTES) {
+    if (late.length > 0) {
+      grow(max);
+    }
+    while (total < max && size < BATCH_BYTES && (total == 0 || late.length == 0)) {
       int count = gather(rows, Math.min(max - total, ends.length), into, total);
       if (count == 0) {
         break;
@@ -69,13 +86,66 @@ public final class BatchDecoder {
       total += count;
       size += ends[count - 1] + referred;
       metReferences |= referred > 0;
-      if (count == ends.length && count < CHUNK_ROWS) {
-        firsts = new int[4 * count];
-        starts = new int[4 * count];
-        ends = new int[4 * count];
+      if (count == ends.length && late.length == 0) {
+        grow(4 * count);
       }
     }
     return total;
+  }
+
+  private void grow(int rows) {
+    int size = Math.min(rows, CHUNK_ROWS);
+    if (size > ends.length) {
+      firsts = new int[size];
+      starts = new int[size];
+      ends = new int[size];
+    }
+    if (late.length > 0 && slots.length < ends.length) {
+      slots = new int[ends.length];
+      chosenStarts = new int[ends.length];
+      chosenEnds = new int[ends.length];
+      keys = new byte[wantsKey ? ends.length : 0][];
+    }
+  }
+
+  /// Leaves the marked columns to [#fill], and returns true, if that is worth the smaller batches.
+  public boolean defer(boolean[] marks) {
+    int saved = 0;
+    for (int i = 0; i < columns.length; i++) {
+      if (marks[i] && columns[i] != Table.ROW_KEY) {
+        saved +=
+            table.columns().get(columns[i]).type().layout() == SqlType.Layout.OBJECT
+                ? LATE_NUMBERS_MIN
+                : 1;
+      }
+    }
+    late = saved >= LATE_NUMBERS_MIN ? marks : late;
+    return late.length > 0;
+  }
+
+  /// Decodes a deferred column of some rows of the last batch.
+  public void fill(int column, int[] rows, int count, ColumnVector into) {
+    ColumnDecoder decoder = decoders[column];
+    if (decoder == null) {
+      for (int i = 0; i < count; i++) {
+        into.objects[i] = keys[rows[i]];
+      }
+      return;
+    }
+    int wanted = table.columns().get(columns[column]).slot();
+    for (int i = 0; i < count; i++) {
+      int row = rows[i];
+      boolean passed = slots[row] > wanted;
+      int at = passed ? RowCodec.firstField(bytes, firsts[row]) : starts[row];
+      for (int slot = passed ? 0 : slots[row]; slot < wanted && at < ends[row]; slot++) {
+        at = RowCodec.skip(bytes, at);
+      }
+      slots[row] = wanted;
+      starts[row] = at;
+      chosenStarts[i] = at;
+      chosenEnds[i] = ends[row];
+    }
+    decoder.decode(bytes, chosenStarts, chosenEnds, count, into, 0);
   }
 
   /// Returns whether any batch so far may have had a [PieceReference].
@@ -137,6 +207,9 @@ public final class BatchDecoder {
   }
 
   private void putKey(byte[] key, ColumnVector[] into, int row) {
+    if (keys.length > 0) {
+      keys[row] = key;
+    }
     for (int i = 0; i < columns.length; i++) {
       if (columns[i] == Table.ROW_KEY) {
         into[i].objects[row] = key;
@@ -148,7 +221,7 @@ public final class BatchDecoder {
     int slot = Integer.MAX_VALUE;
     for (int i = 0; i < columns.length; i++) {
       ColumnDecoder decoder = decoders[i];
-      if (decoder == null) {
+      if (decoder == null || (late.length > 0 && late[i])) {
         continue;
       }
       int wanted = table.columns().get(columns[i]).slot();
@@ -162,6 +235,7 @@ public final class BatchDecoder {
       decoder.decode(bytes, starts, ends, count, into[i], first);
       slot++;
     }
+    Arrays.fill(slots, slot);
   }
 
   private void rewind(int count) {

@@ -1,10 +1,13 @@
 package dev.varve.sql.storage.row;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.ByteSlice;
 import dev.varve.kv.Cursor;
 import dev.varve.sql.type.ColumnVector;
 import java.util.Iterator;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +96,50 @@ public interface Entries extends AutoCloseable {
     @Override
     public void close() {
       cursor.close();
+    }
+  }
+
+  /// The entries of one range after another.
+  final class Chained implements Entries {
+    private final Supplier<@Nullable Entries> following;
+    private @Nullable Entries current;
+
+    /// @param following opens the next range, or returns null after the last
+    public Chained(Supplier<@Nullable Entries> following) {
+      this.following = following;
+      current = following.get();
+    }
+
+    @Override
+    public boolean next() {
+      while (current != null && !current.next()) {
+        close();
+        current = following.get();
+      }
+      return current != null;
+    }
+
+    @Override
+    public byte[] key() {
+      return requireNonNull(current).key();
+    }
+
+    @Override
+    public ByteSlice borrowKey() {
+      return requireNonNull(current).borrowKey();
+    }
+
+    @Override
+    public ByteSlice value() {
+      return requireNonNull(current).value();
+    }
+
+    @Override
+    public void close() {
+      if (current != null) {
+        current.close();
+        current = null;
+      }
     }
   }
 

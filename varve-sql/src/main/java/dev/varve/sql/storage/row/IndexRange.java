@@ -15,6 +15,9 @@ public record IndexRange(
   /// The whole index.
   public static final IndexRange ALL = equalTo();
 
+  /// A lower bound that excludes only nulls.
+  public static final Object NOT_NULL = new Object();
+
   /// Selects the rows with these values in the leading columns.
   public static IndexRange equalTo(@Nullable Object... values) {
     return new IndexRange(values, null, false, null, false);

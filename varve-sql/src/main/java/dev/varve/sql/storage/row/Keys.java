@@ -37,7 +37,7 @@ public final class Keys {
 
   private static final int LONG_ID = 254;
   private static final int NULL_LOW = 0;
-  private static final int PRESENT = 1;
+  static final int PRESENT = 1;
   private static final int NULL = 2;
 
   private Keys() {}
@@ -62,6 +62,10 @@ public final class Keys {
   public static byte[] moved(byte[] key, byte[] prefix) {
     int start = (key[0] & 0xff) < LONG_ID ? 1 : 1 + Integer.BYTES;
     return concat(prefix, Arrays.copyOfRange(key, start, key.length));
+  }
+
+  static int prefixLength(Space space) {
+    return space.id() < LONG_ID ? 1 : 1 + Integer.BYTES;
   }
 
   public static KeyRange all(Space space) {
@@ -235,7 +239,8 @@ public final class Keys {
   private static KeyRange bound(
       Table table, Index index, byte[] prefix, IndexRange range, boolean low) {
     int column = range.equal().length;
-    Object value = low ? range.low() : range.high();
+    Object given = low ? range.low() : range.high();
+    Object value = given == IndexRange.NOT_NULL ? null : given;
     if (value == null && (low != isNullLow(index, column) || index.primary())) {
       return KeyRange.all();
     }

@@ -37,7 +37,7 @@ public final class RowAddresses {
   public static byte @Nullable [] key(Table table, TidType.Tid address) {
     KeyWriter start = Keys.start(table.space());
     BigInteger number = address.number();
-    if (number.bitLength() <= TidType.BITS) {
+    if (number.bitLength() <= TidType.BITS && table.series() == null) {
       return isNumberedByColumn(table)
           ? new SeriesKey(0, number.longValue()).bytes(start.writeByte(SeriesKey.ROW).toByteArray())
           : start.writeLong(number.longValue()).toByteArray();
@@ -47,6 +47,10 @@ public final class RowAddresses {
     }
     byte[] marked = number.shiftRight(TidType.BITS).toByteArray();
     byte[] key = Keys.concat(start.toByteArray(), Arrays.copyOfRange(marked, 1, marked.length));
+    if (table.series() != null
+        && (marked.length != 2 + 2 * Long.BYTES || marked[1] != SeriesKey.ROW)) {
+      return null;
+    }
     return key.length <= Keys.BYTES_MAX && of(table, key).equals(address) ? key : null;
   }
 }

@@ -56,6 +56,9 @@ final class RowSampler {
 
   private int run;
 
+  /// The stored size of the rows visited in a row table.
+  long bytes;
+
   RowSampler(StatementContext context, Table table, int[] columns, Visitor visitor) {
     this.context = context;
     this.table = table;
@@ -159,6 +162,7 @@ final class RowSampler {
       for (int i = -random.nextInt(RUN_OFFSET); i < RUN_ROWS && cursor.next(); i++) {
         if (i >= 0) {
           visitor.visit(cursor.row(), run);
+          bytes += cursor.stored().length;
         }
       }
     }
@@ -197,6 +201,7 @@ final class RowSampler {
       while (cursor.next()) {
         if (random.nextDouble() < probability) {
           visitor.visit(cursor.row(), ++run);
+          bytes += table.space().columnar() ? 0 : cursor.stored().length;
         }
       }
     }

@@ -39,6 +39,7 @@ public final class TableStatistics {
   private final Map<Integer, ColumnStatistics> bySlot = new HashMap<>();
   private final long rows;
   private final long commit;
+  private final long rowBytes;
   private final int slots;
   private final long gathered = System.nanoTime();
 
@@ -69,6 +70,7 @@ public final class TableStatistics {
     int[] columns =
         Arrays.stream(table.allColumns()).filter(i -> isSampled(table.columns().get(i))).toArray();
     if (rows <= 0 || columns.length == 0) {
+      rowBytes = 0;
       return;
     }
     long memory =
@@ -76,7 +78,8 @@ public final class TableStatistics {
     int wanted = Math.clamp(memory / VALUE_BYTES / columns.length, ROWS_MIN, target);
     List<Sample> samples = Stream.generate(Sample::new).limit(columns.length).toList();
     int[] sampled = {0};
-    new RowSampler(
+    RowSampler sampler =
+        new RowSampler(
             context,
             table,
             columns,
@@ -85,8 +88,9 @@ public final class TableStatistics {
               for (int i = 0; i < row.length; i++) {
                 samples.get(i).add(row[i], run);
               }
-            })
-        .sample(rows, wanted);
+            });
+    sampler.sample(rows, wanted);
+    rowBytes = sampler.bytes / Math.max(1, sampled[0]);
     for (int i = 0; i < columns.length && sampled[0] > 0; i++) {
       Column column = table.columns().get(columns[i]);
       Sample sample = samples.get(i);
@@ -162,6 +166,11 @@ public final class TableStatistics {
     TableStatistics fresh = new TableStatistics(context, table, state, target, detail);
     state.cache(fresh);
     return fresh;
+  }
+
+  /// Returns the average size of a stored row, or 0 in the column store.
+  public long rowBytes() {
+    return rowBytes;
   }
 
   /// Returns a column's statistics, or null if there are none.

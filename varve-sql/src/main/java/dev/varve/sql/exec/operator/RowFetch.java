@@ -1,0 +1,78 @@
+package dev.varve.sql.exec.operator;
+
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.exec.eval.Environment;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.storage.RowCursor;
+import dev.varve.sql.type.ColumnVector;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the rows of a table whose keys are the only column of its input.
+@NullMarked
+final class RowFetch extends Operator.Pipe {
+  private final Environment environment;
+  private final Table table;
+  private final int[] columns;
+  private final Batch out;
+  private @Nullable RowCursor cursor;
+
+  RowFetch(Environment environment, Operator keys, Table table, List<Var> layout) {
+    super(keys, layout.stream().map(Var::type).toList());
+    this.environment = environment;
+    this.table = table;
+    columns = layout.stream().mapToInt(Var::ordinal).toArray();
+    out = new Batch(types);
+  }
+
+  @Override
+  public @Nullable Batch next() {
+    out.clear();
+    for (long bytes = 0; bytes < Batch.TARGET_BYTES; ) {
+      if (cursor != null && cursor.next()) {
+        out.appendValues(cursor.row());
+        bytes += out.bytes(out.size - 1, out.size);
+      } else if (out.size > 0 || !nextKeys()) {
+        break;
+      }
+    }
+    for (ColumnVector column : out.columns) {
+      environment.entered(column, out.size);
+    }
+    environment.scanned(out.size);
+    return out.size == 0 ? null : out;
+  }
+
+  private boolean nextKeys() {
+    closeCursor();
+    Batch keys = input.next();
+    if (keys != null) {
+      cursor =
+          environment
+              .statement()
+              .fetch(
+                  table,
+                  IntStream.range(0, keys.size)
+                      .mapToObj(row -> (byte[]) keys.columns[0].object(row))
+                      .toList(),
+                  columns);
+    }
+    return keys != null;
+  }
+
+  private void closeCursor() {
+    if (cursor != null) {
+      cursor.close();
+      cursor = null;
+    }
+  }
+
+  @Override
+  public void close() {
+    closeCursor();
+    super.close();
+  }
+}
