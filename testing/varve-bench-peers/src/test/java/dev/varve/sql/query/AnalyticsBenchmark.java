@@ -49,7 +49,7 @@ public final class AnalyticsBenchmark {
   private final Set<String> differences = new LinkedHashSet<>();
   private final List<Product> products = new ArrayList<>();
 
-  private AnalyticsBenchmark(String part) throws IOException {
+  private AnalyticsBenchmark(String part, Path files) throws IOException {
     this.part = part;
     workload =
         switch (part) {
@@ -62,11 +62,12 @@ public final class AnalyticsBenchmark {
                       requireNonNull(
                           System.getProperty("tpcds"),
                           "set -Dtpcds to the directory of the queries")));
+          case "frames" -> new FrameWorkload(Math.round(5_000_000 * SCALE), files);
           case "tpch" -> new TpchWorkload(SCALE);
           case "series" -> new SeriesWorkload(Math.round(2_000_000 * SCALE));
           default ->
               throw new IllegalArgumentException(
-                  "the parts are events, reports, tpch, tpcds and series");
+                  "the parts are events, reports, frames, tpch, tpcds and series");
         };
     String list = System.getProperty("queries");
     chosen =
@@ -79,9 +80,11 @@ public final class AnalyticsBenchmark {
   public static void main(String[] args) throws Exception {
     Path directory = Path.of(System.getProperty("directory", args[0])).toAbsolutePath();
     Path files = Path.of(System.getProperty("files", directory.toString())).toAbsolutePath();
-    for (String part : System.getProperty("parts", "events,reports,tpch,series").split(",", -1)) {
-      AnalyticsBenchmark benchmark = new AnalyticsBenchmark(part);
-      Path generated = benchmark.generate(files.resolve(part + "-" + SCALE));
+    for (String part :
+        System.getProperty("parts", "events,reports,frames,tpch,series").split(",", -1)) {
+      Path own = files.resolve(part + "-" + SCALE);
+      AnalyticsBenchmark benchmark = new AnalyticsBenchmark(part, own);
+      Path generated = benchmark.generate(own);
       benchmark.load(VARVE, directory, generated);
       if (!System.getProperty("peer", "true").equals("false")) {
         benchmark.load(benchmark.workload.peer(), directory, generated);
