@@ -1,11 +1,17 @@
 package dev.varve.parquet;
 
 import java.io.IOException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /// Decodes Parquet's mix of repeated and bit-packed runs. Corrupt input may throw any exception.
 final class PackedRuns {
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
   private final ByteBuffer in;
   private final int width;
   private int left;
@@ -13,7 +19,7 @@ final class PackedRuns {
   private int repeated;
   private long bit;
 
-  /// `in` is little-endian.
+  /// `in` has an array.
   PackedRuns(ByteBuffer in, int width) throws IOException {
     if (width < 0 || width > Integer.SIZE) {
       throw new IOException("a page has values of " + width + " bits");
@@ -69,10 +75,23 @@ final class PackedRuns {
     long mask = (1L << width) - 1;
     int last = in.limit() - Long.BYTES;
     long at = bit;
-    for (int i = from; i < to; i++, at += width) {
+    int next = from;
+    byte[] bytes = in.array();
+    int offset = in.arrayOffset();
+    // One word holds four narrow values.
+    for (; width <= 14 && next + 4 <= to && at >>> 3 <= last; next += 4, at += 4L * width) {
+      long word = (long) LONG.get(bytes, offset + (int) (at >>> 3)) >>> (at & 7);
+      out[next] = (int) (word & mask);
+      out[next + 1] = (int) ((word >>> width) & mask);
+      out[next + 2] = (int) ((word >>> (2 * width)) & mask);
+      out[next + 3] = (int) ((word >>> (3 * width)) & mask);
+    }
+    for (int i = next; i < to; i++, at += width) {
       int start = (int) (at >>> 3);
       long word =
-          start <= last ? in.getLong(start) : bytes(start, ((int) (at & 7) + width + 7) / 8);
+          start <= last
+              ? (long) LONG.get(bytes, offset + start)
+              : bytes(start, ((int) (at & 7) + width + 7) / 8);
       out[i] = (int) ((word >>> (at & 7)) & mask);
     }
     bit = at;

@@ -27,6 +27,7 @@ import org.apache.parquet.example.data.simple.convert.GroupRecordConverter;
 import org.apache.parquet.hadoop.ParquetFileReader;
 import org.apache.parquet.hadoop.metadata.BlockMetaData;
 import org.apache.parquet.hadoop.metadata.ColumnChunkMetaData;
+import org.apache.parquet.hadoop.metadata.ParquetMetadata;
 import org.apache.parquet.io.ColumnIOFactory;
 import org.apache.parquet.io.InputFile;
 import org.apache.parquet.io.LocalInputFile;
@@ -46,11 +47,16 @@ final class ParquetRows implements AutoCloseable {
   private MessageType schema;
   private Iterator<BlockMetaData> groups;
   private @Nullable RecordReader<Group> group;
-  private Predicate<BlockMetaData> wanted = _ -> true;
+
   private int groupIndex;
   private long leftInGroup;
 
   ParquetRows(Path file) throws IOException {
+    this(file, null);
+  }
+
+  /// @param footer that of the unchanged file, with the row groups to read, if it is known
+  ParquetRows(Path file, @Nullable ParquetMetadata footer) throws IOException {
     this.file = file;
     ParquetReadOptions options =
         ParquetReadOptions.builder(new PlainParquetConfiguration())
@@ -63,8 +69,15 @@ final class ParquetRows implements AutoCloseable {
         file.getFileSystem().equals(FileSystems.getDefault())
             ? new LocalInputFile(file)
             : new ChannelFile(file);
-    checkMagic(input);
-    reader = guarded(() -> ParquetFileReader.open(input, options));
+    if (footer == null) {
+      checkMagic(input);
+    }
+    reader =
+        guarded(
+            () ->
+                footer == null
+                    ? ParquetFileReader.open(input, options)
+                    : ParquetFileReader.open(input, footer, options, input.newStream()));
     schema = schema();
     groups = reader.getRowGroups().iterator();
   }
@@ -165,8 +178,8 @@ final class ParquetRows implements AutoCloseable {
     return reader.getFileMetaData().getKeyValueMetaData();
   }
 
-  List<BlockMetaData> groups() {
-    return reader.getRowGroups();
+  ParquetMetadata footer() {
+    return reader.getFooter();
   }
 
   long count() {
@@ -180,19 +193,6 @@ final class ParquetRows implements AutoCloseable {
     groups = reader.getRowGroups().iterator();
     groupIndex = 0;
     leftInGroup = 0;
-  }
-
-  /// Skips the row groups that fail a test from now on.
-  void keepGroups(Predicate<BlockMetaData> test) {
-    wanted = test;
-  }
-
-  /// Returns the number of rows in the row groups that are not skipped.
-  long countKept() {
-    return reader.getRowGroups().stream()
-        .filter(wanted)
-        .mapToLong(BlockMetaData::getRowCount)
-        .sum();
   }
 
   /// Returns the next row, or null at the end.
@@ -212,7 +212,7 @@ final class ParquetRows implements AutoCloseable {
   private @Nullable PageReadStore nextGroup() throws IOException {
     while (groups.hasNext()) {
       BlockMetaData block = groups.next();
-      leftInGroup = wanted.test(block) ? block.getRowCount() : 0;
+      leftInGroup = block.getRowCount();
       int index = groupIndex++;
       if (leftInGroup > 0) {
         return guarded(() -> reader.readRowGroup(index));
@@ -223,7 +223,7 @@ final class ParquetRows implements AutoCloseable {
 
   /// Fills a vector from each column, in place of [#next]. Returns the number of rows, 0 at the
   /// end.
-  int read(List<VectorColumn> columns, ColumnVector[] into, int max) throws IOException {
+  int read(List<LateColumn> columns, ColumnVector[] into, int max) throws IOException {
     PageReadStore pages = leftInGroup > 0 ? null : nextGroup();
     if (leftInGroup <= 0) {
       return 0;
@@ -231,7 +231,7 @@ final class ParquetRows implements AutoCloseable {
     return guarded(
         () -> {
           int count = (int) Math.min(max, leftInGroup);
-          for (VectorColumn column : columns) {
+          for (LateColumn column : columns) {
             if (pages != null) {
               column.open(pages);
             }
@@ -252,7 +252,7 @@ final class ParquetRows implements AutoCloseable {
   }
 
   /// The library reports corrupt input with exceptions of every kind.
-  private <T> T guarded(Callable<T> action) throws IOException {
+  <T> T guarded(Callable<T> action) throws IOException {
     try {
       return action.call();
     } catch (LimitException | SqlException e) {

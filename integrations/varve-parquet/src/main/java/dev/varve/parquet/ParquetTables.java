@@ -15,7 +15,9 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.apache.parquet.example.data.Group;
 import org.apache.parquet.hadoop.metadata.BlockMetaData;
+import org.apache.parquet.hadoop.metadata.ParquetMetadata;
 import org.apache.parquet.io.api.Binary;
+import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.Type;
 import org.jspecify.annotations.Nullable;
 
@@ -38,10 +40,10 @@ public final class ParquetTables implements FileFormat {
     Map<String, SqlType> types = new LinkedHashMap<>();
     List<Found> described = unionByName ? files : files.subList(0, 1);
     double count = 0;
+    Footers footers = new Footers();
     for (Found file : described) {
       cancellation.run();
-      try (ParquetRows rows = new ParquetRows(file.path())) {
-        rows.checkSchema();
+      try (ParquetRows rows = new ParquetRows(file.path(), footers.of(file.path()))) {
         count += (double) rows.count();
         for (Type field : rows.schema().getFields()) {
           SqlType type = typeOf(field, rows);
@@ -58,7 +60,8 @@ public final class ParquetTables implements FileFormat {
     }
     List<Field> columns = new ArrayList<>();
     types.forEach((name, type) -> columns.add(new Field(name, type)));
-    return new Columns(columns, count * files.size() / described.size(), unionByName, text);
+    return new Columns(
+        columns, count * files.size() / described.size(), unionByName, text, footers);
   }
 
   private static SqlType typeOf(Type field, ParquetRows rows) {
@@ -66,7 +69,11 @@ public final class ParquetTables implements FileFormat {
   }
 
   private record Columns(
-      List<Field> columns, double estimatedRows, boolean optional, boolean binaryAsText)
+      List<Field> columns,
+      double estimatedRows,
+      boolean optional,
+      boolean binaryAsText,
+      Footers footers)
       implements Layout {
     @Override
     public Reader open(Found file, int[] wanted, List<Hint> hints) throws IOException {
@@ -78,20 +85,43 @@ public final class ParquetTables implements FileFormat {
     public int parts(Found file) throws IOException {
       Runtime runtime = Runtime.getRuntime();
       long limit = runtime.maxMemory() / 8 / runtime.availableProcessors();
-      try (ParquetRows rows = new ParquetRows(file.path())) {
-        return rows.groups().stream().anyMatch(group -> group.getCompressedSize() > limit)
-            ? 0
-            : Math.max(1, rows.groups().size());
+      List<BlockMetaData> groups = footers.of(file.path()).getBlocks();
+      return groups.stream().anyMatch(group -> group.getCompressedSize() > limit)
+          ? 0
+          : Math.max(1, groups.size());
+    }
+
+    @Override
+    public boolean mayMatch(Found file, int part, List<Hint> hints) throws IOException {
+      return hints.isEmpty() || !narrowed(file, part, hints).getBlocks().isEmpty();
+    }
+
+    /// Returns a file's footer with the row groups that can pass the hints: one, or any if `part`
+    /// is -1.
+    private ParquetMetadata narrowed(Found file, int part, List<Hint> hints) throws IOException {
+      ParquetMetadata footer = footers.of(file.path());
+      List<BlockMetaData> all = footer.getBlocks();
+      List<BlockMetaData> groups =
+          new ArrayList<>(
+              part < 0
+                  ? all
+                  : all.subList(Math.min(part, all.size()), Math.min(part + 1, all.size())));
+      for (Hint hint : hints) {
+        Type field = field(footer.getFileMetaData().getSchema(), hint.column());
+        SqlType type = columns.get(hint.column()).type();
+        if (field != null && GroupFilter.applies(field, type)) {
+          groups.removeIf(group -> !new GroupFilter(field, type, hint).mayMatch(group));
+        }
       }
+      return new ParquetMetadata(footer.getFileMetaData(), groups);
     }
 
     @Override
     public Reader openPart(Found file, int part, int[] wanted, List<Hint> hints)
         throws IOException {
-      ParquetRows rows = new ParquetRows(file.path());
+      ParquetRows rows = new ParquetRows(file.path(), narrowed(file, part, hints));
       try {
-        rows.checkSchema();
-        return new Scan(this, rows, part, wanted, hints);
+        return new Scan(this, rows, wanted);
       } catch (RuntimeException e) {
         rows.close();
         throw e;
@@ -99,12 +129,12 @@ public final class ParquetTables implements FileFormat {
     }
 
     /// Returns a column's field in a file, or null if it may be missing.
-    @Nullable Type field(ParquetRows rows, int column) {
+    @Nullable Type field(MessageType schema, int column) {
       String name = columns.get(column).name();
-      if (!rows.schema().containsField(name) && !optional) {
+      if (!schema.containsField(name) && !optional) {
         throw FileFormat.missing(name);
       }
-      return rows.schema().containsField(name) ? rows.schema().getType(name) : null;
+      return schema.containsField(name) ? schema.getType(name) : null;
     }
   }
 
@@ -112,36 +142,23 @@ public final class ParquetTables implements FileFormat {
     private final ParquetRows rows;
     private final List<Type> fields = new ArrayList<>();
     private final List<Function<Group, @Nullable Object>> readers = new ArrayList<>();
-    private final List<VectorColumn> vectors = new ArrayList<>();
+    private final List<LateColumn> vectors = new ArrayList<>();
     private final @Nullable Object[] row;
 
     /// The rows left, if no column has to be read.
     private long blank;
 
-    /// Reads one row group, or all if `part` is -1.
-    Scan(Columns layout, ParquetRows rows, int part, int[] wanted, List<Hint> hints) {
+    Scan(Columns layout, ParquetRows rows, int[] wanted) {
       this.rows = rows;
       row = new Object[wanted.length];
       for (int column : wanted) {
-        Type field = layout.field(rows, column);
+        Type field = layout.field(rows.schema(), column);
         readers.add(field == null ? _ -> null : reader(layout, field, layout.columns.get(column)));
       }
       rows.checkGroups(name -> fields.stream().anyMatch(field -> field.getName().equals(name)));
-      List<GroupFilter> filters = new ArrayList<>();
-      for (Hint hint : hints) {
-        Type field = layout.field(rows, hint.column());
-        SqlType type = layout.columns.get(hint.column()).type();
-        if (field != null && GroupFilter.applies(field, type)) {
-          filters.add(new GroupFilter(field, type, hint));
-        }
-      }
-      List<BlockMetaData> chosen = rows.groups().stream().skip(Math.max(0, part)).limit(1).toList();
-      rows.keepGroups(
-          block ->
-              (part < 0 || chosen.contains(block))
-                  && filters.stream().allMatch(filter -> filter.mayMatch(block)));
+
       if (fields.isEmpty()) {
-        blank = rows.countKept();
+        blank = rows.count();
       } else {
         rows.rewind(fields);
       }
@@ -157,7 +174,7 @@ public final class ParquetTables implements FileFormat {
       ColumnReader reader = new ColumnReader(field, column.name(), type, round, _ -> {});
       VectorColumn vector = decodes ? null : VectorColumn.of(field, type, reader);
       if (vector != null) {
-        vectors.add(vector);
+        vectors.add(new LateColumn(vector));
       }
       return group -> {
         Object value = reader.read(group, position);
@@ -181,7 +198,25 @@ public final class ParquetTables implements FileFormat {
 
     @Override
     public int read(ColumnVector[] into, int max) throws IOException {
-      return row.length > 0 && vectors.size() == row.length ? rows.read(vectors, into, max) : -1;
+      if (row.length == 0) {
+        int count = Math.clamp(blank, 0, max);
+        blank -= count;
+        return count;
+      }
+      return vectors.size() == row.length ? rows.read(vectors, into, max) : -1;
+    }
+
+    @Override
+    public boolean defer(boolean[] late) {
+      for (int i = 0; i < vectors.size(); i++) {
+        vectors.get(i).deferred = late[i];
+      }
+      return vectors.size() == row.length;
+    }
+
+    @Override
+    public ColumnVector deferred(int column, int[] chosen, int count) throws IOException {
+      return rows.guarded(() -> vectors.get(column).values(chosen, count));
     }
 
     @Override

@@ -9,6 +9,9 @@ import dev.varve.sql.type.Dictionary;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.io.IOException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.time.LocalDate;
 import java.util.Arrays;
@@ -47,12 +50,18 @@ final class VectorColumn {
   private static final long FIRST_DAY = LocalDate.of(1, 1, 1).toEpochDay();
   private static final long LAST_DAY = LocalDate.of(9999, 12, 31).toEpochDay();
 
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, LITTLE_ENDIAN);
+  private static final int SHORT_TEXT = 2 * Long.BYTES;
   private static final int DELTA_BLOCK_MAX = 1 << 20;
 
   /// The stored numbers that become values by a multiplication alone.
   private record Range(long min, long max, long factor) {
     static final Range ALL = new Range(Long.MIN_VALUE, Long.MAX_VALUE, 1);
     static final Range NONE = new Range(1, 0, 1);
+
+    /// Nanoseconds, of which whole microseconds need only a division.
+    static final Range NANOS = new Range(1, 0, 1000);
   }
 
   private final MessageType schema;
@@ -98,6 +107,11 @@ final class VectorColumn {
         switch (field.asPrimitiveType().getPrimitiveTypeName()) {
           case BOOLEAN, FLOAT, DOUBLE -> Range.ALL;
           case BINARY -> type.equals(SqlType.TEXT) ? Range.ALL : null;
+          case FIXED_LEN_BYTE_ARRAY ->
+              type.kind() == SqlType.Kind.DECIMAL
+                      && field.asPrimitiveType().getTypeLength() <= Long.BYTES
+                  ? range(field.getLogicalTypeAnnotation(), type)
+                  : null;
           case INT32, INT64 -> range(field.getLogicalTypeAnnotation(), type);
           default -> null;
         };
@@ -112,7 +126,7 @@ final class VectorColumn {
       long factor = time.getUnit() == TimeUnit.MILLIS ? 1000 : 1;
       long day = 86_400_000_000L / factor;
       return time.getUnit() == TimeUnit.NANOS
-          ? Range.NONE
+          ? Range.NANOS
           : new Range(FIRST_DAY * day, LAST_DAY * day, factor);
     }
     if (type.isInteger()) {
@@ -142,7 +156,9 @@ final class VectorColumn {
       other = null;
       plain = buffer(page.getBytes());
       int size = page.getDictionarySize();
-      if (size > plain.remaining() / Integer.BYTES) {
+      if (size
+          > plain.remaining()
+              / (physical == PrimitiveTypeName.FIXED_LEN_BYTE_ARRAY ? 1 : Integer.BYTES)) {
         throw new IOException("a dictionary is shorter than it states");
       }
       if (physical == PrimitiveTypeName.BINARY) {
@@ -260,6 +276,14 @@ final class VectorColumn {
       storeTexts(into, count, present);
       return;
     }
+    if (present == count
+        && physical == PrimitiveTypeName.DOUBLE
+        && codes == null
+        && other == null) {
+      plain.asDoubleBuffer().get(into.doubles, 0, count);
+      plain.position(plain.position() + Long.BYTES * count);
+      return;
+    }
     long[] values = present == count && into.layout == SqlType.Layout.LONG ? into.longs : dense;
     if (codes == null) {
       readNumbers(values, present);
@@ -321,7 +345,9 @@ final class VectorColumn {
   }
 
   private void readNumbers(long[] out, int count) {
-    if (other != null) {
+    if (physical == PrimitiveTypeName.FIXED_LEN_BYTE_ARRAY) {
+      readDigits(out, count);
+    } else if (other != null) {
       for (int i = 0; i < count; i++) {
         out[i] =
             switch (physical) {
@@ -348,6 +374,19 @@ final class VectorColumn {
     }
   }
 
+  /// Reads big-endian decimals.
+  private void readDigits(long[] out, int count) {
+    int length = descriptor.getPrimitiveType().getTypeLength();
+    for (int i = 0; i < count; i++) {
+      ByteBuffer in = other == null ? plain : other.readBytes().toByteBuffer();
+      long digits = in.get();
+      for (int done = 1; done < length; done++) {
+        digits = digits << 8 | (in.get() & 0xff);
+      }
+      out[i] = digits;
+    }
+  }
+
   private void convert(long[] values, int count, SqlType type) {
     long min = range.min;
     long max = range.max;
@@ -358,9 +397,14 @@ final class VectorColumn {
   }
 
   private long convert(long stored, SqlType type) {
+    if (range == Range.NANOS && stored % range.factor == 0) {
+      return stored / range.factor;
+    }
     Group row = new SimpleGroup(schema);
     if (physical == PrimitiveTypeName.INT32) {
       row.add(0, (int) stored);
+    } else if (physical == PrimitiveTypeName.FIXED_LEN_BYTE_ARRAY) {
+      row.add(0, Binary.fromConstantByteArray(BigInteger.valueOf(stored).toByteArray()));
     } else {
       row.add(0, stored);
     }
@@ -405,7 +449,14 @@ final class VectorColumn {
               | (page[at + 2] & 0xff) << 16
               | page[at + 3] << 24;
       at = Objects.checkFromIndexSize(at + Integer.BYTES, length, limit);
-      System.arraycopy(page, at, page, end, length);
+      // Two words cover a short text, and their surplus lands in the gap that earlier lengths have
+      // left.
+      if (length <= SHORT_TEXT && at - end >= SHORT_TEXT && at + SHORT_TEXT <= limit) {
+        LONG.set(page, end, (long) LONG.get(page, at));
+        LONG.set(page, end + Long.BYTES, (long) LONG.get(page, at + Long.BYTES));
+      } else {
+        System.arraycopy(page, at, page, end, length);
+      }
       at += length;
       end += length;
       offsets[i] = end;

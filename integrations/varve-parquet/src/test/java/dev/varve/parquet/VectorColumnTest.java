@@ -57,10 +57,11 @@ class VectorColumnTest {
             optional int64 millis (TIMESTAMP(MILLIS, true));
             optional int64 micros (TIMESTAMP(MICROS, false));
             optional int64 nanos (TIMESTAMP(NANOS, false)); optional binary note (STRING);
-            required binary kind (ENUM); optional binary raw;
+            required binary kind (ENUM); optional fixed_len_byte_array(5) fixed (DECIMAL(11, 3));
+            optional binary raw;
           }
           """);
-  private static final List<Type> FIELDS = SCHEMA.getFields().subList(0, 16);
+  private static final List<Type> FIELDS = SCHEMA.getFields().subList(0, 17);
   private static final String COLUMNS =
       FIELDS.stream().map(field -> '"' + field.getName() + '"').collect(Collectors.joining(", "));
 
@@ -124,7 +125,12 @@ class VectorColumnTest {
         case "clock" -> row.add(name, Math.floorMod(n, 86_400_000));
         case "millis" -> row.add(name, extreme ? end * Long.MAX_VALUE : n % 100_000_000_000_000L);
         case "micros" -> row.add(name, n % 100_000_000_000_000_000L);
-        case "nanos" -> row.add(name, n);
+        case "nanos" -> row.add(name, id % 2 == 0 ? n : n - n % 1000);
+        case "fixed" ->
+            row.add(
+                name,
+                Binary.fromConstantByteArray(
+                    ByteBuffer.allocate(8).putLong(n % 100_000_000_000L).array(), 3, 5));
         case "note" -> row.add(name, n == 0 ? "" : (extreme ? "é😀" : "note ") + n);
         default -> row.add(name, "k" + n % 3);
       }
@@ -169,6 +175,17 @@ class VectorColumnTest {
                 .withPageSize(split ? 1 << 20 : 700)
                 .withRowGroupRowCountLimit(1500));
     assertEquals(byRecords(COLUMNS), byVectors(COLUMNS));
+    for (String rest :
+        List.of(
+            " WHERE id % 700 = 699",
+            " WHERE id + 0 BETWEEN 1290 AND 1510",
+            " WHERE id > 1900 AND yes AND note < 'note 3'",
+            " WHERE fixed > 5 ORDER BY big, id LIMIT 7")) {
+      assertEquals(
+          tables.sql("SELECT " + COLUMNS + ", raw" + from() + rest),
+          tables.sql("SELECT " + COLUMNS + ", NULL" + from() + rest),
+          rest);
+    }
     String groups = "SELECT count(DISTINCT d), count(DISTINCT f), count(DISTINCT note), count(%s)";
     assertEquals(
         tables.sql(groups.formatted("raw") + from() + " WHERE note LIKE '%e -%1'"),
@@ -243,7 +260,7 @@ class VectorColumnTest {
             field, SqlType.TEXT, new ColumnReader(field, "v", SqlType.TEXT, true, _ -> {}));
     try (ParquetRows rows = new ParquetRows(file)) {
       ColumnVector into = new ColumnVector(SqlType.TEXT, 100);
-      int count = rows.read(List.of(column), new ColumnVector[] {into}, 100);
+      int count = rows.read(List.of(new LateColumn(column)), new ColumnVector[] {into}, 100);
       assertTrue(count > 0 && count < 20, count + " rows");
     }
     assertEquals(List.of("10000000"), tables.sql("SELECT sum(length(v))" + from()));

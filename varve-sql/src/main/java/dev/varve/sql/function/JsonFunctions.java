@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The operators and functions that take `json` and `jsonb` documents apart.
-final class JsonFunctions {
+public final class JsonFunctions {
   private static final Pattern INDEX = Pattern.compile("\\s*[-+]?\\d{1,10}");
 
   private JsonFunctions() {}
@@ -101,7 +101,8 @@ final class JsonFunctions {
     return value == null ? null : value.unquoted();
   }
 
-  private static @Nullable JsonValue child(JsonValue value, Object key) {
+  /// Returns the member or element that `->` selects, or null.
+  public static @Nullable JsonValue child(JsonValue value, Object key) {
     if (!(key instanceof Long index)) {
       return value.member(Values.toText(key));
     }

@@ -107,6 +107,8 @@ public final class PlanText {
       case Rel.Filter r -> "Filter " + list(r.conditions(), " AND ");
       case Rel.Lock _ -> "Lock rows";
       case Rel.BestOfGroups r -> "First of each " + list(r.keys(), ", ");
+      case Rel.TopOfGroups r ->
+          "Top " + of(r.count()) + (r.keys().isEmpty() ? "" : " of each " + list(r.keys(), ", "));
       case Rel.Barrier r -> "Security Barrier on " + r.view();
       case Rel.Compute r -> "Compute " + list(r.values(), ", ");
       case Rel.Aggregate r ->

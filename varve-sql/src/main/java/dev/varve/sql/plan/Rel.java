@@ -199,6 +199,9 @@ public sealed interface Rel {
   /// Drops rows that do not come first in their group. It keeps some of them if memory runs out.
   record BestOfGroups(Rel input, List<Var> keys, List<SortKey> order) implements Unary {}
 
+  /// Drops some of the rows that `count` others of their group precede.
+  record TopOfGroups(Rel input, List<Var> keys, SortKey order, Scalar count) implements Unary {}
+
   /// Sorts. Directly below a [Limit] it keeps only the first rows.
   ///
   /// @param presorted the number of leading keys by which the input is sorted already

@@ -81,6 +81,7 @@ public final class Streaming {
       case Rel.Rows r -> !(r.rows() instanceof LazyRows);
       case Rel.Union r -> areArrays(Rels.expressions(r)) && areArrays(SortKey.columns(r.order()));
       case Rel.Sort r -> areArrays(SortKey.columns(r.keys()));
+      case Rel.TopOfGroups r -> areArrays(r.keys());
       case Rel.BestOfGroups r -> areArrays(r.keys()) && areArrays(SortKey.columns(r.order()));
       case Rel.Aggregate r -> areArrays(r.keys()) && accept(r.calls());
       case Rel.Window r ->

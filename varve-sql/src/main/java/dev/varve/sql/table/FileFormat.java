@@ -46,6 +46,12 @@ public interface FileFormat {
       return 1;
     }
 
+    /// Returns false if no row of a part can pass the hints.
+    default boolean mayMatch(FileDirectory.Found file, int part, List<Hint> hints)
+        throws IOException {
+      return true;
+    }
+
     /// Like [#open], for one of several [#parts]. Threads may call it at the same time.
     default Reader openPart(FileDirectory.Found file, int part, int[] columns, List<Hint> hints)
         throws IOException {
@@ -62,6 +68,17 @@ public interface FileFormat {
     /// number. Returns 0 at the end, or always -1 if the rows must be read with [#next].
     default int read(ColumnVector[] into, int max) throws IOException {
       return -1;
+    }
+
+    /// Like [RowSource.Rows#defer], for the vectors of [#read].
+    default boolean defer(boolean[] late) {
+      return false;
+    }
+
+    /// Returns a deferred column of the last batch, in which at least some ascending rows are
+    /// valid.
+    default ColumnVector deferred(int column, int[] rows, int count) throws IOException {
+      throw new IllegalStateException("no column was deferred");
     }
   }
 

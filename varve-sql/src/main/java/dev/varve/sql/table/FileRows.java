@@ -1,5 +1,7 @@
 package dev.varve.sql.table;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.VarveException;
 import dev.varve.sql.function.FileDirectory;
 import dev.varve.sql.storage.StatementContext;
@@ -65,7 +67,9 @@ public record FileRows(
       if (count == 0) {
         return null;
       }
-      IntStream.range(0, count).forEach(i -> parts.add(new Part(file, count == 1 ? -1 : i)));
+      IntStream.range(0, count)
+          .filter(i -> count == 1 || mayMatch(file, i, hints))
+          .forEach(i -> parts.add(new Part(file, count == 1 ? -1 : i)));
     }
     return new Pieces() {
       @Override
@@ -83,6 +87,17 @@ public record FileRows(
 
   /// A part of a file, or all of it if the number is -1.
   private record Part(FileDirectory.Found file, int number) {}
+
+  private boolean mayMatch(FileDirectory.Found file, int part, List<FileFormat.Hint> hints) {
+    try {
+      return layout.mayMatch(
+          file,
+          part,
+          hints.stream().filter(hint -> hint.column() < layout.columns().size()).toList());
+    } catch (IOException | VarveException | SqlException _) {
+      return true;
+    }
+  }
 
   private int countParts(FileDirectory.Found file) {
     try {
@@ -132,6 +147,13 @@ public record FileRows(
     private FileFormat.@Nullable Reader reader;
     private String name = "";
 
+    /// The columns of `stored` that the consumer asks for later, and whether the reader leaves them
+    /// out.
+    private boolean[] late = {};
+
+    private boolean defers;
+    private ColumnVector[] last = {};
+
     Scan(
         StatementContext statement,
         int[] columns,
@@ -152,7 +174,33 @@ public record FileRows(
     }
 
     @Override
+    public boolean defer(boolean[] marks) {
+      late = new boolean[stored.length];
+      for (int i = 0; i < marks.length; i++) {
+        if (positions[i] >= 0) {
+          late[positions[i]] = marks[i];
+        }
+      }
+      return true;
+    }
+
+    @Override
+    public void fill(int column, int[] rows, int count, ColumnVector into) {
+      try {
+        into.take(
+            defers && late[positions[column]]
+                ? requireNonNull(reader).deferred(positions[column], rows, count)
+                : last[column],
+            rows,
+            count);
+      } catch (IOException | VarveException | SqlException e) {
+        throw failure(name, e);
+      }
+    }
+
+    @Override
     public int read(ColumnVector[] into, int max) {
+      last = into;
       try {
         while (reader != null || rest.hasNext()) {
           if (reader == null) {
@@ -163,6 +211,7 @@ public record FileRows(
                 part < 0
                     ? layout.open(file, stored, hints)
                     : layout.openPart(file, part, stored, hints);
+            defers = late.length > 0 && isByVectors() && reader.defer(late);
           }
           int count = readVectors(reader, into, max);
           count = count < 0 ? readRows(reader, into, max) : count;
@@ -177,9 +226,13 @@ public record FileRows(
       }
     }
 
+    private boolean isByVectors() {
+      return positions.length == stored.length;
+    }
+
     private int readVectors(FileFormat.Reader file, ColumnVector[] into, int max)
         throws IOException {
-      if (positions.length != stored.length) {
+      if (!isByVectors()) {
         return -1;
       }
       ColumnVector[] sorted = new ColumnVector[stored.length];

@@ -16,6 +16,9 @@ public enum Threshold {
   RADIX_SORT_ROWS(32, 2),
   /// The rows after which a grouping finds groups in an array, without hashing.
   GROUP_ARRAY_ROWS(2048, 0),
+  /// The groups from which the texts among several keys get numbers that outlast their
+  /// dictionaries.
+  NUMBERED_TEXT_GROUPS(1024, 0),
   /// The average length of the runs of one group that are found and added as a whole.
   GROUP_RUN_ROWS(16, 1),
   /// The groups of all threads together at which they start to share their tables.
@@ -47,6 +50,10 @@ public enum Threshold {
   SKIP_SCAN_PERCENT(150, 0),
   /// The cost of the best other join, in percent of that of a sorted one.
   SORTED_JOIN_PERCENT(150, 0),
+  /// The sets of a `ROLLUP` from which each is computed from the one before.
+  CASCADED_SETS(5, 2),
+  /// The rows below a bounded rank from which those beyond the bound are dropped before the sort.
+  TOP_OF_GROUPS_ROWS(10_000, 0),
   /// The cost that a lateral join must save to become an ordinary one, which loses its order.
   UNNESTED_LATERAL_SAVING(1000, Integer.MIN_VALUE),
   /// The rows of a subquery's temporary index from which the subquery becomes a join.

@@ -212,6 +212,32 @@ public final class ColumnVector {
     }
   }
 
+  /// Fills the start of this cleared vector with some rows of another.
+  public void take(ColumnVector from, int[] rows, int count) {
+    if (from.dictionary != null) {
+      int[] out = encode(from.dictionary);
+      for (int i = 0; i < count; i++) {
+        out[i] = from.codes[rows[i]];
+      }
+    } else if (layout == SqlType.Layout.LONG) {
+      for (int i = 0; i < count; i++) {
+        longs[i] = from.longs[rows[i]];
+      }
+    } else if (layout == SqlType.Layout.DOUBLE) {
+      for (int i = 0; i < count; i++) {
+        doubles[i] = from.doubles[rows[i]];
+      }
+    } else {
+      for (int i = 0; i < count; i++) {
+        objects[i] = from.get(rows[i]);
+      }
+    }
+    for (int i = 0; from.hasNulls && i < count; i++) {
+      nulls[i] = from.nulls[rows[i]];
+      hasNulls |= nulls[i];
+    }
+  }
+
   /// Describes the first broken invariant of a vector with this many rows, or returns null.
   public @Nullable String findDefect(int rows) {
     if (rows > capacity()) {

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The values to which the codes of a [ColumnVector] refer. Entries need not be distinct or sorted.
@@ -19,9 +21,8 @@ public final class Dictionary {
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   /// Powers of 31, modulo 2 to the 32.
-  private static final int POWER_4 = 31 * 31 * 31 * 31;
-
-  private static final int POWER_8 = (int) ((long) POWER_4 * POWER_4);
+  private static final int[] POWERS =
+      IntStream.iterate(1, power -> 31 * power).limit(Long.BYTES + 1).toArray();
 
   private final int size;
 
@@ -30,6 +31,8 @@ public final class Dictionary {
 
   private final byte @Nullable [] utf8;
   private final int[] offsets;
+  private int @Nullable [] hashes;
+  private int longest;
 
   /// Threads may race to create a string, which is harmless.
   private @Nullable Object @Nullable [] values;
@@ -50,6 +53,18 @@ public final class Dictionary {
   /// Wraps values of any type with the layout `OBJECT`.
   public static Dictionary of(Object[] values) {
     return new Dictionary(SqlType.NULL, values.length, null, NO_OFFSETS, values);
+  }
+
+  /// Wraps strings that many rows refer to, and notes what operators would otherwise load them for.
+  public static Dictionary ofStrings(Object[] texts) {
+    Dictionary entries = of(texts);
+    int[] hashes = new int[texts.length];
+    for (int i = 0; i < texts.length; i++) {
+      hashes[i] = texts[i].hashCode();
+      entries.longest = Math.max(entries.longest, ((String) texts[i]).length());
+    }
+    entries.hashes = hashes;
+    return entries;
   }
 
   /// Wraps `size` texts, of which number `i` lies from `offsets[i]` to `offsets[i + 1]`. A string
@@ -96,16 +111,58 @@ public final class Dictionary {
     for (; at + Long.BYTES <= end; at += Long.BYTES) {
       long word = (long) WORDS.get(bytes, at);
       all |= word;
-      // Combines neighbours into 16-bit lanes, and those into 32-bit lanes.
-      long pairs = (word & 0x00FF00FF00FF00FFL) * 31 + ((word >>> 8) & 0x00FF00FF00FF00FFL);
-      long fours = (pairs & 0x0000FFFF0000FFFFL) * 961 + ((pairs >>> 16) & 0x0000FFFF0000FFFFL);
-      hash = hash * POWER_8 + (int) fours * POWER_4 + (int) (fours >>> 32);
+      hash = hash * POWERS[Long.BYTES] + hashOf(word);
+    }
+    if (at < end && at + Long.BYTES <= bytes.length) {
+      // Leading zeros do not change a hash.
+      long word = (long) WORDS.get(bytes, at) << (Long.SIZE - Byte.SIZE * (end - at));
+      all |= word;
+      hash = hash * POWERS[end - at] + hashOf(word);
+      at = end;
     }
     for (; at < end; at++) {
       all |= bytes[at];
       hash = 31 * hash + bytes[at];
     }
     return (all & 0x8080808080808080L) == 0 ? hash : get(code).hashCode();
+  }
+
+  /// Combines neighbours into 16-bit lanes, and those into 32-bit lanes.
+  private static int hashOf(long word) {
+    long pairs = (word & 0x00FF00FF00FF00FFL) * 31 + ((word >>> 8) & 0x00FF00FF00FF00FFL);
+    long fours = (pairs & 0x0000FFFF0000FFFFL) * 961 + ((pairs >>> 16) & 0x0000FFFF0000FFFFL);
+    return (int) fours * (961 * 961) + (int) (fours >>> 32);
+  }
+
+  /// Returns the `hashCode` of each entry of [#ofStrings], or null for another dictionary.
+  public int @Nullable [] hashes() {
+    return hashes;
+  }
+
+  /// Returns the greatest length of an entry of [#ofStrings].
+  public int longest() {
+    return longest;
+  }
+
+  /// Returns whether an entry that is kept as UTF-8 equals some bytes.
+  public boolean equalsBytes(int code, byte[] other, int from, int length) {
+    byte[] bytes = requireNonNull(utf8);
+    int start = offsets[code];
+    if (offsets[code + 1] - start != length) {
+      return false;
+    }
+    if (length == 0
+        || length > 2 * Long.BYTES
+        || start + Long.BYTES > bytes.length
+        || from + Long.BYTES > other.length) {
+      return Arrays.equals(bytes, start, start + length, other, from, from + length);
+    }
+    long head = (long) WORDS.get(bytes, start) ^ (long) WORDS.get(other, from);
+    int rest = length - Long.BYTES;
+    return rest <= 0
+        ? head << (-Byte.SIZE * rest) == 0
+        : head == 0
+            && (long) WORDS.get(bytes, start + rest) == (long) WORDS.get(other, from + rest);
   }
 
   /// Returns the bytes of all entries, or null if they are not kept as UTF-8.

@@ -71,13 +71,8 @@ public record Json(String text) implements JsonValue {
   /// Returns an object's last member of this name, or null if there is none.
   @Override
   public @Nullable Json member(String name) {
-    List<Json> children = children(Shape.OBJECT);
-    for (int i = children.size() - 2; i >= 0; i -= 2) {
-      if (children.get(i).string().equals(name)) {
-        return children.get(i + 1);
-      }
-    }
-    return null;
+    String found = shape() == Shape.OBJECT ? JsonScanner.member(text, name) : null;
+    return found == null ? null : new Json(found);
   }
 
   /// Returns a new map of an object's members, in order; it is empty for any other document.

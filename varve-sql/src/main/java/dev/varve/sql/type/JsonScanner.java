@@ -1,6 +1,7 @@
 package dev.varve.sql.type;
 
-import java.util.stream.IntStream;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the parts of valid JSON text, and keeps their spelling.
 final class JsonScanner {
@@ -9,14 +10,39 @@ final class JsonScanner {
   /// Returns the start and end of each element, or of each key and each value, of a container.
   static int[] children(String text) {
     WorkMeter.spendOn(text);
-    IntStream.Builder bounds = IntStream.builder();
+    int[] bounds = new int[8];
+    int count = 0;
     int at = skipSeparators(text, skipSeparators(text, 0) + 1);
     while (text.charAt(at) != ']' && text.charAt(at) != '}') {
       int end = endOfValue(text, at);
-      bounds.add(at).add(end);
+      bounds = count < bounds.length ? bounds : Arrays.copyOf(bounds, 2 * count);
+      bounds[count++] = at;
+      bounds[count++] = end;
       at = skipSeparators(text, end);
     }
-    return bounds.build().toArray();
+    return Arrays.copyOf(bounds, count);
+  }
+
+  /// Returns the text of an object's last member with a name, or null.
+  static @Nullable String member(String text, String name) {
+    WorkMeter.spendOn(text);
+    boolean escapes = text.indexOf('\\') >= 0;
+    String found = null;
+    for (int at = skipSeparators(text, skipSeparators(text, 0) + 1); text.charAt(at) != '}'; ) {
+      int quote = closingQuote(text, at);
+      int start = skipSeparators(text, quote + 1);
+      int end = endOfValue(text, start);
+      if (escapes
+          ? JsonText.unquote(text.substring(at, quote + 1)).equals(name)
+          : quote - at - 1 == name.length() && text.startsWith(name, at + 1)) {
+        found = text.substring(start, end);
+        if (!escapes && text.indexOf(name, end) < 0) {
+          break;
+        }
+      }
+      at = skipSeparators(text, end);
+    }
+    return found;
   }
 
   static int skipSeparators(String text, int from) {

@@ -76,11 +76,16 @@ public final class Jsonb implements JsonValue, Datum, Comparable<Jsonb> {
 
   /// Reverses [#toStored]. The array is not copied.
   static Jsonb fromStored(byte[] stored) {
-    if (stored.length < 2 || stored[0] != VERSION) {
+    return fromStored(stored, 0, stored.length);
+  }
+
+  /// Wraps the stored form of a value within an array, which must not change.
+  public static Jsonb fromStored(byte[] stored, int from, int to) {
+    if (to - from < 2 || stored[from] != VERSION) {
       throw new SqlException(
           SqlState.DATA_CORRUPTED, "a stored jsonb value is not of format version " + VERSION);
     }
-    return new Jsonb(stored, 1, stored.length);
+    return new Jsonb(stored, from + 1, to);
   }
 
   byte[] toStored() {
@@ -149,6 +154,9 @@ public final class Jsonb implements JsonValue, Datum, Comparable<Jsonb> {
   }
 
   private int unsigned(int at, int width) {
+    if (width == 1) {
+      return bytes[at] & 0xff;
+    }
     int value = 0;
     for (int i = 0; i < width; i++) {
       value = value << 8 | (bytes[at + i] & 0xff);
@@ -197,11 +205,19 @@ public final class Jsonb implements JsonValue, Datum, Comparable<Jsonb> {
 
   /// Finds a key of an object, with the result of `Arrays.binarySearch`.
   public int search(Jsonb key) {
+    int width = bytes[start] >> 4;
+    int table = start + 1 + width;
+    int children = (bytes[start] & 0xf) == OBJECT_TAG ? children() : 0;
+    int data = table + width * children;
     int low = 0;
-    int high = shape() == Shape.OBJECT ? size() : 0;
+    int high = children / 2;
     while (low < high) {
       int middle = (low + high) >>> 1;
-      int order = compareKeys(key(middle), key);
+      int from = data + (middle == 0 ? 0 : unsigned(table + width * (2 * middle - 1), width));
+      int order = data + unsigned(table + width * 2 * middle, width) - from - key.byteSize();
+      for (int i = 0; order == 0 && i < key.byteSize(); i++) {
+        order = Byte.compareUnsigned(bytes[from + i], key.bytes[key.start + i]);
+      }
       if (order == 0) {
         return middle;
       }

@@ -19,6 +19,19 @@ public final class NumberText {
 
   /// Reads a value of an integer type.
   public static long parseInteger(String text, SqlType type) {
+    long plain = text.isEmpty() || text.length() > 18 ? -1 : 0;
+    for (int i = 0; plain >= 0 && i < text.length(); i++) {
+      int digit = text.charAt(i) - '0';
+      plain = digit < 0 || digit > 9 ? -1 : 10 * plain + digit;
+    }
+    long max =
+        type.kind() == SqlType.Kind.BIGINT
+            ? Long.MAX_VALUE
+            : type.kind() == SqlType.Kind.INTEGER ? Integer.MAX_VALUE : Short.MAX_VALUE;
+    return plain >= 0 && plain <= max ? plain : parseAnyInteger(text, type);
+  }
+
+  private static long parseAnyInteger(String text, SqlType type) {
     String bare = text.strip();
     int start = signLength(bare);
     int radix = radix(bare, start);

@@ -232,3 +232,11 @@ SELECT id FROM p x WHERE EXISTS (SELECT FROM p y WHERE y.b = x.id AND y.id = 4) 
 SELECT * FROM (SELECT id, a, (SELECT max(id) FROM p WHERE id < x.id) FROM p x) s JOIN (VALUES (3)) v (n) ON a = n ORDER BY id LIMIT 2 => 3|3|2|3; 10|3|9|3
 SELECT count(*), sum(y.id) FROM p x, LATERAL (SELECT * FROM p WHERE a = x.id AND b = 3) y => 34|3289
 WITH p AS NOT MATERIALIZED (SELECT id + 1 AS id FROM p), q AS (SELECT min(id) FROM p) SELECT (TABLE q), max(a.id), count(*) FROM p a JOIN p b USING (id) => 2|201|200
+
+## The top of each group, a long roll-up, and groups of two texts
+CREATE TABLE c (n int, a text, b text) WITH (engine = columnar) => @varve ok
+INSERT INTO c SELECT i, 'a' || i % 3, nullif('b' || i % 5, 'b4') FROM generate_series(1, 600) i => @varve ok 600
+VACUUM c => @varve ok
+SELECT sum(n) FROM (SELECT n, rank() OVER (PARTITION BY a ORDER BY n DESC) r FROM c) s WHERE r <= 2 => @varve 3585
+SELECT count(*), sum(n) FROM (SELECT count(*) n FROM c GROUP BY ROLLUP (a, b)) s => @varve 19|1800
+SELECT a, b, count(*) FROM c GROUP BY a, b ORDER BY a, b DESC LIMIT 2 => @varve a0|NULL|40; a0|b3|40

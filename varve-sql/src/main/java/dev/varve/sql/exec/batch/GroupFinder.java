@@ -1,5 +1,7 @@
 package dev.varve.sql.exec.batch;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
@@ -8,7 +10,9 @@ import dev.varve.sql.type.Dictionary;
 import dev.varve.sql.type.SqlType;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class GroupFinder {
   private static final int CELLS_MAX = 1 << 16;
   private static final int RUN_SAMPLE = 32;
+  private static final int NUMBERED_TEXTS_MAX = 2048;
 
   private final Tuning tuning;
   private final KeyTable table;
@@ -42,6 +47,11 @@ public final class GroupFinder {
 
   private boolean ready;
 
+  /// The values of a text column, whose numbers outlast the dictionaries of its segments.
+  private record Texts(KeyTable table, CodeNumbers numbers) {}
+
+  private final Map<Integer, Texts> texts = new HashMap<>(0);
+
   /// The rows seen, less the cost of earlier setups and of batches with hardly any known cell.
   private long credit;
 
@@ -60,13 +70,17 @@ public final class GroupFinder {
 
   /// Estimates the heap in use, without the table.
   public long bytes() {
-    return 4L * cells.length;
+    long bytes = 4L * cells.length;
+    for (Texts column : texts.values()) {
+      bytes += column.table.bytes();
+    }
+    return bytes;
   }
 
   /// Stores each row's key number in `numbers`, and adds the unknown keys.
   public void find(Batch batch, int[] numbers) {
     credit = Math.min(credit + batch.size, CELLS_MAX);
-    Batch keys = ready || credit > 0 ? withoutFloats(batch) : null;
+    Batch keys = ready || credit > 0 ? withIntegers(batch, numbers) : null;
     ready =
         keys != null && ((ready && locate(keys)) || (credit > 0 && setUp(keys) && locate(keys)));
     if (!ready) {
@@ -78,17 +92,22 @@ public final class GroupFinder {
     }
   }
 
-  /// Returns the keys with integers in place of floats, or null unless those are whole numbers.
-  private @Nullable Batch withoutFloats(Batch batch) {
+  /// Returns the keys with integers in place of floats and few texts, or null unless the floats are
+  /// whole numbers.
+  private @Nullable Batch withIntegers(Batch batch, int[] scratch) {
     Batch keys = batch;
     for (int c = 0; c < types.size(); c++) {
-      if (batch.columns[c].layout == SqlType.Layout.DOUBLE) {
+      Texts numbered = texts(batch.columns[c], c);
+      if (numbered != null || batch.columns[c].layout == SqlType.Layout.DOUBLE) {
         integers =
             integers != null
                 ? integers
                 : new Batch(Collections.nCopies(types.size(), SqlType.BIGINT));
         integers.reserve(batch.size);
-        if (!toIntegers(batch.columns[c], batch.size, integers.columns[c])) {
+        if (numbered != null) {
+          numbered.numbers.find(batch.columns[c], batch.size, scratch);
+          widen(scratch, batch.size, integers.columns[c].longs);
+        } else if (!toIntegers(batch.columns[c], batch.size, integers.columns[c])) {
           return null;
         }
         keys = keys != batch ? keys : batch.view(IntStream.range(0, types.size()).toArray());
@@ -96,6 +115,33 @@ public final class GroupFinder {
       }
     }
     return keys;
+  }
+
+  /// With several keys, each new dictionary would make all their combinations unknown again.
+  private @Nullable Texts texts(ColumnVector column, int c) {
+    if (types.size() < 2
+        || !PackedTexts.suits(column)
+        || requireNonNull(column.dictionary).size() > NUMBERED_TEXTS_MAX
+        || !tuning.reaches(Threshold.NUMBERED_TEXT_GROUPS, table.size())) {
+      return null;
+    }
+    Texts known =
+        texts.computeIfAbsent(
+            c,
+            _ -> {
+              KeyTable values = KeyTable.packing(List.of(column.type));
+              return new Texts(
+                  values,
+                  new CodeNumbers(
+                      column.type, (rows, numbers) -> values.find(rows, numbers, true)));
+            });
+    return known.table.size() <= NUMBERED_TEXTS_MAX ? known : null;
+  }
+
+  private static void widen(int[] from, int size, long[] to) {
+    for (int row = 0; row < size; row++) {
+      to[row] = from[row];
+    }
   }
 
   private static boolean toIntegers(ColumnVector from, int size, ColumnVector to) {
@@ -211,7 +257,11 @@ public final class GroupFinder {
     Arrays.fill(positions, 0, batch.size, 0);
     for (int c = 0; c < spans.length; c++) {
       ColumnVector column = batch.columns[c];
-      if (column.dictionary != dictionaries[c] || column.unboxedScale != scales[c]) {
+      if (column.dictionary != dictionaries[c]
+          || column.unboxedScale != scales[c]
+          || (column.dictionary == null
+              && column.layout == SqlType.Layout.OBJECT
+              && column.unboxedScale < 0)) {
         return false;
       }
       if (column.dictionary != null) {

@@ -1,6 +1,7 @@
 package dev.varve.sql.exec.batch;
 
 import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.Dictionary;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -171,6 +172,10 @@ public final class KeyTable {
       ColumnVector column = batch.columns[c];
       if (column.layout == SqlType.Layout.LONG) {
         checkLongs(column, keys.columns[c], batch.size);
+      } else if (packed[c] == null
+          && column.type.kind() == SqlType.Kind.TEXT
+          && !PackedTexts.suits(column)) {
+        checkStrings(column, keys.columns[c], batch.size);
       } else {
         checkOthers(column, c, batch.size);
       }
@@ -199,6 +204,28 @@ public final class KeyTable {
           && (column.longs[row] != stored.longs[key]
               || (nullable && column.nulls[row] != stored.nulls[key]))) {
         firsts[row] = -1;
+      }
+    }
+  }
+
+  /// A key takes over the string of an equal row, because later rows from a join will share that.
+  private void checkStrings(ColumnVector column, ColumnVector stored, int count) {
+    Dictionary entries = column.dictionary;
+    for (int row = 0; row < count; row++) {
+      int key = firsts[row];
+      if (key < 0) {
+        continue;
+      }
+      Object text =
+          column.nulls[row]
+              ? null
+              : entries == null ? column.objects[row] : entries.get(column.codes[row]);
+      if (text != stored.objects[key]) {
+        if (text == null || !text.equals(stored.objects[key])) {
+          firsts[row] = -1;
+        } else if (entries != null) {
+          stored.objects[key] = text;
+        }
       }
     }
   }

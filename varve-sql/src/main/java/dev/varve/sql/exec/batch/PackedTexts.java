@@ -80,9 +80,7 @@ final class PackedTexts {
     Dictionary entries = column.dictionary;
     byte[] utf8 = entries == null ? null : entries.utf8();
     if (entries != null && utf8 != null) {
-      int code = column.codes[row];
-      return Arrays.equals(
-          pages[number / PAGE], start, end, utf8, entries.offset(code), entries.offset(code + 1));
+      return entries.equalsBytes(column.codes[row], pages[number / PAGE], start, end - start);
     }
     byte[] text = ((String) column.object(row)).getBytes(UTF_8);
     return Arrays.equals(pages[number / PAGE], start, end, text, 0, text.length);

@@ -1,7 +1,12 @@
 package dev.varve.sql.exec.batch;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.Dictionary;
 import dev.varve.sql.type.SqlType;
+import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 abstract class RowIndex {
   /// An index takes at most this much for each row.
   static final int BYTES_PER_ROW = 36;
+
+  /// The estimate of a string counts two bytes for a character, which also covers a copy of this
+  /// size.
+  private static final int PACKED_BYTES_MAX = 48;
 
   /// The next row with the same key, or -1. It is null while all keys differ.
   int @Nullable [] next;
@@ -122,6 +131,12 @@ abstract class RowIndex {
     private final boolean unboxed;
     private final long[] slots;
 
+    /// A key of short texts as UTF-8, which a probe in that form compares without loading strings.
+    private volatile @Nullable Packed packed;
+
+    /// The text of row `i` ends at `offsets[i + 1]`.
+    private record Packed(byte[] bytes, int[] offsets) {}
+
     Hashed(Batch rows, int keyCount, Workers workers) {
       super(rows.size);
       this.rows = rows;
@@ -185,6 +200,68 @@ abstract class RowIndex {
       return slot == 0 || ((int) (slot >>> 32) == hash && matches(batch, row, (int) slot - 1));
     }
 
+    private Packed packed() {
+      Packed known = packed;
+      return known != null ? known : pack();
+    }
+
+    /// The result has no offsets if the texts are long.
+    private synchronized Packed pack() {
+      Packed known = packed;
+      if (known == null) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        int[] offsets = new int[rows.size + 1];
+        int row = 0;
+        for (; row < rows.size && bytes.size() <= PACKED_BYTES_MAX * (row + 1L); row++) {
+          if (rows.columns[0].get(row) instanceof String text) {
+            bytes.writeBytes(text.getBytes(UTF_8));
+          }
+          offsets[row + 1] = bytes.size();
+        }
+        known =
+            row < rows.size
+                ? new Packed(new byte[0], new int[0])
+                : new Packed(bytes.toByteArray(), offsets);
+        packed = known;
+      }
+      return known;
+    }
+
+    /// Takes the first row with each hash before it compares any, so that cache misses overlap.
+    private void findTexts(Batch probe, Packed texts, int[] hashes) {
+      int[] firsts = candidates(hashes, probe.size);
+      ColumnVector key = probe.columns[0];
+      Dictionary entries = requireNonNull(key.dictionary);
+      for (int row = 0; row < probe.size; row++) {
+        int first = key.nulls[row] ? -1 : firsts[row];
+        hashes[row] =
+            first < 0
+                    || entries.equalsBytes(
+                        key.codes[row],
+                        texts.bytes,
+                        texts.offsets[first],
+                        texts.offsets[first + 1] - texts.offsets[first])
+                ? first
+                : (int) slots[slotOf(probe, row, hashes[row])] - 1;
+      }
+    }
+
+    private int[] candidates(int[] hashes, int count) {
+      int[] firsts = new int[count];
+      int mask = slots.length - 1;
+      for (int row = 0; row < count; row++) {
+        firsts[row] = (int) slots[hashes[row] & mask];
+      }
+      for (int row = 0; row < count; row++) {
+        int at = hashes[row] & mask;
+        while (slots[at] != 0 && (int) (slots[at] >>> 32) != hashes[row]) {
+          at = (at + 1) & mask;
+        }
+        firsts[row] = firsts[row] == 0 ? -1 : (int) slots[at] - 1;
+      }
+      return firsts;
+    }
+
     private boolean hasNull(Batch batch, int row) {
       for (int c = 0; c < keyCount; c++) {
         if (batch.columns[c].hasNulls && batch.columns[c].nulls[row]) {
@@ -218,6 +295,11 @@ abstract class RowIndex {
     @Override
     void find(Batch probe, int[] matches) {
       Vectors.hash(probe, keyCount, 0, matches);
+      Packed texts = keyCount == 1 && PackedTexts.suits(probe.columns[0]) ? packed() : null;
+      if (texts != null && texts.offsets.length > 0) {
+        findTexts(probe, texts, matches);
+        return;
+      }
       for (int row = 0; row < probe.size; row++) {
         matches[row] = (int) slots[slotOf(probe, row, matches[row])] - 1;
       }

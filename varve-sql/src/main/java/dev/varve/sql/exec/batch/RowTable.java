@@ -90,7 +90,7 @@ public final class RowTable {
       }
       out.codes[row] = slots[at] - 1;
     }
-    var _ = out.encode(Dictionary.of(distinct.toArray()));
+    var _ = out.encode(Dictionary.ofStrings(distinct.toArray()));
     System.arraycopy(texts.nulls, 0, out.nulls, 0, size);
     out.hasNulls = texts.hasNulls;
     return out;

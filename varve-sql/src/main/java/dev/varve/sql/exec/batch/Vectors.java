@@ -202,6 +202,9 @@ public final class Vectors {
       return bytes + (long) Decimals.SHORT_BYTES * (end - start);
     }
     Dictionary entries = column.dictionary;
+    if (entries != null && entries.hashes() != null && entries.longest() <= SHARED_CHARS_MAX) {
+      return bytes + (40L + entries.longest()) * (end - start);
+    }
     if (entries != null && entries.utf8() != null) {
       for (int row = start; row < end; row++) {
         int code = column.codes[row];
@@ -288,6 +291,8 @@ public final class Vectors {
         hashLongs(column, size, hashes);
       } else if (column.dictionary != null && column.dictionary.utf8() != null) {
         hashTexts(column, column.dictionary, size, hashes);
+      } else if (column.dictionary != null && column.dictionary.hashes() != null) {
+        hashCodes(column, column.dictionary.hashes(), size, hashes);
       } else {
         hashOthers(column, size, hashes);
       }
@@ -303,6 +308,12 @@ public final class Vectors {
   private static void hashTexts(ColumnVector column, Dictionary entries, int size, int[] hashes) {
     for (int i = 0; i < size; i++) {
       hashes[i] = mix(hashes[i], column.nulls[i] ? -1 : entries.textHash(column.codes[i]));
+    }
+  }
+
+  private static void hashCodes(ColumnVector column, int[] known, int size, int[] hashes) {
+    for (int i = 0; i < size; i++) {
+      hashes[i] = mix(hashes[i], column.nulls[i] ? -1 : known[column.codes[i]]);
     }
   }
 

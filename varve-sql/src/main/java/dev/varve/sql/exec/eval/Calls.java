@@ -38,7 +38,12 @@ record Calls(Environment environment) {
     Evaluator looping =
         owned(
             BatchCall.of(
-                TextCall.orGeneral(call.name(), rowWise, args), args, general, loop, strict));
+                TextCall.orGeneral(
+                    call.name(), JsonField.orGeneral(call.name(), rowWise, args), args),
+                args,
+                general,
+                loop,
+                strict));
     Evaluator fastest = TimeBucket.orGeneral(environment, call, looping, args);
     return fastest != rowWise && function.isBuiltIn(call.name()) ? fastest : rowWise;
   }

@@ -112,7 +112,9 @@ public abstract class Evaluator {
   /// Returns whether this is `IS NOT NULL` of the input column at a position.
   public final boolean rejectsOnlyNulls(int position) {
     Scalar test = requireNonNull(source);
-    return test.is(Op.NOT) && test.arg(0).is(Op.IS_NULL) && rejectsNulls(position);
+    return test.is(Op.NOT)
+        && test.arg(0).is(Op.IS_NULL)
+        && test.arg(0).arg(0) == requireNonNull(compiler).input(position);
   }
 
   /// Returns whether no row can make the expression fail or have an effect.

@@ -52,7 +52,7 @@ public final class ExpectedThreads {
           aggregate.presorted().isEmpty()
               && aggregate.calls().stream().allMatch(HashAggregate::isOrderFree);
       case Rel.Sort sort -> limited && sort.presorted() == 0;
-      case Rel.HashJoin _ -> true;
+      case Rel.HashJoin _, Rel.TopOfGroups _ -> true;
       default -> false;
     };
   }

@@ -63,6 +63,7 @@ final class JoinFilter {
       case Rel.Filter r -> descend(r.input(), column);
       case Rel.Sort r -> descend(r.input(), column);
       case Rel.Aggregate r when r.keys().contains(column) -> descend(r.input(), column);
+      case Rel.TopOfGroups r when r.keys().contains(column) -> descend(r.input(), column);
       case Rel.Window r when r.spec().partition().contains(column) -> descend(r.input(), column);
       case Rel.Union r when r.columns().contains(column) -> {
         int position = r.columns().indexOf(column);

@@ -1,6 +1,7 @@
 package dev.varve.sql.exec.operator;
 
 import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.exec.batch.CodeNumbers;
 import dev.varve.sql.exec.batch.RowTable;
 import dev.varve.sql.exec.batch.Source;
 import dev.varve.sql.exec.batch.Vectors;
@@ -48,6 +49,7 @@ final class JoinProbe implements Source {
   private long pairs;
 
   private @Nullable Batch coded;
+  private @Nullable CodeNumbers matches;
 
   /// How many pairs of one row a semi or anti join tests at a time. It grows until a pair passes.
   private int burst = FIRST_BURST;
@@ -104,6 +106,7 @@ final class JoinProbe implements Source {
   /// them.
   JoinProbe start(Table right, Source probing, @Nullable BitSet matched, boolean last) {
     table = right;
+    matches = null;
     coded = null;
     input = probing;
     inPieces = matched != null;
@@ -144,7 +147,14 @@ final class JoinProbe implements Source {
       close();
     } else {
       reserve(batch.size);
-      rows.find(batch, candidates);
+      if (keyCount == 1
+          && CodeNumbers.suits(batch.columns[0])
+          && environment.tuning.reaches(Threshold.DICTIONARY_MEMO_ROWS, batch.size)) {
+        matches = matches != null ? matches : new CodeNumbers(batch.columns[0].type, rows::find);
+        matches.find(batch.columns[0], batch.size, candidates);
+      } else {
+        rows.find(batch, candidates);
+      }
       leftRow = 0;
     }
   }
@@ -284,6 +294,7 @@ final class JoinProbe implements Source {
 
   void close() {
     table = null;
+    matches = null;
     coded = null;
     input = EMPTY;
   }

@@ -235,6 +235,7 @@ public final class OperatorBuilder {
                 input.layout);
           }
           case Rel.HashJoin r -> hashJoin(r, needed);
+          case Rel.TopOfGroups r -> topOfGroups(r, needed);
           case Rel.SortedJoin r -> sortedJoin(r, needed);
           case Rel.LoopJoin r -> loopJoin(r, needed);
           case Rel.HashLookup r -> hashLookup(r, needed);
@@ -564,6 +565,20 @@ public final class OperatorBuilder {
     Node node = build(rel, plus(needed, first));
     List<Var> layout = Stream.concat(first.stream(), node.layout.stream()).distinct().toList();
     return new Node(project(node, layout), layout);
+  }
+
+  private Node topOfGroups(Rel.TopOfGroups top, Set<Var> needed) {
+    Node input = leading(top.input(), top.keys(), plus(needed, List.of(top.order().column())));
+    Evaluator count = compiler(List.of()).compile(top.count()).orNull();
+    Operator rows =
+        new TopOfGroups(
+            environment,
+            input.operator,
+            top.keys().size(),
+            RowOrder.of(List.of(top.order()), input.layout).first(),
+            () -> count.value() instanceof Long number ? number : Long.MAX_VALUE,
+            false);
+    return new Node(new ParallelRows(environment, checked(rows)), input.layout);
   }
 
   private Node gapFill(Rel.GapFill fill, Set<Var> needed) {

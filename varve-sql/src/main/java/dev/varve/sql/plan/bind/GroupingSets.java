@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.function.AggregateFunction.Intrinsic;
 import dev.varve.sql.function.PartialStates;
+import dev.varve.sql.plan.CommonTable;
 import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
@@ -15,10 +16,12 @@ import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.tuning.Shortcut;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -28,6 +31,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Plans several grouping sets as one aggregation that reads its input once.
 ///
@@ -41,6 +46,7 @@ import java.util.stream.Collectors;
 record GroupingSets(List<Set<Scalar>> sets, Map<Scalar, Var> keys, Map<List<Scalar>, Var> masks) {
   static final int MAX_SETS = 4096;
   private static final int MAX_CUBE = 12;
+  private static final int MAX_CHAIN = 32;
 
   /// Expands a `GROUP BY` list. `key` binds one expression.
   static List<Set<Scalar>> expand(List<Expr> elements, Function<Expr, Scalar> key) {
@@ -135,8 +141,72 @@ record GroupingSets(List<Set<Scalar>> sets, Map<Scalar, Var> keys, Map<List<Scal
               ? new Scalar.Apply(Op.COALESCE, List.of(value, Scalars.ZERO), value.type())
               : value);
     }
-    Rel merged = repeating(finest, steps.merges, Map.of());
+    Rel merged =
+        isChain()
+                && requireNonNull(binder.statement)
+                    .tuning()
+                    .reaches(Threshold.CASCADED_SETS, sets.size())
+            ? cascading(finest, steps)
+            : repeating(finest, steps.merges, Map.of());
     return calls.isEmpty() ? merged : new Rel.Compute(merged, Rels.results(calls), finals);
+  }
+
+  /// Returns whether each set is within the one before, as in `ROLLUP`.
+  private boolean isChain() {
+    return sets.size() <= MAX_CHAIN
+        && IntStream.range(1, sets.size()).allMatch(i -> sets.get(i - 1).containsAll(sets.get(i)));
+  }
+
+  /// Computes each set from the stored groups of the one before.
+  private Rel cascading(Rel finest, PartialAggregates steps) {
+    List<Rel.Branch> branches = new ArrayList<>();
+    List<Scalar> grouped = List.copyOf(keys.keySet());
+    List<Var> columns = Rels.concat(Rels.results(steps.parts), keys.values());
+    int width = steps.parts.size();
+    Rel groups = finest;
+    for (int i = 0; i < sets.size(); i++) {
+      CommonTable stored = new CommonTable("grouping set " + (i + 1), groups, columns, true);
+      Rel.CommonScan next = stored.reference();
+      Rel.CommonScan own = stored.reference();
+      List<Scalar> values = Rels.concat(own.columns().subList(0, width), labels(i));
+      for (Map.Entry<Scalar, Var> key : keys.entrySet()) {
+        int at = grouped.indexOf(key.getKey());
+        values.add(
+            at < 0
+                ? new Scalar.Constant(null, key.getValue().type())
+                : own.columns().get(width + at));
+      }
+      Projection row = new Projection(own);
+      List<Var> result = values.stream().map(row::add).toList();
+      branches.add(new Rel.Branch(row.over(own), result));
+      grouped =
+          grouped.stream().filter(sets.get(Math.min(i + 1, sets.size() - 1))::contains).toList();
+      List<SetCall> merges =
+          IntStream.range(0, width)
+              .mapToObj(
+                  at ->
+                      new SetCall(
+                          copy(next.columns().get(at)),
+                          steps.merges.get(at).function(),
+                          List.of(next.columns().get(at)),
+                          false,
+                          false,
+                          List.of()))
+              .toList();
+      List<Var> kept = grouped.stream().map(key -> requireNonNull(keys.get(key))).toList();
+      groups = new Rel.Aggregate(next, kept, merges);
+      columns = Rels.concat(Rels.results(merges), kept);
+    }
+    keys.values().forEach(Var::markNullable);
+    return new Rel.Union(
+        branches,
+        Stream.of(
+                Rels.results(steps.merges),
+                List.of(new Var("grouping set", SqlType.INTEGER)),
+                masks.values(),
+                keys.values())
+            .flatMap(Collection::stream)
+            .toList());
   }
 
   private static boolean hasPlainParts(SetCall call) {

@@ -12,6 +12,7 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SetCall;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,6 +89,45 @@ final class FirstsPlanner {
         rows,
         all.cost(),
         false);
+  }
+
+  /// Shrinks the sort below a window of which only the lowest ranks pass the filters.
+  static Candidate ofRanks(
+      Estimates estimates, Rel.Window window, List<Scalar> above, Candidate input) {
+    Rel.Cutoff cutoff = StreamPlanner.cutoff(window, above);
+    List<Var> group = window.spec().partition().stream().distinct().toList();
+    SortKey order =
+        window.spec().order().stream()
+            .filter(key -> !group.contains(key.column()))
+            .findFirst()
+            .orElse(null);
+    if (cutoff == null
+        || order == null
+        || !(input.plan() instanceof Rel.Sort sort)
+        || sort.presorted() > 0
+        || (order.column().type().layout() == SqlType.Layout.OBJECT
+            && !order.column().type().isNumeric())
+        || !window.calls().stream()
+            .allMatch(
+                call ->
+                    call.is(AggregateFunction.Intrinsic.ROW_NUMBER)
+                        || call.is(AggregateFunction.Intrinsic.RANK))) {
+      return input;
+    }
+    Candidate all =
+        estimates.of(sort.input() instanceof Rel.BestOfGroups best ? best.input() : sort.input());
+    if (!estimates.tuning.reaches(Threshold.TOP_OF_GROUPS_ROWS, (long) all.rows())) {
+      return input;
+    }
+    Rel top =
+        estimates.like(all, new Rel.TopOfGroups(all.plan(), group, order, cutoff.last())).plan();
+    if (sort.input() instanceof Rel.BestOfGroups best) {
+      top =
+          estimates
+              .like(estimates.of(best), new Rel.BestOfGroups(top, best.keys(), best.order()))
+              .plan();
+    }
+    return estimates.like(input, new Rel.Sort(top, sort.keys()));
   }
 
   /// Plans the input of a grouping without aggregates, or with one `min` or `max`.

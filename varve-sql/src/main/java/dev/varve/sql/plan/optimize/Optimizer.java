@@ -288,7 +288,11 @@ public final class Optimizer {
                           FileHints.pushed(r, applied),
                           r.source().layout().estimatedRows(),
                           applied));
-          case Rel.HashJoin _, Rel.SortedJoin _, Rel.HashLookup _, Rel.BestOfGroups _ ->
+          case Rel.HashJoin _,
+              Rel.SortedJoin _,
+              Rel.HashLookup _,
+              Rel.BestOfGroups _,
+              Rel.TopOfGroups _ ->
               throw new IllegalArgumentException("already optimized");
         };
     return best.ordered() && goal.order().isEmpty()
@@ -667,6 +671,7 @@ public final class Optimizer {
                 && estimates.tuning.allows(Shortcut.FIRSTS_OF_GROUPS)
             ? FirstsPlanner.ofWindow(this, estimates, window, before, all)
             : all;
+    input = FirstsPlanner.ofRanks(estimates, window, after, input);
     Rel plan = new Rel.Window(input.plan(), window.spec(), window.calls());
     Candidate general = estimates.candidate(plan, input.rows(), input.cost() + input.rows(), false);
     return streams.window(

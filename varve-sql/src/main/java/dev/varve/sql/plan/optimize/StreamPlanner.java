@@ -146,7 +146,7 @@ final class StreamPlanner {
       Candidate general,
       double inputRows) {
     Rel.WindowSpec spec = window.spec();
-    Rel.Cutoff cutoff = cutoff(window, after);
+    Rel.Cutoff cutoff = spec.partition().isEmpty() ? cutoff(window, after) : null;
     Rel input = unsorted(window);
     if (input == null || (cutoff == null && !goal.isLimited())) {
       return general;
@@ -207,9 +207,9 @@ final class StreamPlanner {
     return columns.stream().map(SortKey::ascending).toList();
   }
 
-  /// Finds an upper bound on a rank among the filters of a window with one partition.
-  private static Rel.@Nullable Cutoff cutoff(Rel.Window window, List<Scalar> filters) {
-    for (SetCall call : window.spec().partition().isEmpty() ? window.calls() : List.<SetCall>of()) {
+  /// Finds an upper bound on a rank among the filters of a window.
+  static Rel.@Nullable Cutoff cutoff(Rel.Window window, List<Scalar> filters) {
+    for (SetCall call : window.calls()) {
       for (Scalar filter : isRank(call) ? filters : List.<Scalar>of()) {
         if ((filter.is(Op.LE) || filter.is(Op.LT) || filter.is(Op.EQ))
             && filter.arg(0) == call.result()
