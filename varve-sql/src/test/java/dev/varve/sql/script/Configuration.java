@@ -148,7 +148,7 @@ enum Configuration {
 
   Set<Shortcut> disabled() {
     return switch (this) {
-      case NO_INDEX_SCANS -> EnumSet.of(Shortcut.INDEX_SCAN);
+      case NO_INDEX_SCANS -> EnumSet.of(Shortcut.INDEX_SCAN, Shortcut.REVERSED_SEMI_JOIN);
       // The others need shards, batches, a template or a spill, so their own tests turn them off.
       case NO_SHORTCUTS ->
           EnumSet.complementOf(
@@ -161,7 +161,7 @@ enum Configuration {
                   Shortcut.SHARED_STATEMENT,
                   Shortcut.UNIFORM_BATCHES,
                   Shortcut.BORROWED_TABLES,
-                  Shortcut.MERGED_STREAKS));
+                  Shortcut.REVERSED_SEMI_JOIN, Shortcut.MERGED_STREAKS));
       default -> Set.of();
     };
   }

@@ -173,7 +173,9 @@ public final class OperatorBuilder {
         && !range.tests().isEmpty()) {
       return testedScan(scan, range.tests(), among(scan.columns(), needed));
     }
-    return measured(
+    Rel kept = UnreadJoins.replacement(rel, needed);
+if (kept != null && environment.tuning.allows(Shortcut.UNREAD_JOINS)) { return measured(rel, build(kept, needed)); }
+return measured(
         rel,
         switch (rel) {
           case Rel.Scan r when r.access() instanceof Access.Combined ->

@@ -125,16 +125,13 @@ final class Conditions {
   }
 
   /// Adds `1 = 2` for `a = 1` and `a = 2`. A filter tests that before it reads any row.
-  static List<Scalar> withAgreement(List<Scalar> conditions) {
+  static List<Scalar> withAgreement(List<Scalar> conditions, List<Var> own) {
     List<Scalar> all = new ArrayList<>(conditions);
     Map<Var, Scalar> values = new HashMap<>();
     for (Scalar c : conditions) {
       if (c.is(Op.EQ)
           && c.arg(0) instanceof Var column
-          && Folding.isFixed(c.arg(1))
-          && Scalars.cannotFail(c)
-          && Scalars.hashable(column, c.arg(1).type()) == column) {
-        Scalar earlier = values.putIfAbsent(column, c.arg(1));
+          && (Folding.isFixed(c.arg(1)) || (own.contains(column) && c.arg(1) instanceof Var outer && !own.contains(outer))) && Scalars.cannotFail(c) && Scalars.hashable(column, c.arg(1).type()) == column) { Scalar earlier = values.putIfAbsent(column, c.arg(1));
         if (earlier != null && !earlier.equals(c.arg(1))) {
           all.add(Scalars.test(Op.EQ, earlier, c.arg(1)));
         }

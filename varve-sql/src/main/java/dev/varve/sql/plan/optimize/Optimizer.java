@@ -418,7 +418,7 @@ public final class Optimizer {
                     context,
                     estimates,
                     scan,
-                    Conditions.withAgreement(applied),
+                    Conditions.withAgreement(applied, scan.columns()),
                     applied == filters ? goal : Goal.NONE)
                 .best());
   }
