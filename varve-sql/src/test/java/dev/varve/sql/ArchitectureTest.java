@@ -45,7 +45,7 @@ class ArchitectureTest {
           "storage.shard",
           "table",
           "copy",
-          "plan",
+          "plan", "plan.typing", "plan.compose", "plan.bind", "plan.deparse", "plan.distribute", "plan.optimize",
           "exec",
           "pgcatalog",
           "ddl",
@@ -79,7 +79,7 @@ class ArchitectureTest {
 
   private static int rank(String name) {
     String path = name.substring(ROOT.length());
-    int rank = ORDER.indexOf(path.startsWith("storage") ? path : path.split("\\.", -1)[0]);
+    int rank = ORDER.indexOf(path.matches("(storage|plan).*") ? path : path.split("\\.", -1)[0]);
     assertTrue(rank >= 0, name + " is missing from ORDER");
     return rank;
   }

@@ -20,7 +20,7 @@ import dev.varve.sql.catalog.Trigger;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.function.FunctionRegistry;
-import dev.varve.sql.plan.bind.SessionLiterals;
+import dev.varve.sql.plan.typing.SessionLiterals;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.schema.SchemaEditor;

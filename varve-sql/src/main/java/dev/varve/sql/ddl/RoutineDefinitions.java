@@ -13,7 +13,7 @@ import dev.varve.sql.function.TableFunction;
 import dev.varve.sql.function.Variables;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.bind.Binder;
-import dev.varve.sql.plan.bind.Polymorphism;
+import dev.varve.sql.plan.typing.Polymorphism;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.Setting;
 import dev.varve.sql.setting.SettingTable;

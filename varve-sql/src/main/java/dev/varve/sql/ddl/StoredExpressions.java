@@ -12,7 +12,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.plan.bind.Binder;
-import dev.varve.sql.plan.bind.SessionLiterals;
+import dev.varve.sql.plan.typing.SessionLiterals;
 import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;

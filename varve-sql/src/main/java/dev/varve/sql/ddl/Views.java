@@ -13,7 +13,7 @@ import dev.varve.sql.catalog.View;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.bind.Binder;
-import dev.varve.sql.plan.bind.SessionLiterals;
+import dev.varve.sql.plan.typing.SessionLiterals;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.syntax.CatalogCommand.Persistence;
 import dev.varve.sql.syntax.Ddl;

@@ -16,7 +16,7 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Streaming;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.bind.Binder;
-import dev.varve.sql.plan.bind.SessionLiterals;
+import dev.varve.sql.plan.typing.SessionLiterals;
 import dev.varve.sql.storage.RowRules;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlType;

@@ -16,7 +16,7 @@ import dev.varve.sql.catalog.SystemRow;
 import dev.varve.sql.catalog.Trigger;
 import dev.varve.sql.function.BuiltinRoutines;
 import dev.varve.sql.function.RoutineText;
-import dev.varve.sql.plan.bind.Polymorphism;
+import dev.varve.sql.plan.typing.Polymorphism;
 import dev.varve.sql.syntax.RoutineCommand.Event;
 import dev.varve.sql.syntax.RoutineCommand.Mode;
 import dev.varve.sql.syntax.RoutineCommand.Timing;

@@ -10,7 +10,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Trigger;
 import dev.varve.sql.ddl.RoutineLookup;
 import dev.varve.sql.function.DropEvent;
-import dev.varve.sql.plan.bind.Polymorphism;
+import dev.varve.sql.plan.typing.Polymorphism;
 import dev.varve.sql.storage.Routines;
 import dev.varve.sql.syntax.Pl;
 import dev.varve.sql.syntax.PlParser;

@@ -17,7 +17,7 @@ import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.ProcedureCall;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.ResultColumn;
-import dev.varve.sql.plan.bind.Polymorphism;
+import dev.varve.sql.plan.typing.Polymorphism;
 import dev.varve.sql.plan.bind.RoutineFunctions;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.Routines;

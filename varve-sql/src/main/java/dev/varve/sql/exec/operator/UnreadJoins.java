@@ -1,4 +1,16 @@
 package dev.varve.sql.exec.operator;
+import org.jspecify.annotations.Nullable;
+import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Access;
+import org.jspecify.annotations.NullMarked;
+import java.util.List;
+import dev.varve.sql.plan.Rel;
+import java.util.Collections;
+import dev.varve.sql.plan.JoinType;
+import dev.varve.sql.plan.Effect;
+import java.util.Set;
 
 /// Finds the outer joins that cannot change a result, as views with optional lookups often have.
 @NullMarked

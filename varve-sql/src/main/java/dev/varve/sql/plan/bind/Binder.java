@@ -1,4 +1,7 @@
 package dev.varve.sql.plan.bind;
+import dev.varve.sql.plan.compose.Relation;
+import dev.varve.sql.plan.typing.SessionLiterals;
+import dev.varve.sql.plan.typing.Coercion;
 
 import static java.util.Objects.requireNonNull;
 
@@ -143,7 +146,7 @@ public final class Binder {
     this.schema = schema;
     this.functions = functions;
     this.parameterTypes = parameterTypes;
-    types = new Coercion(parameterTypes, functions, resolver);
+    types = new Coercion(parameterTypes, functions, resolver::objectId);
     policies = new RowPolicies(this, reader);
     locking = new RowLocking(policies);
   }
@@ -311,7 +314,10 @@ public final class Binder {
     return functions;
   }
 
-  /// Returns the estimated size of the plan.
+  /// Returns the implicit conversions.
+public Coercion types() { return types; }
+
+/// Returns the estimated size of the plan.
   public long bytes() {
     return bytes;
   }

@@ -1,4 +1,5 @@
 package dev.varve.sql.plan.bind;
+import dev.varve.sql.plan.Scalars;
 
 import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
 
@@ -149,7 +150,7 @@ record CallNotations(Binder binder, Scope scope) {
           }
           return example.withArgumentCount(values.size()).call(a.context(), values.toArray());
         };
-    return Composites.call(
+    return Scalars.call(
         name + " VARIADIC",
         example.type(),
         args,

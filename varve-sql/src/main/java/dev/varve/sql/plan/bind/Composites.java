@@ -1,4 +1,8 @@
 package dev.varve.sql.plan.bind;
+import dev.varve.sql.plan.compose.Relation;
+import dev.varve.sql.plan.typing.SearchOperators;
+import dev.varve.sql.plan.typing.Coercion;
+import static dev.varve.sql.plan.Scalars.call;
 
 import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
 import static java.util.Objects.requireNonNull;
@@ -65,15 +69,7 @@ record Composites(Binder binder, Scope scope) {
     return expr instanceof Expr.Operation operation && operation.operator().equals(operator);
   }
 
-  static Scalar call(
-      String name,
-      SqlType type,
-      List<Scalar> args,
-      ScalarFunction.Body body,
-      ScalarFunction.Trait... traits) {
-    return new Scalar.Call(
-        name, BoundFunction.of(type, args.stream().map(Scalar::type).toList(), body, traits), args);
-  }
+
 
   /// Binds `ARRAY[...]`.
   ///
@@ -139,8 +135,7 @@ record Composites(Binder binder, Scope scope) {
 
   static Scalar row(List<String> names, List<Scalar> values) {
     Binder.checkWidth(values.size(), -1);
-    RowType type = RowType.anonymous(names, values.stream().map(Scalar::type).toList());
-    return call("ROW", type.type(), values, Primitive.ROW, ACCEPTS_NULL);
+    return Scalars.row(names, values);
   }
 
   /// Binds a table's name as a value. The row is null where an outer join found no match.

@@ -1,6 +1,8 @@
 package dev.varve.sql.plan.bind;
+import dev.varve.sql.plan.compose.EagerDefaults;
+import dev.varve.sql.plan.compose.Relation;
 
-import static dev.varve.sql.plan.bind.EagerDefaults.DEFAULT;
+import static dev.varve.sql.plan.compose.EagerDefaults.DEFAULT;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Column;

@@ -1,4 +1,13 @@
 package dev.varve.sql.plan.bind;
+import dev.varve.sql.plan.compose.Relation;
+import dev.varve.sql.plan.typing.SearchOperators;
+import dev.varve.sql.plan.typing.TextOperands;
+import dev.varve.sql.plan.typing.SessionTime;
+import dev.varve.sql.plan.typing.SessionLiterals;
+import dev.varve.sql.plan.typing.RoundedIntegers;
+import dev.varve.sql.plan.typing.NanosecondTimes;
+import dev.varve.sql.plan.typing.IntegerOperands;
+import dev.varve.sql.plan.typing.Coercion;
 
 import static java.util.Objects.requireNonNull;
 
@@ -466,7 +475,7 @@ final class ExprBinder {
       return cast(args.getFirst(), new TypeName(name, List.of(), call.position()));
     }
     if (builtIn) {
-      TextOperands.addCaseFlag(name, args, this);
+      TextOperands.addCaseFlag(name, args, (a, b) -> operator("||", a, b));
       if (!NanosecondTimes.function(name, args).equals(name)) {
         return function(NanosecondTimes.BUCKET, args);
       }

@@ -1,4 +1,7 @@
 package dev.varve.sql.plan.bind;
+import dev.varve.sql.plan.compose.AsofJoin;
+import dev.varve.sql.plan.compose.Relation;
+import dev.varve.sql.plan.compose.Projection;
 
 import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.Op;

@@ -1,4 +1,5 @@
 package dev.varve.sql.plan.bind;
+import dev.varve.sql.plan.compose.Relation;
 
 import dev.varve.sql.function.TableFunction;
 import dev.varve.sql.function.TableFunction.Field;

@@ -1,4 +1,6 @@
 package dev.varve.sql.plan.bind;
+import dev.varve.sql.plan.compose.Projection;
+import dev.varve.sql.plan.typing.NanosecondTimes;
 
 import dev.varve.sql.function.ScalarFunction;
 import dev.varve.sql.plan.Access;
@@ -122,7 +124,7 @@ final class GapFilling {
                         && row.fields().size() == 2))) {
       throw undefined("the points of interpolate must be rows of a time and a value");
     }
-    return Composites.call(
+    return Scalars.call(
         name,
         type,
         args,

@@ -1,4 +1,6 @@
 package dev.varve.sql.plan.bind;
+import dev.varve.sql.plan.compose.GroupingSets;
+import dev.varve.sql.plan.compose.Projection;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.plan.PlanText;
@@ -154,7 +156,7 @@ final class Grouping {
     }
     if (sets.size() > 1) {
       return new GroupingSets(sets, keys, masks)
-          .plan(binder, inputs.over(input), List.copyOf(calls.values()), directArguments);
+          .plan(binder.types, binder.statement == null ? null : binder.statement.tuning(), inputs.over(input), List.copyOf(calls.values()), directArguments);
     }
     Rel plan =
         new Rel.Aggregate(

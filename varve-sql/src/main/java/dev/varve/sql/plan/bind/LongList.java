@@ -1,4 +1,5 @@
 package dev.varve.sql.plan.bind;
+import dev.varve.sql.plan.typing.Coercion;
 
 import dev.varve.sql.plan.Effect;
 import dev.varve.sql.plan.LazyRows;

@@ -1,4 +1,5 @@
 package dev.varve.sql.plan.bind;
+import dev.varve.sql.plan.compose.Relation;
 
 import static java.util.Objects.requireNonNull;
 

@@ -1,4 +1,6 @@
 package dev.varve.sql.plan.bind;
+import dev.varve.sql.plan.compose.Relation;
+import dev.varve.sql.plan.compose.Projection;
 
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;

@@ -69,12 +69,12 @@ record Paths(Binder binder, Scope scope) {
             : value;
     List<Scalar> args = Rels.concat(List.of(array), bounds(steps));
     return isSlice(steps)
-        ? Composites.call(
+        ? Scalars.call(
             "slice",
             array.type().base(),
             args,
             a -> ArrayAccess.slice(a.array(0), side(a, 0, a.count()), side(a, 1, a.count())))
-        : Composites.call("element", value.type().element(), args, Primitive.ELEMENT);
+        : Scalars.call("element", value.type().element(), args, Primitive.ELEMENT);
   }
 
   /// Returns `container` with the part at the path replaced.
@@ -88,7 +88,7 @@ record Paths(Binder binder, Scope scope) {
       RowType row = Composites.rowType(type);
       Scalar field =
           assign(Composites.field(container, index), steps.subList(1, steps.size()), part);
-      return Composites.call(
+      return Scalars.call(
           "set field " + (index + 1),
           type.unconstrained(),
           List.of(container, field),
@@ -109,7 +109,7 @@ record Paths(Binder binder, Scope scope) {
               .map(each -> binder.types.cast(subscript(type, each), SqlType.TEXT))
               .toList();
       Scalar keys =
-          Composites.call("ARRAY", SqlType.TEXT.array(), path, Primitive.ARRAY, ACCEPTS_NULL);
+          Scalars.call("ARRAY", SqlType.TEXT.array(), path, Primitive.ARRAY, ACCEPTS_NULL);
       return registered(
           "[]=", container, keys, convert(part, isHstore(container) ? SqlType.TEXT : type));
     }
@@ -117,7 +117,7 @@ record Paths(Binder binder, Scope scope) {
     Scalar replacement =
         assign(step(container, own), steps.subList(own.size(), steps.size()), part);
     boolean slice = isSlice(own);
-    return Composites.call(
+    return Scalars.call(
         slice ? "set slice" : "set element",
         type.unconstrained(),
         Rels.concat(Rels.concat(List.of(container), bounds(own)), List.of(replacement)),

@@ -1,4 +1,8 @@
 package dev.varve.sql.plan.bind;
+import dev.varve.sql.plan.compose.Relation;
+import dev.varve.sql.plan.compose.Projection;
+import dev.varve.sql.plan.typing.NanosecondTimes;
+import dev.varve.sql.plan.typing.Coercion;
 
 import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.plan.JoinType;

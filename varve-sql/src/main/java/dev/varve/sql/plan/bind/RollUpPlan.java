@@ -1,4 +1,7 @@
 package dev.varve.sql.plan.bind;
+import dev.varve.sql.plan.compose.PartialAggregates;
+import dev.varve.sql.plan.compose.Relation;
+import dev.varve.sql.plan.typing.NanosecondTimes;
 
 import static java.util.Objects.requireNonNull;
 
@@ -114,7 +117,7 @@ public final class RollUpPlan {
     bucketCall = (Scalar.Call) requireNonNull(computed.get(bucket));
     keys.add(bucket);
     grouping.keys().stream().filter(key -> key != bucket).forEach(keys::add);
-    steps = new PartialAggregates(binder, grouping.calls());
+    steps = new PartialAggregates(binder.types, grouping.calls());
   }
 
   private static @Nullable Expansion expansion(Binder binder, Rel rel) {
@@ -218,7 +221,7 @@ public final class RollUpPlan {
     List<Var> ends = List.of(new Var("first", type), new Var("last", type));
     TableCall ranges =
         new TableCall(
-            Composites.call("stale_buckets", RowType.RECORD, grid(), list, TRAITS),
+            Scalars.call("stale_buckets", RowType.RECORD, grid(), list, TRAITS),
             ends.stream().map(end -> new TableFunction.Field(end.toString(), type)).toList(),
             ends);
     Rel live =
@@ -230,7 +233,7 @@ public final class RollUpPlan {
     List<Scalar> args = new ArrayList<>(grid());
     args.set(1, stored.columns().getFirst());
     Scalar isStale =
-        Composites.call(
+        Scalars.call(
             "is_stale",
             SqlType.BOOLEAN,
             args,
@@ -301,14 +304,14 @@ public final class RollUpPlan {
       Set<Long> buckets =
           deleted.stream().map(key -> SeriesKey.of(key).time()).collect(Collectors.toSet());
       conditions.add(
-          Composites.call(
+          Scalars.call(
               "is_deleted",
               SqlType.BOOLEAN,
               List.of(time),
               a -> buckets.contains(SeriesTimes.ticks(a.get(0)))));
     } else if (deleted != null) {
       conditions.add(
-          Composites.call(
+          Scalars.call(
               "is_deleted",
               SqlType.BOOLEAN,
               List.of(((Rel.Scan) source).columns().getLast()),

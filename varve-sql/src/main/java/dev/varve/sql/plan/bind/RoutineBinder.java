@@ -1,4 +1,8 @@
 package dev.varve.sql.plan.bind;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.typing.RoutineOverloads;
+import dev.varve.sql.plan.typing.Polymorphism;
+import dev.varve.sql.plan.typing.Coercion;
 
 import static java.util.Objects.requireNonNull;
 
@@ -11,7 +15,7 @@ import dev.varve.sql.plan.ProcedureCall;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.Scalar;
-import dev.varve.sql.plan.bind.RoutineOverloads.Match;
+import dev.varve.sql.plan.typing.RoutineOverloads.Match;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.RoutineCommand;
 import dev.varve.sql.syntax.RoutineCommand.Kind;
@@ -318,7 +322,7 @@ record RoutineBinder(Binder binder, Scope scope) {
   }
 
   private static Scalar array(SqlType type, List<Scalar> elements) {
-    return Composites.call(
+    return Scalars.call(
         "ARRAY",
         type,
         elements,

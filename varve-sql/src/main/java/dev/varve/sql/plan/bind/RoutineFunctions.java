@@ -13,6 +13,7 @@ import dev.varve.sql.function.ScalarFunction.Trait;
 import dev.varve.sql.function.TableFunction;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.typing.Polymorphism;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.PseudoType;

@@ -1,4 +1,7 @@
 package dev.varve.sql.plan.bind;
+import dev.varve.sql.plan.typing.NanosecondTimes;
+import dev.varve.sql.plan.typing.IntegerOperands;
+import dev.varve.sql.plan.typing.Coercion;
 
 import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.function.AggregateFunction.Form;

@@ -1,4 +1,5 @@
 package dev.varve.sql.plan.bind;
+import dev.varve.sql.plan.compose.Relation;
 
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.function.Variables;

@@ -1,4 +1,5 @@
 package dev.varve.sql.plan.bind;
+import dev.varve.sql.plan.compose.Relation;
 
 import dev.varve.sql.function.ScalarFunction;
 import dev.varve.sql.function.TableFunction;
@@ -112,7 +113,7 @@ record VariableBinder(Binder binder) {
             .toList();
     List<Var> columns = fields.stream().map(f -> new Var(f.name(), f.type())).toList();
     Scalar call =
-        Composites.call(
+        Scalars.call(
             name.text(),
             rows.type().type(),
             List.of(),

@@ -1,4 +1,5 @@
 package dev.varve.sql.plan.bind;
+import dev.varve.sql.plan.compose.Projection;
 
 import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.plan.Op;

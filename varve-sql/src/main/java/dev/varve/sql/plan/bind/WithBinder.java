@@ -1,4 +1,6 @@
 package dev.varve.sql.plan.bind;
+import dev.varve.sql.plan.compose.Relation;
+import dev.varve.sql.plan.typing.NanosecondTimes;
 
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.CommonTable;

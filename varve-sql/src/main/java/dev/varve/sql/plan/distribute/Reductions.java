@@ -10,7 +10,7 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SetCall;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
-import dev.varve.sql.plan.bind.PartialAggregates;
+import dev.varve.sql.plan.compose.PartialAggregates;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,7 +40,7 @@ record Reductions(Distributor planner) {
     if (runOnShard(calls) && (route.isPinned() || !route.keys().isEmpty())) {
       return new Placed.Sharded(whole, route, rows.inputs());
     }
-    PartialAggregates steps = PartialAggregates.find(planner.binder, calls);
+    PartialAggregates steps = PartialAggregates.find(planner.binder.types(), calls);
     if (steps != null && runOnShard(steps.parts)) {
       Rel parts =
           planner.central(

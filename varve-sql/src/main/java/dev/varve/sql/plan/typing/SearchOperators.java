@@ -1,4 +1,4 @@
-package dev.varve.sql.plan.bind;
+package dev.varve.sql.plan.typing;
 
 import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.Schema;
@@ -10,11 +10,11 @@ import java.util.List;
 
 /// The rules for search operators that overloads cannot express. Release 0.1 gave some of their
 /// symbols another meaning for the same operands.
-final class SearchOperators {
+public final class SearchOperators {
   private SearchOperators() {}
 
   /// Returns the function that an operator calls.
-  static String function(Schema schema, String symbol, List<Scalar> operands) {
+  public static String function(Schema schema, String symbol, List<Scalar> operands) {
     if (symbol.equals("||") && joinsVectors(operands)) {
       return "vector_concat";
     }
@@ -25,14 +25,14 @@ final class SearchOperators {
   }
 
   /// Returns the type of an untyped right operand, which is usually that of the left one.
-  static SqlType rightType(String symbol, SqlType left) {
+  public static SqlType rightType(String symbol, SqlType left) {
     return symbol.equals("@@") && left.isSame(TsVectorType.TSVECTOR)
         ? TsQueryType.TSQUERY
         : left.unconstrained();
   }
 
   /// Returns whether one operand is text and the other can be.
-  static boolean areTexts(List<Scalar> operands) {
+  public static boolean areTexts(List<Scalar> operands) {
     return operands.stream().anyMatch(each -> each.type().isString())
         && operands.stream().allMatch(each -> each.type().isString() || Coercion.isUntyped(each));
   }

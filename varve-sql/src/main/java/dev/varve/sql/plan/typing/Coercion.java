@@ -1,4 +1,6 @@
-package dev.varve.sql.plan.bind;
+package dev.varve.sql.plan.typing;
+import org.jspecify.annotations.Nullable;
+import java.util.function.BiFunction;
 
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.function.FunctionRegistry;
@@ -27,31 +29,31 @@ import java.util.List;
 import java.util.Set;
 
 /// Implicit conversions. A string literal, a text parameter or `NULL` takes its context's type.
-final class Coercion {
+public final class Coercion {
   /// The given parameter types; unknown ones are filled in from their context.
-  final List<SqlType> inferred;
+  public final List<SqlType> inferred;
 
   /// Whether a string that is assigned to a user's type is converted at once, and so may fail.
-  boolean convertsLabels;
+  public boolean convertsLabels;
 
   private final FunctionRegistry functions;
-  private final Resolver resolver;
+  /// Resolves a literal that names a catalog entry, or returns null.
+private final BiFunction<Scalar, SqlType, @Nullable Scalar> objectIds;
 
   /// The constants that were cast to text, and so are not quoted literals any more.
   private final Set<Scalar> declaredText = Collections.newSetFromMap(new IdentityHashMap<>(2));
 
-  SessionLiterals literals = new SessionLiterals(null);
+  public SessionLiterals literals = new SessionLiterals(null);
 
-  final NanosecondTimes nanoseconds;
+  public final NanosecondTimes nanoseconds;
 
-  Coercion(List<SqlType> parameterTypes, FunctionRegistry functions, Resolver resolver) {
-    this.resolver = resolver;
+  public Coercion(List<SqlType> parameterTypes, FunctionRegistry functions, BiFunction<Scalar, SqlType, @Nullable Scalar> objectIds) { this.objectIds = objectIds;
     this.functions = functions;
     nanoseconds = new NanosecondTimes(functions);
     inferred = new ArrayList<>(parameterTypes);
   }
 
-  static boolean isUntyped(Scalar value) {
+  public static boolean isUntyped(Scalar value) {
     SqlType.Kind kind = value.type().kind();
     return kind == SqlType.Kind.NULL
         || (kind == SqlType.Kind.TEXT
@@ -59,7 +61,7 @@ final class Coercion {
   }
 
   /// Notes the type that the context expects of a value, in case it is a parameter.
-  void expect(Scalar value, SqlType type) {
+  public void expect(Scalar value, SqlType type) {
     if (convertsLabels
         && value instanceof Scalar.Constant(String text, SqlType _)
         && UserTypes.id(type) != 0) {
@@ -73,20 +75,20 @@ final class Coercion {
   }
 
   /// Gives an untyped value the kind of `type`, and leaves any other value alone.
-  Scalar adopt(Scalar value, SqlType type) {
+  public Scalar adopt(Scalar value, SqlType type) {
     return isUntyped(value) && type.kind() != SqlType.Kind.NULL
         ? cast(value, type.unconstrained())
         : value;
   }
 
-  Scalar cast(Scalar value, SqlType type) {
+  public Scalar cast(Scalar value, SqlType type) {
     if (type.isDateTime() && NanosecondTimes.isTime(value)) {
       return Scalars.cast(nanoseconds.asInstant(value), type);
     }
     expect(value, type);
     Scalar named =
         type.definition() instanceof ObjectIdType && !declaredText.contains(value)
-            ? resolver.objectId(value, type)
+            ? objectIds.apply(value, type)
             : null;
     if (named != null) {
       return named;
@@ -117,7 +119,7 @@ final class Coercion {
               ? adopt(given, field.type().base())
               : withTypedFields(given, field.type()));
     }
-    return Composites.row(row.fields().stream().map(RowType.Field::name).toList(), fields);
+    return Scalars.row(row.fields().stream().map(RowType.Field::name).toList(), fields);
   }
 
   /// Domains and object names are applied when the statement runs, with its catalog.
@@ -128,7 +130,7 @@ final class Coercion {
   }
 
   /// Evaluates `CAST`.
-  Scalar castExplicitly(Scalar value, SqlType target) {
+  public Scalar castExplicitly(Scalar value, SqlType target) {
     // A cast among text types keeps the collation.
     SqlType type =
         value.type().definition() instanceof CollatedType text
@@ -148,7 +150,7 @@ final class Coercion {
   }
 
   /// Returns the types by which an overload is chosen, with quoted literals marked.
-  List<SqlType> argumentTypes(List<Scalar> arguments) {
+  public List<SqlType> argumentTypes(List<Scalar> arguments) {
     List<SqlType> types = new ArrayList<>(arguments.size());
     for (Scalar value : arguments) {
       boolean literal =
@@ -161,7 +163,7 @@ final class Coercion {
   }
 
   /// Converts a value that must be of the same family as `type`.
-  Scalar require(Scalar value, SqlType type, String what) {
+  public Scalar require(Scalar value, SqlType type, String what) {
     if (!isUntyped(value) && SqlType.common(value.type(), type) == null) {
       throw new SqlException(
           SqlState.DATATYPE_MISMATCH, what + " must be of type " + type + ", not " + value.type());
@@ -170,7 +172,7 @@ final class Coercion {
   }
 
   /// Returns the type to which all values convert.
-  static SqlType common(List<Scalar> values, String what) {
+  public static SqlType common(List<Scalar> values, String what) {
     SqlType common = SqlType.NULL;
     boolean untyped = false;
     boolean text = false;
@@ -195,7 +197,7 @@ final class Coercion {
   }
 
   /// Converts all values to their common type.
-  List<Scalar> unify(List<Scalar> values, String what) {
+  public List<Scalar> unify(List<Scalar> values, String what) {
     SqlType type = common(values, what);
     return values.stream().map(value -> cast(value, type)).toList();
   }
@@ -203,7 +205,7 @@ final class Coercion {
   /// Checks that values can be compared. Typed values stay as they are, so that indexes apply. An
   /// integer compared with a timestamp counts microseconds, and a boolean compared with an integer
   /// is 0 or 1.
-  List<Scalar> comparable(List<Scalar> values, String what) {
+  public List<Scalar> comparable(List<Scalar> values, String what) {
     if (comparesSystemName(values)) {
       return values.stream().map(value -> adopt(value, SqlType.TEXT)).toList();
     }
@@ -270,14 +272,14 @@ final class Coercion {
     return found;
   }
 
-  static boolean isSystemName(Scalar value) {
+  public static boolean isSystemName(Scalar value) {
     return value instanceof Var column
         && column.type().isSame(NameType.NAME)
         && column.table() != null
         && column.table().isVirtual();
   }
 
-  Scalar compare(Op op, Scalar left, Scalar right) {
+  public Scalar compare(Op op, Scalar left, Scalar right) {
     List<Scalar> operands = comparable(List.of(left, right), "a comparison");
     if (operands.getFirst().type().definition() instanceof FigureType form) {
       operands = operands.stream().map(each -> measure(op, form, each)).toList();
@@ -299,7 +301,7 @@ final class Coercion {
         : new Scalar.Call(name, functions.resolve(name, List.of(form.type())), List.of(figure));
   }
 
-  Scalar arithmetic(Op op, Scalar left, Scalar right) {
+  public Scalar arithmetic(Op op, Scalar left, Scalar right) {
     Scalar a = adopt(left, partner(op, right.type(), left));
     Scalar b = adopt(right, partner(op, left.type(), right));
     return new Scalar.Apply(

@@ -1,4 +1,4 @@
-package dev.varve.sql.plan.bind;
+package dev.varve.sql.plan.typing;
 
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Op;
@@ -12,8 +12,8 @@ import java.util.Set;
 
 /// Lets the `bigint` time of a series meet timestamps and intervals. [IntegerOperands] would read
 /// it as microseconds.
-record NanosecondTimes(FunctionRegistry functions) {
-  static final String BUCKET = "time_bucket_nanos";
+public record NanosecondTimes(FunctionRegistry functions) {
+  public static final String BUCKET = "time_bucket_nanos";
 
   /// The functions that return a value of their first argument.
   private static final Set<String> PICKING =
@@ -32,7 +32,7 @@ record NanosecondTimes(FunctionRegistry functions) {
           "greatest");
 
   /// Returns whether a value is such a time, or is derived from one without a change of unit.
-  static boolean isTime(Scalar value) {
+  public static boolean isTime(Scalar value) {
     return value.type().kind() == SqlType.Kind.BIGINT
         && switch (value) {
           case Var column -> column.isNanoseconds();
@@ -45,21 +45,21 @@ record NanosecondTimes(FunctionRegistry functions) {
         };
   }
 
-  static boolean returnsTime(String function, List<Scalar> args) {
+  public static boolean returnsTime(String function, List<Scalar> args) {
     return function.equals(BUCKET)
         || (function.startsWith("time_bucket") && args.size() > 1 && isTime(args.get(1)))
         || (PICKING.contains(function) && !args.isEmpty() && isTime(args.getFirst()));
   }
 
   /// Marks the columns that take their values from such times.
-  static void inherit(List<Var> columns, List<Var> sources) {
+  public static void inherit(List<Var> columns, List<Var> sources) {
     for (int i = 0; i < columns.size(); i++) {
       columns.get(i).markNanoseconds(isTime(columns.get(i)) || isTime(sources.get(i)));
     }
   }
 
   /// Returns the name of the function that a call means.
-  static String function(String name, List<Scalar> args) {
+  public static String function(String name, List<Scalar> args) {
     return name.equals("time_bucket")
             && returnsTime(name, args)
             && !args.getFirst().type().isNumeric()
@@ -73,7 +73,7 @@ record NanosecondTimes(FunctionRegistry functions) {
   }
 
   /// Converts a date or timestamp to nanoseconds, and returns any other value as it is.
-  Scalar asNanoseconds(Scalar value) {
+  public Scalar asNanoseconds(Scalar value) {
     return value.type().isDateTime()
         ? call("to_nanos", Scalars.cast(value, SqlType.TIMESTAMPTZ))
         : value;

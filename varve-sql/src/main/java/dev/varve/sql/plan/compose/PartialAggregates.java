@@ -1,4 +1,6 @@
-package dev.varve.sql.plan.bind;
+package dev.varve.sql.plan.compose;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.plan.typing.Coercion;
 
 import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.function.AggregateFunction.Form;
@@ -25,17 +27,17 @@ public final class PartialAggregates {
   public final List<SetCall> parts = new ArrayList<>();
   public final List<SetCall> merges = new ArrayList<>();
   public final List<Scalar> finals = new ArrayList<>();
-  private final Binder binder;
+  private final Coercion types;
 
-  PartialAggregates(Binder binder, List<SetCall> calls) {
-    this.binder = binder;
+  public PartialAggregates(Coercion types, List<SetCall> calls) {
+    this.types = types;
     calls.forEach(call -> finals.add(Scalars.cast(split(call), call.result().type())));
   }
 
   /// Returns the steps, or null if a result cannot be combined from parts without losing digits.
-  public static @Nullable PartialAggregates find(Binder binder, List<SetCall> calls) {
+  public static @Nullable PartialAggregates find(Coercion types, List<SetCall> calls) {
     return calls.stream().allMatch(PartialAggregates::splitsExactly)
-        ? new PartialAggregates(binder, calls)
+        ? new PartialAggregates(types, calls)
         : null;
   }
 
@@ -67,7 +69,7 @@ public final class PartialAggregates {
       return add(function, call.args(), type, SketchFunctions.MERGE);
     }
     if (call.is(Intrinsic.AVG)) {
-      return binder.types.arithmetic(
+      return types.arithmetic(
           Op.DIVIDE,
           add(plain(Intrinsic.SUM), call.args(), type, plain(Intrinsic.SUM)),
           add(plain(Intrinsic.COUNT), call.args(), SqlType.BIGINT, plain(Intrinsic.SUM)));
@@ -89,7 +91,7 @@ public final class PartialAggregates {
             args,
             SqlType.TEXT,
             steps.merge());
-    return Composites.call("finish", type, List.of(state), a -> steps.finish(a.text(0)));
+    return Scalars.call("finish", type, List.of(state), a -> steps.finish(a.text(0)));
   }
 
   private Var endpoint(SetCall call, AggregateFunction extreme) {
@@ -120,8 +122,7 @@ public final class PartialAggregates {
   }
 
   private static SqlException unsupported(SetCall call) {
-    return RollUpPlan.invalid(
-            "cannot use " + call.result() + ", whose result cannot be combined from parts")
+    return new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "a roll-up cannot use " + call.result() + ", whose result cannot be combined from parts")
         .withHint(
             "Use count, sum, avg, min, max, first, last, or a boolean, bitwise or statistical"
                 + " aggregate, without DISTINCT or ORDER BY. For a percentile, use"

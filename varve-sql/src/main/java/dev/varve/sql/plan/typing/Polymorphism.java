@@ -1,4 +1,4 @@
-package dev.varve.sql.plan.bind;
+package dev.varve.sql.plan.typing;
 
 import static java.util.Objects.requireNonNull;
 
@@ -31,7 +31,7 @@ public final class Polymorphism {
   private @Nullable Collation collation;
 
   /// A body in SQL-standard form was bound when it was created, and keeps those collations.
-  void collate(Routine routine, List<SqlType> arguments) {
+  public void collate(Routine routine, List<SqlType> arguments) {
     collation = routine.body() instanceof Routine.Statements ? null : Collation.among(arguments);
   }
 
@@ -73,7 +73,7 @@ public final class Polymorphism {
   }
 
   /// Takes the type of an argument, and returns whether it agrees with the earlier ones.
-  boolean add(SqlType placeholder, SqlType given) {
+  public boolean add(SqlType placeholder, SqlType given) {
     seen.add(placeholder);
     if (!isUnknown(given)) {
       if ((isArray(placeholder) && !given.isArray())
@@ -107,7 +107,7 @@ public final class Polymorphism {
   }
 
   /// Replaces a placeholder, and gives text the call's collation.
-  SqlType resolve(SqlType type) {
+  public SqlType resolve(SqlType type) {
     if (!isPlaceholder(type)) {
       return Collation.inherited(type, collation);
     }

@@ -1,4 +1,4 @@
-package dev.varve.sql.plan.bind;
+package dev.varve.sql.plan.typing;
 
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.plan.Scalar;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// session that wrote it.
 public final class SessionLiterals {
   /// The position of a literal in a view that the statement uses.
-  static final int STORED = -1;
+  public static final int STORED = -1;
 
   /// Thrown when the meaning of a literal turns out to depend on the session.
   private static final class NeedsSession extends RuntimeException {
@@ -79,7 +79,7 @@ public final class SessionLiterals {
   }
 
   /// Notes where a literal stands in the text.
-  Scalar at(int position, Scalar literal) {
+  public Scalar at(int position, Scalar literal) {
     if ((session != null || position == STORED) && literal.type().kind() == SqlType.Kind.TEXT) {
       positions.put(literal, position);
     }

@@ -1,4 +1,5 @@
-package dev.varve.sql.plan.bind;
+package dev.varve.sql.plan.compose;
+import dev.varve.sql.plan.typing.Coercion;
 
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
@@ -13,17 +14,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// A bound query: its plan and its named result columns.
-record Relation(Rel plan, List<Var> columns, List<String> names) {
-  Relation withPlan(Rel other) {
+public record Relation(Rel plan, List<Var> columns, List<String> names) {
+  public Relation withPlan(Rel other) {
     return new Relation(other, columns, names);
   }
 
-  Rel.Branch branch() {
+  public Rel.Branch branch() {
     return new Rel.Branch(plan, columns);
   }
 
   /// Renames the leading columns.
-  Relation renamed(List<Name> aliases) {
+  public Relation renamed(List<Name> aliases) {
     if (aliases.size() > names.size()) {
       throw new SqlException(
               SqlState.INVALID_COLUMN_REFERENCE,
@@ -41,7 +42,7 @@ record Relation(Rel plan, List<Var> columns, List<String> names) {
   }
 
   /// Returns the constant that defines a column, or else the column.
-  Scalar definition(int index) {
+  public Scalar definition(int index) {
     Var column = columns.get(index);
     if (plan instanceof Rel.Barrier barrier) {
       return withPlan(barrier.input()).definition(index);
@@ -54,7 +55,7 @@ record Relation(Rel plan, List<Var> columns, List<String> names) {
   }
 
   /// Converts the columns to the given types.
-  Relation cast(List<SqlType> types) {
+  public Relation cast(List<SqlType> types) {
     Projection projection = new Projection(plan);
     List<Var> converted = new ArrayList<>();
     for (int i = 0; i < columns.size(); i++) {

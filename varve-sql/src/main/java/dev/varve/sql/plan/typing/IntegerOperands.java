@@ -1,4 +1,4 @@
-package dev.varve.sql.plan.bind;
+package dev.varve.sql.plan.typing;
 
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
@@ -8,7 +8,7 @@ import java.util.Set;
 
 /// Accepts an integer as a timestamp, and a boolean as an integer, in places where motedb does and
 /// PostgreSQL has no such function or operator.
-final class IntegerOperands {
+public final class IntegerOperands {
   private static final Set<String> OF_TIMESTAMPS =
       Set.of(
           "year",
@@ -27,7 +27,7 @@ final class IntegerOperands {
   private IntegerOperands() {}
 
   /// Reads the integers that stand for a built-in function's timestamps as microseconds.
-  static void asTimestamps(String function, List<Scalar> args, NanosecondTimes nanoseconds) {
+  public static void asTimestamps(String function, List<Scalar> args, NanosecondTimes nanoseconds) {
     for (int i = 0; i < args.size(); i++) {
       boolean wanted =
           switch (function) {
@@ -44,7 +44,7 @@ final class IntegerOperands {
   }
 
   /// Returns a boolean as 0 or 1, and any other value as it is.
-  static Scalar counted(Scalar value) {
+  public static Scalar counted(Scalar value) {
     return value.type().kind() == SqlType.Kind.BOOLEAN
         ? Scalars.cast(value, SqlType.INTEGER)
         : value;

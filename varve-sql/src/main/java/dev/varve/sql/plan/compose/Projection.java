@@ -1,4 +1,5 @@
-package dev.varve.sql.plan.bind;
+package dev.varve.sql.plan.compose;
+import dev.varve.sql.plan.typing.NanosecondTimes;
 
 import dev.varve.sql.plan.Effect;
 import dev.varve.sql.plan.PlanText;
@@ -15,17 +16,17 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /// Turns expressions into columns, computing each distinct expression once.
-final class Projection {
+public final class Projection {
   private final Set<Var> available;
   private final Map<Scalar, Var> known = new HashMap<>();
   private final List<Var> columns = new ArrayList<>();
   private final List<Scalar> values = new ArrayList<>();
 
-  Projection(Rel input) {
+  public Projection(Rel input) {
     available = Rels.columns(input);
   }
 
-  Var add(Scalar value) {
+  public Var add(Scalar value) {
     if (value instanceof Var column && available.contains(column)) {
       return column;
     }
@@ -43,15 +44,15 @@ final class Projection {
     return column;
   }
 
-  List<Scalar> values() {
+  public List<Scalar> values() {
     return values;
   }
 
-  void rewrite(UnaryOperator<Scalar> rewriter) {
+  public void rewrite(UnaryOperator<Scalar> rewriter) {
     values.replaceAll(rewriter);
   }
 
-  Rel over(Rel input) {
+  public Rel over(Rel input) {
     return columns.isEmpty() ? input : new Rel.Compute(input, columns, values);
   }
 }

@@ -1,4 +1,4 @@
-package dev.varve.sql.plan.bind;
+package dev.varve.sql.plan.compose;
 
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
@@ -23,9 +23,9 @@ import java.util.stream.IntStream;
 /// Puts a row's defaults among its other values if one of those has a side effect or observes one.
 /// `INSERT INTO t (label) VALUES (currval('t_id_seq'))` then sees the number of its own row. The
 /// table writer would otherwise supply the defaults after all values.
-final class EagerDefaults {
+public final class EagerDefaults {
   /// Stands for a column's default among the values of a row.
-  static final Scalar DEFAULT = new Scalar.Constant(TableWriter.DEFAULT, SqlType.NULL);
+  public static final Scalar DEFAULT = new Scalar.Constant(TableWriter.DEFAULT, SqlType.NULL);
 
   private final Table table;
   private final List<Integer> all;
@@ -36,7 +36,7 @@ final class EagerDefaults {
   }
 
   /// Returns the command with its defaults in place.
-  static Command in(Command command, Table table) {
+  public static Command in(Command command, Table table) {
     Command.Change change = command.change();
     Rel source = command.source();
     if (change instanceof Command.Insert insert

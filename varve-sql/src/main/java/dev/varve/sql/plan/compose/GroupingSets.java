@@ -1,4 +1,7 @@
-package dev.varve.sql.plan.bind;
+package dev.varve.sql.plan.compose;
+import org.jspecify.annotations.Nullable;
+import dev.varve.sql.tuning.Tuning;
+import dev.varve.sql.plan.typing.Coercion;
 
 import static java.util.Objects.requireNonNull;
 
@@ -43,13 +46,13 @@ import java.util.stream.Stream;
 ///
 /// @param keys the column of each key, which has the same [Var] before and after grouping
 /// @param masks the column of each call of `GROUPING`
-record GroupingSets(List<Set<Scalar>> sets, Map<Scalar, Var> keys, Map<List<Scalar>, Var> masks) {
+public record GroupingSets(List<Set<Scalar>> sets, Map<Scalar, Var> keys, Map<List<Scalar>, Var> masks) {
   static final int MAX_SETS = 4096;
   private static final int MAX_CUBE = 12;
   private static final int MAX_CHAIN = 32;
 
   /// Expands a `GROUP BY` list. `key` binds one expression.
-  static List<Set<Scalar>> expand(List<Expr> elements, Function<Expr, Scalar> key) {
+  public static List<Set<Scalar>> expand(List<Expr> elements, Function<Expr, Scalar> key) {
     List<Set<Scalar>> product = List.of(new LinkedHashSet<>());
     for (Expr element : elements) {
       product = product(product, expand(element, key));
@@ -117,18 +120,19 @@ record GroupingSets(List<Set<Scalar>> sets, Map<Scalar, Var> keys, Map<List<Scal
     }
   }
 
-  /// @param direct for each call's result, its arguments before `WITHIN GROUP` in terms of the keys
-  Rel plan(Binder binder, Rel input, List<SetCall> calls, Map<Var, List<Scalar>> direct) {
+  /// @param tuning null if the plan will not run
+/// @param direct for each call's result, its arguments before `WITHIN GROUP` in terms of the keys
+  public Rel plan(Coercion types, @Nullable Tuning tuning, Rel input, List<SetCall> calls, Map<Var, List<Scalar>> direct) {
     // If no set has all keys, their combinations may be far more than the groups of the result.
     boolean hasFinest = !keys.isEmpty() && sets.stream().anyMatch(set -> set.size() == keys.size());
     PartialAggregates steps =
         hasFinest
-                && binder.statement != null
+                && tuning != null
                 && calls.stream().allMatch(GroupingSets::hasPlainParts)
-            ? PartialAggregates.find(binder, calls)
+            ? PartialAggregates.find(types, calls)
             : null;
     if (steps == null
-        || !requireNonNull(binder.statement).tuning().allows(Shortcut.FINEST_GROUPING)) {
+        || !requireNonNull(tuning).allows(Shortcut.FINEST_GROUPING)) {
       return repeating(input, calls, direct);
     }
     Rel finest = new Rel.Aggregate(input, List.copyOf(keys.values()), steps.parts);
@@ -143,8 +147,7 @@ record GroupingSets(List<Set<Scalar>> sets, Map<Scalar, Var> keys, Map<List<Scal
     }
     Rel merged =
         isChain()
-                && requireNonNull(binder.statement)
-                    .tuning()
+                && requireNonNull(tuning)
                     .reaches(Threshold.CASCADED_SETS, sets.size())
             ? cascading(finest, steps)
             : repeating(finest, steps.merges, Map.of());

@@ -1,4 +1,4 @@
-package dev.varve.sql.plan.bind;
+package dev.varve.sql.plan.typing;
 
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Scalar;
@@ -14,7 +14,7 @@ import java.util.function.Function;
 /// Accepts a rounded integer where only an integer fits, as in `substr(s, floor(n / 2))`.
 ///
 /// As in PostgreSQL, such a result is a float or a `numeric`. In release 0.1.1 it was an integer.
-final class RoundedIntegers {
+public final class RoundedIntegers {
   private static final Set<String> FUNCTIONS =
       Set.of("ceil", "ceiling", "floor", "round", "sign", "trunc");
   private static final Set<Op> OPERATORS =
@@ -23,7 +23,7 @@ final class RoundedIntegers {
   private RoundedIntegers() {}
 
   /// Applies a function or operator, to integers if it does not exist for the operands as they are.
-  static Scalar apply(List<Scalar> operands, Function<List<Scalar>, Scalar> operation) {
+  public static Scalar apply(List<Scalar> operands, Function<List<Scalar>, Scalar> operation) {
     try {
       return operation.apply(operands);
     } catch (SqlException e) {

@@ -1,4 +1,4 @@
-package dev.varve.sql.plan.bind;
+package dev.varve.sql.plan.typing;
 
 import dev.varve.sql.function.BoundFunction;
 import dev.varve.sql.function.FunctionRegistry;
@@ -13,18 +13,18 @@ import java.util.List;
 
 /// Binds what depends on the session's zone, date style or clock. A plan is cached and shared, so
 /// these are read when it runs.
-final class SessionTime {
+public final class SessionTime {
   private SessionTime() {}
 
   /// Returns whether a name reads the clock, unless a column has it: these words are not reserved.
-  static boolean isClock(Expr.ColumnName name) {
+  public static boolean isClock(Expr.ColumnName name) {
     return name.table() == null
         && (name.name().equals("current_time") || name.name().equals("localtime"));
   }
 
   /// Rewrites `column::timestamptz op instant` as a comparison of the column with a local time, so
   /// that indexes and the bounds of segments apply. Other conditions are returned as they are.
-  static Scalar onColumn(FunctionRegistry functions, Scalar condition) {
+  public static Scalar onColumn(FunctionRegistry functions, Scalar condition) {
     if (!(condition instanceof Scalar.Apply test)
         || !(test.op().isComparison() || test.op() == Op.IN)) {
       return condition;

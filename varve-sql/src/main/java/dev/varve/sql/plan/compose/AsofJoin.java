@@ -1,4 +1,4 @@
-package dev.varve.sql.plan.bind;
+package dev.varve.sql.plan.compose;
 
 import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.Op;
@@ -15,13 +15,13 @@ import java.util.List;
 import java.util.Set;
 
 /// Binds `ASOF JOIN` as a search, for each left row, for the closest right row that matches.
-final class AsofJoin {
+public final class AsofJoin {
   private static final Set<Op> INEQUALITIES = Set.of(Op.LT, Op.LE, Op.GT, Op.GE);
 
   private AsofJoin() {}
 
   /// The first inequality between the two sides defines "closest".
-  static Rel plan(Query.Join join, Rel left, Rel right, List<Scalar> on) {
+  public static Rel plan(Query.Join join, Rel left, Rel right, List<Scalar> on) {
     List<Scalar> conditions = Scalars.split(Op.AND, Scalars.join(Op.AND, on));
     Set<Var> inner = Rels.columns(right);
     Set<Var> outer = Rels.columns(left);

@@ -1,4 +1,5 @@
-package dev.varve.sql.plan.bind;
+package dev.varve.sql.plan.typing;
+import java.util.function.BinaryOperator;
 
 import static dev.varve.sql.type.JsonbType.JSONB;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -17,12 +18,12 @@ import dev.varve.sql.type.SqlType;
 import java.util.List;
 
 /// The rules for operands of JSON and text types that overloads and casts cannot express.
-final class TextOperands {
+public final class TextOperands {
   private TextOperands() {}
 
   /// Removes a cast from `varchar` to `text`, which changes no value. Dumps have one around every
   /// such column, and it would keep an index from matching the application's queries.
-  static Scalar unlabelled(Scalar value) {
+  public static Scalar unlabelled(Scalar value) {
     return value.is(Op.CAST)
             && value.type().equals(value.type().unconstrained())
             && (value.type().kind() == SqlType.Kind.TEXT
@@ -33,12 +34,12 @@ final class TextOperands {
         : value;
   }
 
-  static boolean isJson(Scalar value) {
+  public static boolean isJson(Scalar value) {
     return value.type().isJson();
   }
 
   /// Returns whether `||` merges these documents, rather than concatenating their text.
-  static boolean merges(List<Scalar> operands) {
+  public static boolean merges(List<Scalar> operands) {
     boolean binary = operands.stream().anyMatch(operand -> operand.type().isSame(JSONB));
     return operands.stream().anyMatch(TextOperands::isJson)
         && operands.stream().allMatch(operand -> isDocument(operand, binary));
@@ -70,13 +71,13 @@ final class TextOperands {
   }
 
   /// Returns whether an operand makes `LIKE` ignore case.
-  static boolean likeIgnoresCase(Scalar value) {
+  public static boolean likeIgnoresCase(Scalar value) {
     return value.type().isSame(CitextType.CITEXT)
         || (value.type().definition() instanceof CollatedType type && type.ignoresCase());
   }
 
   /// Starts the flags of a regular expression function on `citext` with `i`.
-  static void addCaseFlag(String function, List<Scalar> args, ExprBinder exprs) {
+  public static void addCaseFlag(String function, List<Scalar> args, BinaryOperator<Scalar> concatenation) {
     if (args.isEmpty()
         || !args.getFirst().type().isSame(CitextType.CITEXT)
         || !function.matches("regexp_(match|matches|replace|split_to_.*)")) {
@@ -87,12 +88,12 @@ final class TextOperands {
     if (args.size() == flags) {
       args.add(flag);
     } else if (args.size() == flags + 1 && args.getLast().type().isString()) {
-      args.add(exprs.operator("||", flag, args.removeLast()));
+      args.add(concatenation.apply( flag, args.removeLast()));
     }
   }
 
   /// Returns the text that `LIKE` sees: `char(n)` with its padding, and a character for each byte.
-  static Scalar forLike(Scalar value) {
+  public static Scalar forLike(Scalar value) {
     if (value.type().kind() == SqlType.Kind.BYTES) {
       return call(
           "characters", value, SqlType.TEXT, a -> new String((byte[]) a.get(0), ISO_8859_1));

@@ -1,4 +1,4 @@
-package dev.varve.sql.plan.bind;
+package dev.varve.sql.plan.typing;
 
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.syntax.RoutineCommand;
@@ -18,18 +18,18 @@ import org.jspecify.annotations.Nullable;
 /// @param types those of the arguments; a quoted literal has [PseudoType#LITERAL]
 /// @param names those of the last arguments
 /// @param packed whether the last argument is marked `VARIADIC`
-record RoutineOverloads(List<SqlType> types, List<String> names, boolean packed) {
+public record RoutineOverloads(List<SqlType> types, List<String> names, boolean packed) {
   /// A routine that takes the arguments.
   ///
   /// @param positions the parameter of each argument
   /// @param wanted the type to which each argument converts, which may be a placeholder
   /// @param packs whether the arguments of the last parameter form an array
-  record Match(Routine routine, List<Integer> positions, List<SqlType> wanted, boolean packs) {}
+  public record Match(Routine routine, List<Integer> positions, List<SqlType> wanted, boolean packs) {}
 
   /// Returns the best candidates, of which there are several if the call is ambiguous.
   ///
   /// @param converts says whether the argument at a position converts to a type by other rules
-  List<Match> choose(List<Routine> candidates, BiPredicate<Integer, SqlType> converts) {
+  public List<Match> choose(List<Routine> candidates, BiPredicate<Integer, SqlType> converts) {
     List<Match> matches = new ArrayList<>();
     for (Routine routine : candidates) {
       Match match = place(routine);
