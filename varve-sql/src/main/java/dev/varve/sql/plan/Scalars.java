@@ -1,11 +1,11 @@
 package dev.varve.sql.plan;
-import dev.varve.sql.function.Primitive;
-import dev.varve.sql.function.BoundFunction;
-import dev.varve.sql.type.RowType;
-import dev.varve.sql.function.ScalarFunction;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.function.BoundFunction;
+import dev.varve.sql.function.Primitive;
+import dev.varve.sql.function.ScalarFunction;
+import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -267,14 +267,20 @@ public final class Scalars {
         : value instanceof Var && columns.contains(value);
   }
 
-/// Returns a call of a function that is not in the registry.
-public static Scalar call(String name, SqlType type, List<Scalar> args, ScalarFunction.Body body, ScalarFunction.Trait... traits) {
-return new Scalar.Call(name, BoundFunction.of(type, args.stream().map(Scalar::type).toList(), body, traits), args);
-}
+  /// Returns a call of a function that is not in the registry.
+  public static Scalar call(
+      String name,
+      SqlType type,
+      List<Scalar> args,
+      ScalarFunction.Body body,
+      ScalarFunction.Trait... traits) {
+    return new Scalar.Call(
+        name, BoundFunction.of(type, args.stream().map(Scalar::type).toList(), body, traits), args);
+  }
 
-/// Returns a row of an anonymous type.
-public static Scalar row(List<String> names, List<Scalar> values) {
-RowType type = RowType.anonymous(names, values.stream().map(Scalar::type).toList());
-return call("ROW", type.type(), values, Primitive.ROW, ScalarFunction.Trait.ACCEPTS_NULL);
-}
+  /// Returns a row of an anonymous type.
+  public static Scalar row(List<String> names, List<Scalar> values) {
+    RowType type = RowType.anonymous(names, values.stream().map(Scalar::type).toList());
+    return call("ROW", type.type(), values, Primitive.ROW, ScalarFunction.Trait.ACCEPTS_NULL);
+  }
 }

@@ -10,8 +10,8 @@ public enum Shortcut {
   INDEX_JOIN,
   /// A semi join looks up its left rows for each distinct key of its right ones.
   REVERSED_SEMI_JOIN,
-/// A left join on a unique key does not run if none of its right columns is read.
-UNREAD_JOINS,
+  /// A left join on a unique key does not run if none of its right columns is read.
+  UNREAD_JOINS,
   /// The subqueries of a select list run after the joins and limits above it.
   LATE_SUBQUERIES,
   /// A correlated subquery builds a temporary index.

@@ -101,13 +101,15 @@ final class RowsReadTest {
   }
 
   @Test
-void an_unread_left_join_on_a_key_does_not_run() {
-assertReads("8000", 8000, "SELECT count(a.kind) FROM job a LEFT JOIN job b ON b.id = a.at");
-assertReads("7", 1, "SELECT a.kind FROM job a LEFT JOIN job b ON b.id = a.at WHERE a.id = 7");
-assertEquals("80", db.text("SELECT count(*) FROM job a LEFT JOIN job b ON b.kind = a.at WHERE a.id = 7"));
-}
+  void an_unread_left_join_on_a_key_does_not_run() {
+    assertReads("8000", 8000, "SELECT count(a.kind) FROM job a LEFT JOIN job b ON b.id = a.at");
+    assertReads("7", 1, "SELECT a.kind FROM job a LEFT JOIN job b ON b.id = a.at WHERE a.id = 7");
+    assertEquals(
+        "80",
+        db.text("SELECT count(*) FROM job a LEFT JOIN job b ON b.kind = a.at WHERE a.id = 7"));
+  }
 
-@Test
+  @Test
   void join_keys_enter_any_view() {
     for (String view :
         List.of(

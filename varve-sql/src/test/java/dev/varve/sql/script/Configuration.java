@@ -161,7 +161,8 @@ enum Configuration {
                   Shortcut.SHARED_STATEMENT,
                   Shortcut.UNIFORM_BATCHES,
                   Shortcut.BORROWED_TABLES,
-                  Shortcut.REVERSED_SEMI_JOIN, Shortcut.MERGED_STREAKS));
+                  Shortcut.REVERSED_SEMI_JOIN,
+                  Shortcut.MERGED_STREAKS));
       default -> Set.of();
     };
   }

@@ -1,5 +1,6 @@
 package dev.varve.sql.exec.operator;
 
+
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.exec.batch.RowOrder;
@@ -174,8 +175,10 @@ public final class OperatorBuilder {
       return testedScan(scan, range.tests(), among(scan.columns(), needed));
     }
     Rel kept = UnreadJoins.replacement(rel, needed);
-if (kept != null && environment.tuning.allows(Shortcut.UNREAD_JOINS)) { return measured(rel, build(kept, needed)); }
-return measured(
+    if (kept != null && environment.tuning.allows(Shortcut.UNREAD_JOINS)) {
+      return measured(rel, build(kept, needed));
+    }
+    return measured(
         rel,
         switch (rel) {
           case Rel.Scan r when r.access() instanceof Access.Combined ->

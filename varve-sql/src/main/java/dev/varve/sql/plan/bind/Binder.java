@@ -1,7 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.Relation;
-import dev.varve.sql.plan.typing.SessionLiterals;
-import dev.varve.sql.plan.typing.Coercion;
 
 import static java.util.Objects.requireNonNull;
 
@@ -26,6 +23,9 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.Write;
+import dev.varve.sql.plan.compose.Relation;
+import dev.varve.sql.plan.typing.Coercion;
+import dev.varve.sql.plan.typing.SessionLiterals;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Parser;
@@ -315,9 +315,11 @@ public final class Binder {
   }
 
   /// Returns the implicit conversions.
-public Coercion types() { return types; }
+  public Coercion types() {
+    return types;
+  }
 
-/// Returns the estimated size of the plan.
+  /// Returns the estimated size of the plan.
   public long bytes() {
     return bytes;
   }

@@ -1,5 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.Scalars;
 
 import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
 
@@ -8,6 +7,7 @@ import dev.varve.sql.function.ScalarFunction;
 import dev.varve.sql.function.TableFunction;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.ArrayValue;

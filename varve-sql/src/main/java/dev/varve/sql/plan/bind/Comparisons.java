@@ -1,8 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.Relation;
-import dev.varve.sql.plan.compose.Projection;
-import dev.varve.sql.plan.typing.SessionTime;
-import dev.varve.sql.plan.typing.Coercion;
 
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
@@ -11,6 +7,10 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.compose.Projection;
+import dev.varve.sql.plan.compose.Relation;
+import dev.varve.sql.plan.typing.Coercion;
+import dev.varve.sql.plan.typing.SessionTime;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;

@@ -1,24 +1,22 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.Relation;
-import dev.varve.sql.plan.typing.SearchOperators;
-import dev.varve.sql.plan.typing.Coercion;
-import static dev.varve.sql.plan.Scalars.call;
 
 import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
+import static dev.varve.sql.plan.Scalars.call;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserTypes;
-import dev.varve.sql.function.BoundFunction;
 import dev.varve.sql.function.Primitive;
-import dev.varve.sql.function.ScalarFunction;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.compose.Relation;
+import dev.varve.sql.plan.typing.Coercion;
+import dev.varve.sql.plan.typing.SearchOperators;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.type.RowType;
@@ -68,8 +66,6 @@ record Composites(Binder binder, Scope scope) {
   static boolean is(Expr expr, String operator) {
     return expr instanceof Expr.Operation operation && operation.operator().equals(operator);
   }
-
-
 
   /// Binds `ARRAY[...]`.
   ///

@@ -1,5 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.Relation;
 
 import static java.util.Objects.requireNonNull;
 
@@ -13,6 +12,7 @@ import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;

@@ -1,6 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.EagerDefaults;
-import dev.varve.sql.plan.compose.Relation;
 
 import static dev.varve.sql.plan.compose.EagerDefaults.DEFAULT;
 import static java.util.Objects.requireNonNull;
@@ -18,6 +16,8 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.compose.EagerDefaults;
+import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Query;

@@ -1,13 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.Relation;
-import dev.varve.sql.plan.typing.SearchOperators;
-import dev.varve.sql.plan.typing.TextOperands;
-import dev.varve.sql.plan.typing.SessionTime;
-import dev.varve.sql.plan.typing.SessionLiterals;
-import dev.varve.sql.plan.typing.RoundedIntegers;
-import dev.varve.sql.plan.typing.NanosecondTimes;
-import dev.varve.sql.plan.typing.IntegerOperands;
-import dev.varve.sql.plan.typing.Coercion;
 
 import static java.util.Objects.requireNonNull;
 
@@ -21,6 +12,15 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.compose.Relation;
+import dev.varve.sql.plan.typing.Coercion;
+import dev.varve.sql.plan.typing.IntegerOperands;
+import dev.varve.sql.plan.typing.NanosecondTimes;
+import dev.varve.sql.plan.typing.RoundedIntegers;
+import dev.varve.sql.plan.typing.SearchOperators;
+import dev.varve.sql.plan.typing.SessionLiterals;
+import dev.varve.sql.plan.typing.SessionTime;
+import dev.varve.sql.plan.typing.TextOperands;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;

@@ -1,5 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.Relation;
 
 import static java.util.Objects.requireNonNull;
 
@@ -8,6 +7,7 @@ import dev.varve.sql.function.FileDirectory;
 import dev.varve.sql.function.TableFunction;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Parser;

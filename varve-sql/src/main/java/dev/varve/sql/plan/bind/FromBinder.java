@@ -1,7 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.AsofJoin;
-import dev.varve.sql.plan.compose.Relation;
-import dev.varve.sql.plan.compose.Projection;
 
 import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.Op;
@@ -12,6 +9,9 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.bind.Scope.Field;
+import dev.varve.sql.plan.compose.AsofJoin;
+import dev.varve.sql.plan.compose.Projection;
+import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Query;

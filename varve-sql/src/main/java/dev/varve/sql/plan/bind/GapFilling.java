@@ -1,6 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.Projection;
-import dev.varve.sql.plan.typing.NanosecondTimes;
 
 import dev.varve.sql.function.ScalarFunction;
 import dev.varve.sql.plan.Access;
@@ -12,6 +10,8 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.compose.Projection;
+import dev.varve.sql.plan.typing.NanosecondTimes;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlException;

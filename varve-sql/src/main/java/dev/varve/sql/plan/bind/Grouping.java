@@ -1,6 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.GroupingSets;
-import dev.varve.sql.plan.compose.Projection;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.plan.PlanText;
@@ -10,6 +8,8 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SetCall;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.compose.GroupingSets;
+import dev.varve.sql.plan.compose.Projection;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -156,7 +156,12 @@ final class Grouping {
     }
     if (sets.size() > 1) {
       return new GroupingSets(sets, keys, masks)
-          .plan(binder.types, binder.statement == null ? null : binder.statement.tuning(), inputs.over(input), List.copyOf(calls.values()), directArguments);
+          .plan(
+              binder.types,
+              binder.statement == null ? null : binder.statement.tuning(),
+              inputs.over(input),
+              List.copyOf(calls.values()),
+              directArguments);
     }
     Rel plan =
         new Rel.Aggregate(

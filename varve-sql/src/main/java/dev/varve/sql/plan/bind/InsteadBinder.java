@@ -1,5 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.Relation;
 
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
@@ -13,6 +12,7 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.Write;
+import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Query;

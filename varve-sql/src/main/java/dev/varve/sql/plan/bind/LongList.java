@@ -1,9 +1,9 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.typing.Coercion;
 
 import dev.varve.sql.plan.Effect;
 import dev.varve.sql.plan.LazyRows;
 import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.typing.Coercion;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

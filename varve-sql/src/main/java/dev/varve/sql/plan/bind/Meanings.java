@@ -1,5 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.Relation;
 
 import static java.util.Objects.requireNonNull;
 
@@ -7,6 +6,7 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.type.SqlType;

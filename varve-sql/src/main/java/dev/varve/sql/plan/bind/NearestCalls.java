@@ -1,6 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.Relation;
-import dev.varve.sql.plan.compose.Projection;
 
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
@@ -10,6 +8,8 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.compose.Projection;
+import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.storage.spatial.SpatialKind;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;

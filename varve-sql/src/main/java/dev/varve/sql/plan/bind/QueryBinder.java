@@ -1,8 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.Relation;
-import dev.varve.sql.plan.compose.Projection;
-import dev.varve.sql.plan.typing.NanosecondTimes;
-import dev.varve.sql.plan.typing.Coercion;
 
 import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.plan.JoinType;
@@ -15,6 +11,10 @@ import dev.varve.sql.plan.SetCall;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.TableCall;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.compose.Projection;
+import dev.varve.sql.plan.compose.Relation;
+import dev.varve.sql.plan.typing.Coercion;
+import dev.varve.sql.plan.typing.NanosecondTimes;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Reparsed;

@@ -1,5 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.Relation;
 
 import static java.util.Objects.requireNonNull;
 
@@ -22,6 +21,7 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;

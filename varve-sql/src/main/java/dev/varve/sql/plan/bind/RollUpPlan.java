@@ -1,7 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.PartialAggregates;
-import dev.varve.sql.plan.compose.Relation;
-import dev.varve.sql.plan.typing.NanosecondTimes;
 
 import static java.util.Objects.requireNonNull;
 
@@ -23,6 +20,9 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.TableCall;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.compose.PartialAggregates;
+import dev.varve.sql.plan.compose.Relation;
+import dev.varve.sql.plan.typing.NanosecondTimes;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.storage.row.TimeRanges;

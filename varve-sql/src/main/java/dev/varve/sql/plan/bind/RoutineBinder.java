@@ -1,8 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.Scalars;
-import dev.varve.sql.plan.typing.RoutineOverloads;
-import dev.varve.sql.plan.typing.Polymorphism;
-import dev.varve.sql.plan.typing.Coercion;
 
 import static java.util.Objects.requireNonNull;
 
@@ -15,6 +11,10 @@ import dev.varve.sql.plan.ProcedureCall;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.typing.Coercion;
+import dev.varve.sql.plan.typing.Polymorphism;
+import dev.varve.sql.plan.typing.RoutineOverloads;
 import dev.varve.sql.plan.typing.RoutineOverloads.Match;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.RoutineCommand;

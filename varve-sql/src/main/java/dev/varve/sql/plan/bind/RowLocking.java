@@ -1,10 +1,10 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.Relation;
 
 import dev.varve.sql.plan.CommonTable;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Use;
+import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.syntax.Locking;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Query;

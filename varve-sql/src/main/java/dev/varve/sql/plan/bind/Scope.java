@@ -1,9 +1,9 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.Relation;
 
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;

@@ -1,7 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.GroupingSets;
-import dev.varve.sql.plan.compose.Relation;
-import dev.varve.sql.plan.compose.Projection;
 
 import dev.varve.sql.plan.Effect;
 import dev.varve.sql.plan.Rel;
@@ -10,6 +7,9 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.compose.GroupingSets;
+import dev.varve.sql.plan.compose.Projection;
+import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.type.SqlException;

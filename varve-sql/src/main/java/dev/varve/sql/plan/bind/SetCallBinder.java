@@ -1,7 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.typing.NanosecondTimes;
-import dev.varve.sql.plan.typing.IntegerOperands;
-import dev.varve.sql.plan.typing.Coercion;
 
 import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.function.AggregateFunction.Form;
@@ -16,6 +13,9 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SetCall;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.typing.Coercion;
+import dev.varve.sql.plan.typing.IntegerOperands;
+import dev.varve.sql.plan.typing.NanosecondTimes;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.type.SqlException;

@@ -1,5 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.Relation;
 
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.function.Variables;
@@ -10,6 +9,7 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.TableCall;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.type.SqlException;

@@ -1,12 +1,12 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.Relation;
-import dev.varve.sql.plan.compose.Projection;
 
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.compose.Projection;
+import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import java.util.ArrayList;

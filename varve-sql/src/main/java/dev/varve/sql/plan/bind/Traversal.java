@@ -1,5 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.Relation;
 
 import static java.util.Objects.requireNonNull;
 
@@ -12,6 +11,7 @@ import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.type.ArrayValue;

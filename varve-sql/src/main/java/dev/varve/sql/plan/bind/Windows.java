@@ -1,5 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.Projection;
 
 import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.plan.Op;
@@ -10,6 +9,7 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SetCall;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.compose.Projection;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;

@@ -1,6 +1,4 @@
 package dev.varve.sql.plan.bind;
-import dev.varve.sql.plan.compose.Relation;
-import dev.varve.sql.plan.typing.NanosecondTimes;
 
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.CommonTable;
@@ -11,6 +9,8 @@ import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.compose.Relation;
+import dev.varve.sql.plan.typing.NanosecondTimes;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Statement;

@@ -1,7 +1,4 @@
 package dev.varve.sql.plan.compose;
-import org.jspecify.annotations.Nullable;
-import dev.varve.sql.tuning.Tuning;
-import dev.varve.sql.plan.typing.Coercion;
 
 import static java.util.Objects.requireNonNull;
 
@@ -17,9 +14,11 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SetCall;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.typing.Coercion;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Threshold;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -36,6 +35,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Plans several grouping sets as one aggregation that reads its input once.
 ///
@@ -46,7 +46,8 @@ import java.util.stream.Stream;
 ///
 /// @param keys the column of each key, which has the same [Var] before and after grouping
 /// @param masks the column of each call of `GROUPING`
-public record GroupingSets(List<Set<Scalar>> sets, Map<Scalar, Var> keys, Map<List<Scalar>, Var> masks) {
+public record GroupingSets(
+    List<Set<Scalar>> sets, Map<Scalar, Var> keys, Map<List<Scalar>, Var> masks) {
   static final int MAX_SETS = 4096;
   private static final int MAX_CUBE = 12;
   private static final int MAX_CHAIN = 32;
@@ -121,18 +122,20 @@ public record GroupingSets(List<Set<Scalar>> sets, Map<Scalar, Var> keys, Map<Li
   }
 
   /// @param tuning null if the plan will not run
-/// @param direct for each call's result, its arguments before `WITHIN GROUP` in terms of the keys
-  public Rel plan(Coercion types, @Nullable Tuning tuning, Rel input, List<SetCall> calls, Map<Var, List<Scalar>> direct) {
+  /// @param direct for each call's result, its arguments before `WITHIN GROUP` in terms of the keys
+  public Rel plan(
+      Coercion types,
+      @Nullable Tuning tuning,
+      Rel input,
+      List<SetCall> calls,
+      Map<Var, List<Scalar>> direct) {
     // If no set has all keys, their combinations may be far more than the groups of the result.
     boolean hasFinest = !keys.isEmpty() && sets.stream().anyMatch(set -> set.size() == keys.size());
     PartialAggregates steps =
-        hasFinest
-                && tuning != null
-                && calls.stream().allMatch(GroupingSets::hasPlainParts)
+        hasFinest && tuning != null && calls.stream().allMatch(GroupingSets::hasPlainParts)
             ? PartialAggregates.find(types, calls)
             : null;
-    if (steps == null
-        || !requireNonNull(tuning).allows(Shortcut.FINEST_GROUPING)) {
+    if (steps == null || !requireNonNull(tuning).allows(Shortcut.FINEST_GROUPING)) {
       return repeating(input, calls, direct);
     }
     Rel finest = new Rel.Aggregate(input, List.copyOf(keys.values()), steps.parts);
@@ -146,9 +149,7 @@ public record GroupingSets(List<Set<Scalar>> sets, Map<Scalar, Var> keys, Map<Li
               : value);
     }
     Rel merged =
-        isChain()
-                && requireNonNull(tuning)
-                    .reaches(Threshold.CASCADED_SETS, sets.size())
+        isChain() && requireNonNull(tuning).reaches(Threshold.CASCADED_SETS, sets.size())
             ? cascading(finest, steps)
             : repeating(finest, steps.merges, Map.of());
     return calls.isEmpty() ? merged : new Rel.Compute(merged, Rels.results(calls), finals);

@@ -1,6 +1,4 @@
 package dev.varve.sql.plan.compose;
-import dev.varve.sql.type.SqlState;
-import dev.varve.sql.plan.typing.Coercion;
 
 import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.function.AggregateFunction.Form;
@@ -14,7 +12,9 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SetCall;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.typing.Coercion;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,7 +122,11 @@ public final class PartialAggregates {
   }
 
   private static SqlException unsupported(SetCall call) {
-    return new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "a roll-up cannot use " + call.result() + ", whose result cannot be combined from parts")
+    return new SqlException(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "a roll-up cannot use "
+                + call.result()
+                + ", whose result cannot be combined from parts")
         .withHint(
             "Use count, sum, avg, min, max, first, last, or a boolean, bitwise or statistical"
                 + " aggregate, without DISTINCT or ORDER BY. For a percentile, use"

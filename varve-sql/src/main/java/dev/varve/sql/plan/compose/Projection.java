@@ -1,5 +1,4 @@
 package dev.varve.sql.plan.compose;
-import dev.varve.sql.plan.typing.NanosecondTimes;
 
 import dev.varve.sql.plan.Effect;
 import dev.varve.sql.plan.PlanText;
@@ -8,6 +7,7 @@ import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.typing.NanosecondTimes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

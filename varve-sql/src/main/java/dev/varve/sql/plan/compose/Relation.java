@@ -1,11 +1,11 @@
 package dev.varve.sql.plan.compose;
-import dev.varve.sql.plan.typing.Coercion;
 
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.typing.Coercion;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;

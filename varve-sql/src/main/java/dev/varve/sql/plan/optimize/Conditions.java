@@ -131,7 +131,11 @@ final class Conditions {
     for (Scalar c : conditions) {
       if (c.is(Op.EQ)
           && c.arg(0) instanceof Var column
-          && (Folding.isFixed(c.arg(1)) || (own.contains(column) && c.arg(1) instanceof Var outer && !own.contains(outer))) && Scalars.cannotFail(c) && Scalars.hashable(column, c.arg(1).type()) == column) { Scalar earlier = values.putIfAbsent(column, c.arg(1));
+          && (Folding.isFixed(c.arg(1))
+              || (own.contains(column) && c.arg(1) instanceof Var outer && !own.contains(outer)))
+          && Scalars.cannotFail(c)
+          && Scalars.hashable(column, c.arg(1).type()) == column) {
+        Scalar earlier = values.putIfAbsent(column, c.arg(1));
         if (earlier != null && !earlier.equals(c.arg(1))) {
           all.add(Scalars.test(Op.EQ, earlier, c.arg(1)));
         }

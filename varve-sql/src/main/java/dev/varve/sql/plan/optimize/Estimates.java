@@ -576,7 +576,9 @@ final class Estimates {
   }
 
   private double guess(Scalar condition) {
-    if (condition.is(Op.EQ) && (Folding.isFixed(condition) || (!scanned.isEmpty() && !Scalars.reads(condition, scanned)))) {
+    if (condition.is(Op.EQ)
+        && (Folding.isFixed(condition)
+            || (!scanned.isEmpty() && !Scalars.reads(condition, scanned)))) {
       return 1;
     }
     if (!(condition instanceof Scalar.Apply apply)) {

@@ -46,9 +46,9 @@ final class ScanPlanner {
   private static final double BOUND_SELECTIVITY = 0.04;
 
   /// How many times as much a plan may cost if it does not depend on where the matches are.
-private static final double SAFETY_PRICE = 4;
+  private static final double SAFETY_PRICE = 4;
 
-private static final double SEARCH_SELECTIVITY = 0.01;
+  private static final double SEARCH_SELECTIVITY = 0.01;
   private static final double ZONE_SELECTIVITY = 0.5;
   private static final int MAX_OR_BRANCHES = 64;
   private static final int MAX_DISJUNCTIONS = 8;
@@ -259,7 +259,8 @@ private static final double SEARCH_SELECTIVITY = 0.01;
   private boolean isSafer(Candidate partial, Candidate best, Index index) {
     return index.shape().predicate() != null
         && goal.isLimited()
-        && (partial.ordered() || goal.cost(partial) < SAFETY_PRICE * goal.cost(best)) && best.cost() > tableRows
+        && (partial.ordered() || goal.cost(partial) < SAFETY_PRICE * goal.cost(best))
+        && best.cost() > tableRows
         && resultRows < tableRows / 2;
   }
 
@@ -657,7 +658,8 @@ private static final double SEARCH_SELECTIVITY = 0.01;
           first instanceof Var
               ? estimates.joinSelectivity(restriction.column(), first)
               : restriction.column().table() == null
-                  ? expressionShare(restriction) : 1 / estimates.distinct(restriction.column());
+                  ? expressionShare(restriction)
+                  : 1 / estimates.distinct(restriction.column());
       double capped =
           first instanceof Var && tableRows == estimates.storedRows(scan.table())
               ? share
@@ -668,11 +670,13 @@ private static final double SEARCH_SELECTIVITY = 0.01;
   }
 
   private double expressionShare(Restriction restriction) {
-Scalar source = restriction.source();
-return source == null ? EXPRESSION_SELECTIVITY : Math.min(EXPRESSION_SELECTIVITY, estimates.selectivity(source) / choices(restriction));
-}
+    Scalar source = restriction.source();
+    return source == null
+        ? EXPRESSION_SELECTIVITY
+        : Math.min(EXPRESSION_SELECTIVITY, estimates.selectivity(source) / choices(restriction));
+  }
 
-private Access.@Nullable Bound bound(
+  private Access.@Nullable Bound bound(
       Index index, int position, Op exclusive, Op inclusive, List<Restriction> used) {
     Restriction restriction = find(index, position, exclusive, inclusive);
     if (restriction == null) {

@@ -48,7 +48,8 @@ record SortedJoins(Optimizer optimizer, Estimates estimates) {
                 type.mirrored(),
                 right.plan(),
                 left.plan(),
-                new Conditions.Keys(keys.right(), keys.left(), keys.rest()));
+                new Conditions.Keys(
+                    /* left= */ keys.right(), /* right= */ keys.left(), keys.rest()));
     if (plan == null) {
       return general;
     }
@@ -78,7 +79,7 @@ record SortedJoins(Optimizer optimizer, Estimates estimates) {
   /// Both sides are computed for all rows, so no other condition can guard them. A sum fails only
   /// at the ends of its type's range.
   private static boolean isSafe(Scalar value) {
-    return value.is(Op.ADD) || value.is(Op.SUBTRACT) || value.is(Op.MULTIPLY)
+    return (value.is(Op.ADD) || value.is(Op.SUBTRACT) || value.is(Op.MULTIPLY))
         ? value.args().stream().allMatch(SortedJoins::isSafe)
         : !Preconditions.mayFail(value);
   }

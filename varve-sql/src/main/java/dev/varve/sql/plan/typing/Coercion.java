@@ -1,6 +1,4 @@
 package dev.varve.sql.plan.typing;
-import org.jspecify.annotations.Nullable;
-import java.util.function.BiFunction;
 
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.function.FunctionRegistry;
@@ -27,6 +25,8 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /// Implicit conversions. A string literal, a text parameter or `NULL` takes its context's type.
 public final class Coercion {
@@ -37,8 +37,9 @@ public final class Coercion {
   public boolean convertsLabels;
 
   private final FunctionRegistry functions;
+
   /// Resolves a literal that names a catalog entry, or returns null.
-private final BiFunction<Scalar, SqlType, @Nullable Scalar> objectIds;
+  private final BiFunction<Scalar, SqlType, @Nullable Scalar> objectIds;
 
   /// The constants that were cast to text, and so are not quoted literals any more.
   private final Set<Scalar> declaredText = Collections.newSetFromMap(new IdentityHashMap<>(2));
@@ -47,7 +48,11 @@ private final BiFunction<Scalar, SqlType, @Nullable Scalar> objectIds;
 
   public final NanosecondTimes nanoseconds;
 
-  public Coercion(List<SqlType> parameterTypes, FunctionRegistry functions, BiFunction<Scalar, SqlType, @Nullable Scalar> objectIds) { this.objectIds = objectIds;
+  public Coercion(
+      List<SqlType> parameterTypes,
+      FunctionRegistry functions,
+      BiFunction<Scalar, SqlType, @Nullable Scalar> objectIds) {
+    this.objectIds = objectIds;
     this.functions = functions;
     nanoseconds = new NanosecondTimes(functions);
     inferred = new ArrayList<>(parameterTypes);

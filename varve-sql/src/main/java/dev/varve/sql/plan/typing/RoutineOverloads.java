@@ -24,7 +24,8 @@ public record RoutineOverloads(List<SqlType> types, List<String> names, boolean 
   /// @param positions the parameter of each argument
   /// @param wanted the type to which each argument converts, which may be a placeholder
   /// @param packs whether the arguments of the last parameter form an array
-  public record Match(Routine routine, List<Integer> positions, List<SqlType> wanted, boolean packs) {}
+  public record Match(
+      Routine routine, List<Integer> positions, List<SqlType> wanted, boolean packs) {}
 
   /// Returns the best candidates, of which there are several if the call is ambiguous.
   ///

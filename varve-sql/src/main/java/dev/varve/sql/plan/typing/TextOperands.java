@@ -1,5 +1,4 @@
 package dev.varve.sql.plan.typing;
-import java.util.function.BinaryOperator;
 
 import static dev.varve.sql.type.JsonbType.JSONB;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -16,6 +15,7 @@ import dev.varve.sql.type.Json;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
+import java.util.function.BinaryOperator;
 
 /// The rules for operands of JSON and text types that overloads and casts cannot express.
 public final class TextOperands {
@@ -77,7 +77,8 @@ public final class TextOperands {
   }
 
   /// Starts the flags of a regular expression function on `citext` with `i`.
-  public static void addCaseFlag(String function, List<Scalar> args, BinaryOperator<Scalar> concatenation) {
+  public static void addCaseFlag(
+      String function, List<Scalar> args, BinaryOperator<Scalar> concatenation) {
     if (args.isEmpty()
         || !args.getFirst().type().isSame(CitextType.CITEXT)
         || !function.matches("regexp_(match|matches|replace|split_to_.*)")) {
@@ -88,7 +89,7 @@ public final class TextOperands {
     if (args.size() == flags) {
       args.add(flag);
     } else if (args.size() == flags + 1 && args.getLast().type().isString()) {
-      args.add(concatenation.apply( flag, args.removeLast()));
+      args.add(concatenation.apply(flag, args.removeLast()));
     }
   }
 
