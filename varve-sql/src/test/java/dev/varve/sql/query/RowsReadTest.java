@@ -110,6 +110,12 @@ final class RowsReadTest {
   }
 
   @Test
+  void a_range_of_one_value_is_estimated_like_that_value() {
+    assertTrue(
+        db.text("EXPLAIN SELECT * FROM job WHERE kind BETWEEN 7 AND 7").contains("rows=80)"));
+  }
+
+  @Test
   void join_keys_enter_any_view() {
     for (String view :
         List.of(

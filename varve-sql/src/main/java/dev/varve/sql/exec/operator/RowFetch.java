@@ -19,6 +19,7 @@ final class RowFetch extends Operator.Pipe {
   private final int[] columns;
   private final Batch out;
   private @Nullable RowCursor cursor;
+  private int keyCount;
 
   RowFetch(Environment environment, Operator keys, Table table, List<Var> layout) {
     super(keys, layout.stream().map(Var::type).toList());
@@ -31,14 +32,10 @@ final class RowFetch extends Operator.Pipe {
   @Override
   public @Nullable Batch next() {
     out.clear();
-    for (long bytes = 0; bytes < Batch.TARGET_BYTES; ) {
-      if (cursor != null && cursor.next()) {
-        out.appendValues(cursor.row());
-        bytes += out.bytes(out.size - 1, out.size);
-      } else if (out.size > 0 || !nextKeys()) {
-        break;
-      }
-    }
+    do {
+      out.reserve(keyCount);
+      out.size = cursor == null ? 0 : cursor.nextBatch(out.columns, keyCount);
+    } while (out.size == 0 && nextKeys());
     for (ColumnVector column : out.columns) {
       environment.entered(column, out.size);
     }
@@ -50,6 +47,7 @@ final class RowFetch extends Operator.Pipe {
     closeCursor();
     Batch keys = input.next();
     if (keys != null) {
+      keyCount = keys.size;
       cursor =
           environment
               .statement()

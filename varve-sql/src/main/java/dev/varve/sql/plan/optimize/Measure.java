@@ -98,6 +98,7 @@ public sealed interface Measure {
 
     private double ofRange(@Nullable Object[] bounds) {
       double low = 0;
+      double least = RANGE_MIN;
       double high = 1 - column.nullShare();
       for (int i = 0; i < bounds.length; i++) {
         Op op = comparisons.get(i);
@@ -106,13 +107,17 @@ public sealed interface Measure {
           return Double.NaN;
         }
         double below = column.shareBelow(bound, op == Op.LE || op == Op.GT);
+        // A range holds all rows of an inclusive bound, however narrow it is.
+        if (op == Op.GE && bounds.length > 1) {
+          least = Math.max(least, column.shareOf(bound, rows));
+        }
         if (op == Op.LT || op == Op.LE) {
           high = Math.min(high, below);
         } else {
           low = Math.max(low, below);
         }
       }
-      return Math.max(RANGE_MIN, high - low);
+      return high < low ? RANGE_MIN : Math.max(least, high - low);
     }
 
     /// Rounds the odds, because a negated condition needs the remaining share.

@@ -477,7 +477,10 @@ final class ScanPlanner {
       seeks = (seeks + 1) * groups(index, skip, used.subList(0, skip.position()), share);
     }
     rows = partial ? Math.max(1, rows * predicateShare(used)) : rows;
-    List<Scalar> tests = covered || unique ? List.of() : entryTests(index, rest);
+    // The bounds of a skipped column have chosen the entries already.
+    List<Restriction> applied =
+        skip.width() == 0 ? used : Rels.concat(used, bounds(index, skip.position()));
+    List<Scalar> tests = covered || unique ? List.of() : entryTests(index, without(applied));
     boolean optional =
         !index.holdsRows()
             && !covered
@@ -535,12 +538,15 @@ final class ScanPlanner {
     return array != null ? estimates.elements(array) : Math.max(1, restriction.values().size());
   }
 
+  private List<Restriction> bounds(Index index, int position) {
+    return Stream.of(find(index, position, Op.GT, Op.GE), find(index, position, Op.LT, Op.LE))
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
   /// Adds the bounds of a skipped column, and returns the share of rows within them.
   private double boundSkipped(Index index, int position, List<Access.Zone> zones) {
-    List<Restriction> bounds =
-        Stream.of(find(index, position, Op.GT, Op.GE), find(index, position, Op.LT, Op.LE))
-            .filter(Objects::nonNull)
-            .toList();
+    List<Restriction> bounds = bounds(index, position);
     bounds.forEach(
         r ->
             zones.add(
