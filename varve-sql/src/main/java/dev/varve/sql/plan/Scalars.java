@@ -42,6 +42,9 @@ public final class Scalars {
           "date_part",
           "date_trunc");
 
+  /// Marks the rows of one side of `INTERSECT` or `EXCEPT`, and is recognized by its identity.
+  public static final Scalar SET_MEMBER = new Scalar.Constant(true, SqlType.BOOLEAN);
+
   private Scalars() {}
 
   /// Applies an operator with a boolean result.

@@ -27,6 +27,8 @@ public enum Threshold {
   JOIN_FILTER_ROWS(500, 1),
   /// The rows of a scan's batch that is decoded by column. Decoding by row needs no setup.
   COLUMN_DECODING_ROWS(17, 1),
+  /// The rows of an index scan's previous run from which it decodes columns after its filter.
+  DEFERRED_RANGE_ROWS(256, 0),
   /// The rows after which a scan shares the strings of short texts.
   TEXT_CACHE_ROWS(256, 0),
   /// The rows of a table whose scan may replace an index that finds many of them.
@@ -54,6 +56,8 @@ public enum Threshold {
   CASCADED_SETS(5, 2),
   /// The rows below a bounded rank from which those beyond the bound are dropped before the sort.
   TOP_OF_GROUPS_ROWS(10_000, 0),
+  /// The cost that `INTERSECT` or `EXCEPT` must save as a join, beyond half of its own.
+  SET_JOIN_SAVING(1000, Integer.MIN_VALUE),
   /// The cost that a lateral join must save to become an ordinary one, which loses its order.
   UNNESTED_LATERAL_SAVING(1000, Integer.MIN_VALUE),
   /// The rows of a subquery's temporary index from which the subquery becomes a join.

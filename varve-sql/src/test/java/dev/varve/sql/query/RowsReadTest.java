@@ -116,6 +116,14 @@ final class RowsReadTest {
   }
 
   @Test
+  void a_set_operation_looks_up_its_small_side() {
+    assertReads("0", 10, "SELECT kind FROM job WHERE id IN (99, 100) EXCEPT SELECT id FROM job");
+    assertReads(
+        "99", 10, "SELECT id FROM job INTERSECT SELECT kind FROM job WHERE id IN (99, 100)");
+    assertReads("0", 0, "SELECT count(*) FROM queue WHERE at IS NULL AND at IS NOT NULL");
+  }
+
+  @Test
   void join_keys_enter_any_view() {
     for (String view :
         List.of(

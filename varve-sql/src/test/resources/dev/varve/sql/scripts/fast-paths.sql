@@ -229,6 +229,7 @@ CREATE TABLE p (id int PRIMARY KEY, a int, b int) => ok
 INSERT INTO p SELECT i, i % 7, i % 5 + 2 FROM generate_series(1, 200) i => ok 200
 SELECT count(*), sum(x.id), sum(y.id) FROM p x LEFT JOIN p y ON y.a >= x.a AND y.a < x.b WHERE x.id < 9 => 464|2320|46431
 SELECT count(x.a) FROM p x LEFT JOIN p y ON y.id = x.a => 200
+SELECT a FROM p EXCEPT SELECT id FROM p => 0
 SELECT id FROM p x WHERE EXISTS (SELECT FROM p y WHERE y.b = x.id AND y.id = 4) => 6
 SELECT * FROM (SELECT id, a, (SELECT max(id) FROM p WHERE id < x.id) FROM p x) s JOIN (VALUES (3)) v (n) ON a = n ORDER BY id LIMIT 2 => 3|3|2|3; 10|3|9|3
 SELECT count(*), sum(y.id) FROM p x, LATERAL (SELECT * FROM p WHERE a = x.id AND b = 3) y => 34|3289

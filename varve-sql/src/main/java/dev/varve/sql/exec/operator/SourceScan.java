@@ -100,7 +100,7 @@ sealed class SourceScan extends Operator {
     isShort =
         source instanceof IndexRanges ranges
             && !ranges.table().space().columnar()
-            && rowsRead < environment.tuning.get(Threshold.COLUMN_DECODING_ROWS);
+            && !environment.tuning.reaches(Threshold.DEFERRED_RANGE_ROWS, rowsRead);
     rowsRead = 0;
     limited = expectedRows != ALL_ROWS;
     start(source.open(run), firstBatch(expectedRows));

@@ -288,7 +288,7 @@ final class QueryBinder {
 
   private static Rel.Branch marked(Rel.Branch side, boolean left) {
     List<Var> marks = marks();
-    List<Scalar> values = List.of(Scalars.TRUE, new Scalar.Constant(null, SqlType.BOOLEAN));
+    List<Scalar> values = List.of(Scalars.SET_MEMBER, new Scalar.Constant(null, SqlType.BOOLEAN));
     return new Rel.Branch(
         new Rel.Compute(side.plan(), marks, left ? values : values.reversed()),
         Rels.concat(side.columns(), marks));

@@ -124,11 +124,15 @@ final class Conditions {
                 || (to.equals(SqlType.INTEGER) && from.equals(SqlType.SMALLINT))));
   }
 
-  /// Adds `1 = 2` for `a = 1` and `a = 2`. A filter tests that before it reads any row.
+  /// Adds `1 = 2` for `a = 1` and `a = 2`, and false for opposite null tests. A filter tests that
+  /// before it reads any row.
   static List<Scalar> withAgreement(List<Scalar> conditions, List<Var> own) {
     List<Scalar> all = new ArrayList<>(conditions);
     Map<Var, Scalar> values = new HashMap<>();
     for (Scalar c : conditions) {
+      if (c.is(Op.NOT) && c.arg(0).is(Op.IS_NULL) && conditions.contains(c.arg(0))) {
+        all.add(Scalars.FALSE);
+      }
       if (c.is(Op.EQ)
           && c.arg(0) instanceof Var column
           && (Folding.isFixed(c.arg(1))

@@ -238,7 +238,8 @@ public final class Optimizer {
     Candidate best =
         switch (rel) {
           case Rel.Scan r -> scan(r, filters, goal);
-          case Rel.Filter r -> filter(r, filters, goal);
+          case Rel.Filter r ->
+              new SetJoins(this, estimates).improve(r, filters, goal, filter(r, filters, goal));
           case Rel.Barrier r -> barrier(r, filters, goal);
           case Rel.Lock r -> lock(r, filters, goal);
           case Rel.Compute r -> compute(r, filters, goal);
