@@ -105,7 +105,7 @@ final class ScanPlanner {
     int usable = 0;
     for (Index index : scan.table().accessPaths()) {
       if (index.isOrdered()) {
-        if (index.unique() && equalities(index, 0).size() == index.columns().size()) {
+        if (hasWholeKey(index)) {
           return false;
         }
         Var first = column(index, 0);
@@ -120,6 +120,10 @@ final class ScanPlanner {
         || (!conditions.isEmpty()
             && scan.table().indexes().stream()
                 .anyMatch(index -> index.shape().predicate() != null));
+  }
+
+  private boolean hasWholeKey(Index index) {
+    return index.unique() && equalities(index, 0).size() == index.columns().size();
   }
 
   /// Returns whether an index could be read in a way that cannot give up.
@@ -244,8 +248,9 @@ final class ScanPlanner {
         best = found != null && isSafer(found, best, index) ? found : goal.cheaper(best, found);
       }
     }
+    boolean keyed = scan.table().accessPaths().stream().anyMatch(this::hasWholeKey);
     for (Index index : scan.table().accessPaths()) {
-      Candidate skipping = index.isOrdered() ? skipping(index) : null;
+      Candidate skipping = index.isOrdered() && !keyed ? skipping(index) : null;
       if (skipping != null
           && estimates.tuning.reaches(Threshold.SKIP_SCAN_PERCENT, goal.percent(best, skipping))) {
         best = skipping;
