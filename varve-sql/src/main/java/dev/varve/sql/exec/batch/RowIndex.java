@@ -22,6 +22,9 @@ abstract class RowIndex {
   /// size.
   private static final int PACKED_BYTES_MAX = 48;
 
+  /// The copy is one array, so a larger table goes without it.
+  private static final int PACKED_ROWS_MAX = 1 << 23;
+
   /// The next row with the same key, or -1. It is null while all keys differ.
   int @Nullable [] next;
 
@@ -295,7 +298,10 @@ abstract class RowIndex {
     @Override
     void find(Batch probe, int[] matches) {
       Vectors.hash(probe, keyCount, 0, matches);
-      Packed texts = keyCount == 1 && PackedTexts.suits(probe.columns[0]) ? packed() : null;
+      Packed texts =
+          keyCount == 1 && rows.size <= PACKED_ROWS_MAX && PackedTexts.suits(probe.columns[0])
+              ? packed()
+              : null;
       if (texts != null && texts.offsets.length > 0) {
         findTexts(probe, texts, matches);
         return;

@@ -1,6 +1,5 @@
 package dev.varve.sql.exec.operator;
 
-
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.exec.batch.RowOrder;
