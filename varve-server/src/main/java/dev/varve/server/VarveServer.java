@@ -16,6 +16,7 @@ import dev.varve.server.session.Partitions;
 import dev.varve.server.session.Service;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.LocalCommitter;
+import dev.varve.server.stats.ServerStats;
 import dev.varve.server.tuning.Tuning;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -156,6 +157,11 @@ public final class VarveServer implements AutoCloseable {
   /// Returns the Unix socket of the PostgreSQL protocol, if `pg-socket-dir` is set.
   public Optional<Path> pgSocket() {
     return pg == null ? Optional.empty() : pg.socket();
+  }
+
+  /// Returns the counters behind the metrics.
+  public ServerStats stats() {
+    return service.stats();
   }
 
   /// Returns the number of clients that have connected so far.

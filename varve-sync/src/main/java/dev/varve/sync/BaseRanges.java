@@ -77,6 +77,9 @@ record BaseRanges(BaseTable base, List<Range> ranges) {
     Table table = base.require(context.schema());
     int[] fields = base.positions(context.schema(), table);
     int width = fields.length;
+    int[] unplaced = IntStream.range(0, width).filter(i -> fields[i] < 0).toArray();
+    // Any column can stand in for these, because its value is discarded.
+    IntStream.of(unplaced).forEach(i -> fields[i] = 0);
     int[] columns = Arrays.copyOf(fields, width + (shape.hasSyncId() ? 2 : 1));
     columns[width] = table.columnIndex(Shape.DEVICE);
     if (shape.hasSyncId()) {
@@ -90,6 +93,9 @@ record BaseRanges(BaseTable base, List<Range> ranges) {
         for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
           context.checkCancelled();
           if (shape.device().equals(row[width])) {
+            for (int i : unplaced) {
+              row[i] = null;
+            }
             long syncId = shape.hasSyncId() && row[width + 1] instanceof Long id ? id : 0;
             Outbox.Change found = new Outbox.Change(Outbox.Action.STORE, syncId, null, row);
             RowDigest.Print print = digest.print(found);

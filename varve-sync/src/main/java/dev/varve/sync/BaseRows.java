@@ -102,6 +102,11 @@ final class BaseRows {
     }
     List<Outbox.Change> inserts = new ArrayList<>();
     for (Outbox.Change change : changes) {
+      if (change.action() == Outbox.Action.SET_ASIDE) {
+        throw new SqlException(
+            SqlState.PROGRAM_LIMIT_EXCEEDED,
+            "the row is too large for the base's memory; raise that, and run sync with --repair");
+      }
       context.checkCancelled();
       byte[] key = series ? known.get(place(change)) : findByKey(change);
       if (key != null && change.deleted()) {
@@ -255,7 +260,7 @@ final class BaseRows {
     @Nullable Object[] old = placed.get(key);
     @Nullable Object[] row = old.clone();
     fill(row, change);
-    if (IntStream.of(positions).anyMatch(i -> differs(old[i], row[i], i))) {
+    if (IntStream.of(positions).anyMatch(i -> i >= 0 && differs(old[i], row[i], i))) {
       var _ = writer.update(key, row);
     }
   }
@@ -271,7 +276,14 @@ final class BaseRows {
 
   private void fill(@Nullable Object[] row, Outbox.Change change) {
     for (int i = 0; i < positions.length; i++) {
-      row[positions[i]] = change.row()[i];
+      if (positions[i] >= 0) {
+        row[positions[i]] = change.row()[i];
+      } else if (change.row()[i] != null) {
+        throw new SqlException(
+            SqlState.TOO_MANY_COLUMNS,
+            "the base's table has no column left for "
+                + Names.quote(shape.fields().get(i).name().substring(1)));
+      }
     }
     row[device] = shape.device();
     if (shape.hasSyncId()) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The base's table for a [Shape]. It is created and extended, but never loses anything.
 record BaseTable(Statements statements, Shape shape) {
-  private String sqlName() {
+  String sqlName() {
     return name(shape.schema()) + "." + name(shape.table());
   }
 
@@ -88,6 +88,9 @@ record BaseTable(Statements statements, Shape shape) {
     }
     checkKey(current());
     for (Shape.Field field : shape.fields()) {
+      if (field.name().startsWith(Shape.UNPLACED)) {
+        continue;
+      }
       if (current().columnIndex(field.name()) < 0) {
         statements.execute("ALTER TABLE " + sqlName() + " ADD COLUMN " + declaration(field));
       } else {
@@ -106,14 +109,18 @@ record BaseTable(Statements statements, Shape shape) {
   private void widen(Shape.Field field, boolean known) {
     Column column = current().columns().get(current().columnIndex(field.name()));
     SqlType sent = type(statements.schema(), field);
-    if (column.generatedSql() == null
-        && column.type().domain() == null
-        && !Widening.holds(column.type(), sent)
-        && Widening.holds(sent, column.type())
-        && (known || Widening.isSameFamily(sent, column.type()))) {
+    if (widens(column, sent, known)) {
       statements.execute(
           "ALTER TABLE %s ALTER COLUMN %s TYPE %s".formatted(sqlName(), name(field.name()), sent));
     }
+  }
+
+  static boolean widens(Column column, SqlType sent, boolean known) {
+    return column.generatedSql() == null
+        && column.type().domain() == null
+        && !Widening.holds(column.type(), sent)
+        && Widening.holds(sent, column.type())
+        && (known || Widening.isSameFamily(sent, column.type()));
   }
 
   /// Returns the table, which a greeting has created.
@@ -137,8 +144,13 @@ record BaseTable(Statements statements, Shape shape) {
   /// Returns the built-in type in which the table stores each field.
   List<SqlType> types(Schema schema) {
     Table table = require(schema);
-    return IntStream.of(positions(schema, table))
-        .mapToObj(position -> Shape.sent(table.columns().get(position).type()))
+    int[] positions = positions(schema, table);
+    return IntStream.range(0, positions.length)
+        .mapToObj(
+            i ->
+                positions[i] < 0
+                    ? type(schema, shape.fields().get(i))
+                    : Shape.sent(table.columns().get(positions[i]).type()))
         .toList();
   }
 
@@ -169,13 +181,14 @@ record BaseTable(Statements statements, Shape shape) {
         "CREATE TABLE " + sqlName() + " (" + String.join(", ", parts) + ")" + series);
   }
 
-  /// Checks that the table can hold the shape's rows, and returns the position of each field.
+  /// Checks that the table can hold the shape's rows, and returns the position of each field, or
+  /// -1.
   int[] positions(Schema schema, Table table) {
     checkKey(table);
     int[] positions = new int[shape.fields().size()];
     for (int i = 0; i < positions.length; i++) {
       Shape.Field field = shape.fields().get(i);
-      positions[i] = position(table, field.name(), type(schema, field));
+      positions[i] = shape.isPlaced(i) ? position(table, field.name(), type(schema, field)) : -1;
     }
     return positions;
   }

@@ -3,11 +3,15 @@ package dev.varve.sync;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.ValueCodec;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -31,6 +35,26 @@ final class Bytes {
   }
 
   static final class Out extends ByteArrayOutputStream {
+    private static final int ATTACHED_BYTES_MIN = 64 << 10;
+
+    /// The contents before those that are in the buffer. Only [#input] has them.
+    private final List<byte[]> earlier = new ArrayList<>(0);
+
+    /// Writes a value of a message's body, without copying a long one.
+    void attach(byte[] value) {
+      if (value.length < ATTACHED_BYTES_MIN) {
+        writeBytes(value);
+      } else {
+        earlier.add(toByteArray());
+        earlier.add(value);
+        reset();
+      }
+    }
+
+    long length() {
+      return earlier.stream().mapToLong(each -> each.length).sum() + size();
+    }
+
     /// Writes an unsigned LEB128 number.
     Out number(long value) {
       long rest = value;
@@ -58,8 +82,11 @@ final class Bytes {
       return ByteBuffer.wrap(sha256().digest(toByteArray())).getLong();
     }
 
-    ByteBuffer contents() {
-      return ByteBuffer.wrap(buf, 0, count);
+    InputStream input() {
+      List<InputStream> parts = new ArrayList<>();
+      earlier.forEach(each -> parts.add(new ByteArrayInputStream(each)));
+      parts.add(new ByteArrayInputStream(buf, 0, count));
+      return new SequenceInputStream(Collections.enumeration(parts));
     }
   }
 
@@ -102,7 +129,11 @@ final class Bytes {
     }
 
     String text() {
-      String text = ValueCodec.text(slice(count(TEXT_BYTES_MAX)));
+      return text(TEXT_BYTES_MAX);
+    }
+
+    String text(int bytesMax) {
+      String text = ValueCodec.text(slice(count(bytesMax)));
       if (text.indexOf(0) >= 0) {
         throw invalid("a name contains a zero byte");
       }

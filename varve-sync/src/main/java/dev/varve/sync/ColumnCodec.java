@@ -36,6 +36,9 @@ final class ColumnCodec {
   }
 
   static byte[] encode(Object value, SqlType type, boolean binary) {
+    if (binary && value instanceof byte[] bytes) {
+      return bytes;
+    }
     return binary
         ? type.definition().send(value, type.base(), TypeContext.DEFAULT)
         : ValueCodec.utf8(Values.output(value, type, TypeContext.DEFAULT));
@@ -59,7 +62,7 @@ final class ColumnCodec {
       writeDifferences(out, encoded, present);
     } else {
       for (int i = 0; i < present; i++) {
-        out.writeBytes(encoded[i]);
+        out.attach(encoded[i]);
       }
     }
   }

@@ -11,8 +11,8 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The row of `varve_sync.positions_v1`, `sources_v1` or `writers_v1` for one device and table, as
-/// one statement reads it.
+/// The row of `varve_sync.positions_v1`, `sources_v1`, `writers_v1` or `notes_v1` for one device
+/// and table, as one statement reads it.
 final class DevicePosition {
   private final StatementContext context;
   private final Table table;
@@ -24,19 +24,22 @@ final class DevicePosition {
   }
 
   DevicePosition(StatementContext context, Shape shape, String name) {
+    this(context, shape.device(), shape.name(), name);
+  }
+
+  DevicePosition(StatementContext context, String device, String tableName, String name) {
     this.context = context;
     table = Registry.table(context, name);
     int width = table.columns().size();
     int[] columns =
         IntStream.rangeClosed(0, width).map(i -> i < width ? i : Table.ROW_KEY).toArray();
-    @Nullable Object[] stored =
-        context.get(table, new Object[] {shape.device(), shape.name()}, columns);
+    @Nullable Object[] stored = context.get(table, new Object[] {device, tableName}, columns);
     key = stored == null ? null : (byte[]) stored[width];
     row = stored == null ? new Object[width] : Arrays.copyOf(stored, width);
     if (stored == null) {
       Arrays.setAll(row, i -> table.columns().get(i).type().isInteger() ? 0L : null);
-      set("device", shape.device());
-      set("table_name", shape.name());
+      set("device", device);
+      set("table_name", tableName);
     }
   }
 
@@ -73,6 +76,16 @@ final class DevicePosition {
 
   byte[] bytes(String column) {
     return (byte[]) requireNonNull(row[table.columnIndex(column)]);
+  }
+
+  String text(String column) {
+    return (String) requireNonNull(row[table.columnIndex(column)]);
+  }
+
+  void delete() {
+    if (key != null) {
+      var _ = TableWriter.of(context, table).delete(key);
+    }
   }
 
   void set(String column, @Nullable Object value) {

@@ -1,7 +1,9 @@
 package dev.varve.sync;
 
+import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.storage.outbox.Outbox;
 import java.sql.SQLException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// One table's sync in one direction, as the [Sender] schedules it.
@@ -67,6 +69,21 @@ abstract sealed class Flow permits TableSender, TableFetcher {
   boolean hasPins() {
     return false;
   }
+
+  /// Returns the table's [name][Shape#name] on the base.
+  abstract String baseName();
+
+  List<PinAccess.Range> pins() {
+    return List.of();
+  }
+
+  /// Returns the error of a rejected row, or the empty string.
+  String rejection() {
+    return "";
+  }
+
+  /// Returns true once if the base may have an outdated [note][TableNotes] of the table.
+  abstract boolean takeStaleNote();
 
   boolean isReportDue() {
     return false;

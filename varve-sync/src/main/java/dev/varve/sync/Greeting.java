@@ -8,6 +8,7 @@ import java.sql.SQLException;
 record Greeting(Outbox.Source source, Shape shape, Messages.Welcome welcome) {
   static Greeting exchange(
       Link link,
+      Parts parts,
       String device,
       Outbox.Source source,
       Outbox.Writer writer,
@@ -15,16 +16,36 @@ record Greeting(Outbox.Source source, Shape shape, Messages.Welcome welcome) {
       throws SQLException {
     Shape shape = Shape.of(device, source.schema(), source.table());
     Messages.Claim claim = new Messages.Claim(source.origin(), generation);
-    byte[] reply;
-    try {
-      reply = link.call(Messages.hello(shape, source.table(), claim, writer));
-    } catch (SQLException e) {
-      if (!String.valueOf(e.getMessage()).contains("expected sync protocol")) {
-        throw e;
+    for (int version = Messages.WITH_FIELDS; ; version--) {
+      try {
+        if (version < Messages.WITH_FIELDS) {
+          return new Greeting(
+              source,
+              shape,
+              Messages.Welcome.decode(
+                  link.call(
+                      Messages.hello(
+                          shape,
+                          source.table(),
+                          claim,
+                          version == Messages.WITH_WRITER ? writer : null))));
+        }
+        Bytes.Out body =
+            Messages.writeWriter(Messages.greeting(shape, source.table(), claim), writer);
+        ColumnMerge.write(body, source.table());
+        Messages.Welcome welcome =
+            Messages.Welcome.decode(parts.call(link, shape, version, Messages.HELLO, body));
+        return new Greeting(source, shape.withNames(welcome.names()), welcome);
+      } catch (SQLException e) {
+        if (!Messages.isTooNew(e) || version == Messages.VERSION) {
+          throw e;
+        }
       }
-      // The base has an earlier release.
-      reply = link.call(Messages.hello(shape, source.table(), claim, null));
     }
-    return new Greeting(source, shape, Messages.Welcome.decode(reply));
+  }
+
+  /// Returns whether the base takes messages in parts, and sets rows aside that are too large.
+  boolean takesParts() {
+    return !welcome.names().isEmpty();
   }
 }

@@ -8,11 +8,17 @@ import dev.varve.sql.storage.outbox.SyncGeneration;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
+import java.util.zip.DeflaterInputStream;
 import java.util.zip.Inflater;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +30,10 @@ final class Messages {
   /// The version of a greeting that names its [Outbox.Writer], and of the reply.
   static final int WITH_WRITER = 3;
 
+  /// The version of a greeting that also has its [ColumnMerge], of the reply, and of the last two
+  /// kinds.
+  static final int WITH_FIELDS = 4;
+
   static final int HELLO = 1;
   static final int BATCH = 2;
   static final int RETRY = 3;
@@ -34,12 +44,18 @@ final class Messages {
   static final int SURVEY = 8;
   static final int FETCH = 9;
   static final int REPORT = 10;
+  static final int STATUS = 11;
+  static final int PART = 12;
   static final int ROWS_MAX = 65_536;
   static final List<Outbox.Action> ACTIONS =
-      List.of(Outbox.Action.STORE, Outbox.Action.DELETE, Outbox.Action.DELETE_AT);
+      List.of(
+          Outbox.Action.STORE,
+          Outbox.Action.DELETE,
+          Outbox.Action.DELETE_AT,
+          Outbox.Action.SET_ASIDE);
 
   /// The largest row, plus space for the rest of its batch.
-  private static final int BODY_BYTES_MAX = 272 << 20;
+  static final int BODY_BYTES_MAX = 272 << 20;
 
   /// zlib cannot compress further.
   private static final int RATIO_MAX = 1032;
@@ -56,31 +72,41 @@ final class Messages {
   ///   that it lacks, and greet again.
   /// @param history the time through which a time series' rows need not be on the device
   /// @param types the type of each field on the base
+  /// @param names the name of each field on the base, or none from an earlier release
+  /// @param noted whether the base has a [note][TableNotes] of the table
   record Welcome(
       long session,
       Outbox.Position position,
       boolean sweep,
       long history,
       List<String> types,
-      RejectedRows rejected) {
+      RejectedRows rejected,
+      List<String> names,
+      boolean noted) {
     byte[] encode(int version) {
       Bytes.Out out = new Bytes.Out().number(version).number(session).number(position.stream());
       out.number(position.batches()).number(position.token());
       if (version > 1) {
         write(out.number(sweep ? 1 : 0).number(history).list(types, out::text), rejected);
       }
+      if (version >= WITH_FIELDS) {
+        out.list(names, out::text).number(noted ? 1 : 0);
+      }
       return out.toByteArray();
     }
 
     static Welcome decode(byte[] reply) {
       Bytes.In in = openReply(reply);
+      boolean hasNames = reply[0] >= WITH_FIELDS;
       return new Welcome(
           in.number(),
           new Outbox.Position(in.number(), in.number(), in.number()),
           in.count(1) == 1,
           in.number(),
           in.list(Table.COLUMNS_MAX, in::text),
-          readRejected(in));
+          readRejected(in),
+          hasNames ? in.list(Table.COLUMNS_MAX, in::text) : List.of(),
+          hasNames && in.count(1) == 1);
     }
   }
 
@@ -135,13 +161,19 @@ final class Messages {
   record Opened(int version, int kind, Bytes.In body) {}
 
   static byte[] hello(Shape shape, Table table, Claim claim, Outbox.@Nullable Writer writer) {
+    return writer == null
+        ? seal(HELLO, greeting(shape, table, claim))
+        : seal(WITH_WRITER, HELLO, writeWriter(greeting(shape, table, claim), writer));
+  }
+
+  /// Returns the body of a greeting of version 2.
+  static Bytes.Out greeting(Shape shape, Table table, Claim claim) {
     Bytes.Out body = new Bytes.Out();
     shape.write(body);
     body.list(Shape.lookups(table), lookup -> Shape.write(body, lookup));
     SyncGeneration generation = claim.generation;
     body.number(claim.origin).number(generation.number()).number(generation.replaces() ? 1 : 0);
-    body.number(generation.keptThrough());
-    return writer == null ? seal(HELLO, body) : seal(WITH_WRITER, HELLO, writeWriter(body, writer));
+    return body.number(generation.keptThrough());
   }
 
   static Bytes.Out writeWriter(Bytes.Out out, Outbox.Writer writer) {
@@ -156,7 +188,12 @@ final class Messages {
   }
 
   static byte[] batch(Shape shape, long session, Outbox.Batch batch) {
-    List<Outbox.Change> changes = batch.changes();
+    return seal(BATCH, rows(shape, session, batch, batch.changes()));
+  }
+
+  /// Returns the body of a batch.
+  static Bytes.Out rows(
+      Shape shape, long session, Outbox.Batch batch, List<Outbox.Change> changes) {
     int rows = changes.size();
     Bytes.Out body = request(shape, session);
     body.number(batch.origin()).number(batch.token()).number(batch.lost());
@@ -178,7 +215,7 @@ final class Messages {
     if (shape.identity() == RowIdentity.SERIES) {
       ColumnCodec.write(body, SqlType.BIGINT, rows, i -> shift(shape, changes.get(i)));
     }
-    return seal(BATCH, body);
+    return body;
   }
 
   /// Returns how far a row has moved since the first sync, which compresses better than the time.
@@ -191,24 +228,37 @@ final class Messages {
     return seal(VERSION, kind, body);
   }
 
-  private static byte[] seal(int version, int kind, Bytes.Out body) {
-    Bytes.Out out = new Bytes.Out().number(version).number(kind).number(body.size());
-    try (Deflater deflater = new Deflater(3)) {
-      deflater.setInput(body.contents());
-      deflater.finish();
-      byte[] chunk = new byte[8192];
-      while (!deflater.finished()) {
-        out.write(chunk, 0, deflater.deflate(chunk));
-      }
+  static byte[] seal(int version, int kind, Bytes.Out body) {
+    try (InputStream in = sealing(version, kind, body)) {
+      return in.readAllBytes();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    return out.toByteArray();
+  }
+
+  /// Returns a message that is compressed as it is read.
+  static InputStream sealing(int version, int kind, Bytes.Out body) {
+    Deflater deflater = new Deflater(kind == PART ? Deflater.NO_COMPRESSION : 3);
+    return new SequenceInputStream(
+        new Bytes.Out().number(version).number(kind).number(body.length()).input(),
+        new DeflaterInputStream(body.input(), deflater, 8192) {
+          @Override
+          public void close() {
+            deflater.end();
+          }
+        });
+  }
+
+  /// Returns whether a base of an earlier release has rejected a message's version.
+  static boolean isTooNew(SQLException error) {
+    return String.valueOf(error.getMessage()).contains("expected sync protocol");
   }
 
   /// @param memory is charged with the body before that is allocated
   static Opened open(byte[] message, LongConsumer memory) {
     Bytes.In in = new Bytes.In(ByteBuffer.wrap(message));
     int version = requireVersion(in.number());
-    int kind = in.count(version == 1 ? BATCH : REPORT);
+    int kind = in.count(version == 1 ? BATCH : version < WITH_FIELDS ? REPORT : PART);
     int length = (int) in.upTo(Math.min(BODY_BYTES_MAX, (long) RATIO_MAX * message.length));
     memory.accept(length);
     // The spare byte lets zlib reach its checksum, and shows a body that is too long.
@@ -225,11 +275,11 @@ final class Messages {
   }
 
   private static int requireVersion(long version) {
-    if (version < 1 || version > WITH_WRITER) {
+    if (version < 1 || version > WITH_FIELDS) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED,
           "expected sync protocol "
-              + WITH_WRITER
+              + WITH_FIELDS
               + ", found "
               + version
               + "; upgrade the base first");

@@ -22,8 +22,11 @@ final class Receiver {
 
   private final Statements statements;
   private final Bytes.In in;
-  private final Shape shape;
-  private final BaseTable base;
+
+  /// A greeting replaces the names in these with the base's.
+  private Shape shape;
+
+  private BaseTable base;
   private final int size;
   private final int version;
 
@@ -37,9 +40,18 @@ final class Receiver {
   }
 
   static byte[] receive(StatementContext caller, byte[] message, Publisher publisher) {
+    return receive(caller, message, publisher, false);
+  }
+
+  private static byte[] receive(
+      StatementContext caller, byte[] message, Publisher publisher, boolean joined) {
     // The body is held once as it is, and once decoded.
     Messages.Opened opened = Messages.open(message, bytes -> caller.charge(2 * bytes));
-    if (opened.kind() >= Messages.STAMP) {
+    if (joined && opened.kind() > Messages.BATCH) {
+      throw Bytes.invalid("its kind cannot come in parts");
+    } else if (opened.kind() == Messages.STATUS) {
+      return TableNotes.receive(new Statements(caller), opened.body());
+    } else if (opened.kind() >= Messages.STAMP && opened.kind() <= Messages.REPORT) {
       return publisher.answer(caller, opened);
     }
     Receiver receiver = new Receiver(caller, opened, message.length);
@@ -49,6 +61,12 @@ final class Receiver {
     return switch (opened.kind()) {
       case Messages.HELLO -> receiver.hello().encode(opened.version());
       case Messages.BATCH -> receiver.batch();
+      case Messages.PART -> {
+        byte[] whole = Parts.receive(receiver.statements, receiver.shape, receiver.in);
+        yield whole == null
+            ? Messages.reply().toByteArray()
+            : receive(caller, whole, publisher, true);
+      }
       case Messages.RETRY -> receiver.retry();
       case Messages.SUMS, Messages.LIST -> receiver.compare(opened.kind());
       case Messages.REMOVE -> receiver.remove();
@@ -61,6 +79,8 @@ final class Receiver {
         in.list(Shape.INDEXES_MAX, () -> Shape.readLookup(in, shape.fields().size()));
     Messages.Claim claim = version == 1 ? null : Messages.Claim.read(in);
     Outbox.Writer writer = version < Messages.WITH_WRITER ? null : Messages.readWriter(in);
+    ColumnMerge merge =
+        version < Messages.WITH_FIELDS ? null : new ColumnMerge(statements, shape, in);
     in.requireEnd();
     boolean owns = base.isOwnedByCaller();
     Table table = base.find(statements.schema());
@@ -68,7 +88,18 @@ final class Receiver {
         table != null
             && statements.runAs(
                 null, c -> new DevicePosition(c, shape).get("table_id") == table.id());
-    var _ = statements.as(base.owner(), () -> base.follow(lookups, owns, known));
+    shape = merge == null ? shape : merge.resolve(table, known);
+    base = new BaseTable(statements, shape);
+    var _ =
+        statements.as(
+            base.owner(),
+            () -> {
+              Table followed = base.follow(lookups, owns, known);
+              if (merge != null) {
+                merge.record(base);
+              }
+              return followed;
+            });
     boolean sweep = statements.runAs(null, context -> startSession(context, claim, writer));
     return statements.runAs(null, context -> welcome(context, sweep));
   }
@@ -86,6 +117,7 @@ final class Receiver {
       position.set("stream", ThreadLocalRandom.current().nextLong() | 1);
       position.set("newest", BaseRows.newest(context, table, shape));
     }
+    var _ = Parts.drain(context, shape, 0, _ -> {});
     boolean sweep = claim != null && !adopt(context, position, claim);
     position.set("session", ThreadLocalRandom.current().nextLong() | 1);
     position.add("bytes", size);
@@ -133,7 +165,9 @@ final class Receiver {
         // Without a record, nothing is known of what retention has removed on the device.
         source.exists() ? source.get("history") : position.get("newest"),
         base.types(context.schema()).stream().map(SqlType::toString).toList(),
-        new Rejections(context, shape).report());
+        new Rejections(context, shape).report(),
+        shape.fields().stream().map(Shape.Field::name).toList(),
+        TableNotes.exist(context, shape));
   }
 
   private byte[] batch() {

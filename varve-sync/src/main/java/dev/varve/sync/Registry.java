@@ -1,17 +1,25 @@
 package dev.varve.sync;
 
 import static dev.varve.sync.Statements.literal;
+import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.row.IndexRange;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The base's schema `varve_sync`: who may send and receive what, and how far each device has got.
 record Registry(Statements statements) {
@@ -92,6 +100,38 @@ CREATE TABLE varve_sync.writers_v1 (device text, table_name text, history bigint
   stores bytea NOT NULL, PRIMARY KEY (device, table_name))\
 """;
 
+  /// What protocol 4 adds.
+  private static final List<String> NOTES =
+      List.of(
+          """
+          CREATE TABLE varve_sync.notes_v1 (device text, table_name text, error text NOT NULL,
+            first_times timestamptz[] NOT NULL, last_times timestamptz[] NOT NULL,
+            last_contact timestamptz NOT NULL, PRIMARY KEY (device, table_name))\
+          """,
+          """
+          CREATE TABLE varve_sync.parts_v1 (device text, table_name text, number bigint,
+            bytes bytea NOT NULL, PRIMARY KEY (device, table_name, number))\
+          """,
+          """
+          CREATE OR REPLACE VIEW varve_sync.status AS SELECT device, table_name,
+            coalesce(received, 0) AS received, coalesce(pending, 0) AS pending, coalesce(lost, 0) AS lost,
+            coalesce(bytes, 0) AS bytes, greatest(p.last_contact, n.last_contact) AS last_contact,
+            now() - complete_at AS lag, nullif(error, '') AS error
+          FROM varve_sync.positions_v1 p FULL JOIN varve_sync.notes_v1 n USING (device, table_name)\
+          """,
+          """
+          CREATE VIEW varve_sync.pins AS SELECT device, table_name, first_time, last_time
+          FROM varve_sync.notes_v1, unnest(first_times, last_times) AS pin (first_time, last_time)\
+          """,
+          """
+          CREATE OR REPLACE VIEW varve_sync.rejected AS SELECT device, table_name,
+            action IN (1, 2) AS deletion, names, texts, code, error, rejected_at FROM varve_sync.rejected_v1\
+          """,
+          "GRANT SELECT ON varve_sync.pins TO pg_monitor");
+
+  /// A grant with a pattern creates no table in a database that has this many.
+  private static final int TABLES_MAX = 10_000;
+
   /// Returns one of the schema's tables.
   static Table table(StatementContext context, String name) {
     Schema schema = context.schema();
@@ -119,6 +159,10 @@ CREATE TABLE varve_sync.writers_v1 (device text, table_name text, history bigint
       var _ = statements.run(context -> table(context, "grants"));
       objects.define(WRITERS);
     }
+    if (Statements.find(statements.schema(), SCHEMA, TableNotes.TABLE) == null) {
+      var _ = statements.run(context -> table(context, "grants"));
+      NOTES.forEach(objects::define);
+    }
   }
 
   private boolean isInstalled() {
@@ -136,7 +180,8 @@ CREATE TABLE varve_sync.writers_v1 (device text, table_name text, history bigint
     Object[] key = {user, shape.device(), shape.name()};
     if (!isInstalled()
         || !isMember(caller.rights(), user)
-        || statements.run(c -> c.get(table(c, "grants"), key, new int[0]) == null)) {
+        || (statements.run(c -> c.get(table(c, "grants"), key, new int[0]) == null)
+            && !isGrantedByPattern(user, shape))) {
       throw new SqlException(
           SqlState.INSUFFICIENT_PRIVILEGE,
           "user %s may not sync %s as the device %s; an administrator of the base can run SELECT sync_grant(%s)"
@@ -147,6 +192,82 @@ CREATE TABLE varve_sync.writers_v1 (device text, table_name text, history bigint
                   String.join(
                       ", ", List.of(quoted(user), quoted(shape.device()), quoted(shape.name())))));
     }
+  }
+
+  private boolean isGrantedByPattern(String user, Shape shape) {
+    Schema schema = statements.schema();
+    return patterns(grants(user, shape.device())).stream()
+            .anyMatch(each -> each.matches(shape.schema(), shape.table()))
+        && (Statements.find(schema, shape.schema(), shape.table()) != null
+            || schema.tables().size() < TABLES_MAX);
+  }
+
+  private static List<TablePattern> patterns(Set<String> grants) {
+    return grants.stream()
+        .filter(each -> each.contains("*"))
+        .map(TablePattern::parse)
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  private Set<String> grants(String user, String device) {
+    return tableNames("grants", user, user, device);
+  }
+
+  /// Reads a user's rows of `grants` or `publications` under a prefix of the key.
+  private Set<String> tableNames(String name, String user, Object... prefix) {
+    return statements.run(
+        context -> {
+          Table table = table(context, name);
+          Set<String> names = new HashSet<>();
+          try (RowCursor rows =
+              context.scan(
+                  table,
+                  requireNonNull(table.primaryKey()),
+                  new IndexRange(prefix, null, false, null, false),
+                  false,
+                  new int[] {0, 2})) {
+            while (rows.next()) {
+              @Nullable Object[] row = rows.row();
+              if (user.equals(row[0])) {
+                names.add(String.valueOf(row[1]));
+              }
+            }
+          }
+          return names;
+        });
+  }
+
+  /// Returns a test for the tables that the caller may send or receive as a device. Throws if there
+  /// are none.
+  Predicate<String> tablesOf(String device) {
+    StatementContext caller = statements.caller();
+    String user = caller.caller().user();
+    if (caller.caller().isAdministrator()) {
+      return _ -> true;
+    }
+    Set<String> names = new HashSet<>();
+    if (isInstalled() && isMember(caller.rights(), user)) {
+      install();
+      names.addAll(grants(user, device));
+      names.addAll(tableNames("publications", user, device));
+    }
+    if (names.isEmpty()) {
+      throw new SqlException(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "user " + Names.quote(user) + " may not sync as the device " + Names.quote(device));
+    }
+    List<TablePattern> patterns = patterns(names);
+    return table -> {
+      if (names.contains(table)) {
+        return true;
+      }
+      Name name = Name.parse(table);
+      return patterns.stream()
+          .anyMatch(
+              each ->
+                  each.matches(Objects.requireNonNullElse(name.schema(), "public"), name.text()));
+    };
   }
 
   static String quoted(String text) {
@@ -199,6 +320,11 @@ CREATE TABLE varve_sync.writers_v1 (device text, table_name text, history bigint
   }
 
   private String normalized(String table) {
+    TablePattern pattern = TablePattern.parse(table);
+    if (pattern != null) {
+      requireOrdinary(pattern.schema());
+      return pattern.toString();
+    }
     Name name = statements.schema().typedName(table);
     String schema = name.schema() == null ? "public" : name.schema();
     requireOrdinary(schema);

@@ -24,7 +24,10 @@ final class Sender {
   /// A server locks out a user after a few failed logins in a minute.
   private static final long LASTING_RETRY_NANOS = 30_000_000_000L;
 
-  final List<Flow> tables;
+  volatile List<Flow> tables;
+  final Discovery discovery;
+  private final Reporter reporter;
+  private long discovered = System.nanoTime();
   volatile @Nullable Failure linkFailure;
   volatile boolean closed;
 
@@ -39,13 +42,41 @@ final class Sender {
   private long linkDue = System.nanoTime();
   private int linkFailures;
 
-  Sender(Link link, List<? extends Flow> tables, long intervalNanos) {
+  Sender(Link link, String device, List<Flow> tables, Discovery discovery, long intervalNanos) {
     this.link = link;
-    this.tables =
-        List.<Flow>copyOf(tables).stream()
+    this.tables = tables;
+    this.discovery = discovery;
+    reporter = new Reporter(device);
+    this.intervalNanos = intervalNanos;
+    discover();
+  }
+
+  /// Follows the tables that match patterns.
+  void discover() {
+    discovered = System.nanoTime();
+    tables =
+        discovery.update(tables).stream()
             .sorted(Comparator.comparingInt((Flow t) -> t.priority).reversed())
             .toList();
-    this.intervalNanos = intervalNanos;
+    discovery.problems.forEach((table, problem) -> reporter.observe(table, problem, List.of()));
+  }
+
+  /// Reports idle tables, errors and pins when that is due, or with `now` at once.
+  void tellBase(boolean now) {
+    try {
+      if (linkFailure == null && !closed) {
+        reporter.send(link, tables, now);
+      }
+    } catch (SQLException | SqlException _) {
+      // The next table connects again, and reports the failure.
+      disconnect();
+    }
+  }
+
+  private void disconnect() {
+    link.disconnect();
+    tables.forEach(Flow::disconnected);
+    reporter.disconnected();
   }
 
   /// Makes every table due, and forgets failures.
@@ -59,7 +90,10 @@ final class Sender {
 
   /// Sends at most one batch of rows, and returns the nanoseconds until there is more to do.
   long step() {
-    return step(tables);
+    if (!closed && System.nanoTime() - discovered >= intervalNanos) {
+      discover();
+    }
+    return Math.min(step(tables), intervalNanos);
   }
 
   /// Like [#step()], for some of the tables.
@@ -83,7 +117,11 @@ final class Sender {
     if (next.behind && sendsFirst(next)) {
       return 0;
     }
+    tellBase(false);
     boolean more = attempt(next, Outbox.Scope.ALL);
+    if (linkFailure == null) {
+      reporter.observe(next);
+    }
     if (next.failure == null && linkFailure == null) {
       next.behind = more;
       next.due = System.nanoTime() + (more ? 0 : Math.max(intervalNanos, next.restNanos()));
@@ -137,8 +175,7 @@ final class Sender {
       failure = Failure.ofDevice(e);
     }
     if (failure.ofLink()) {
-      link.disconnect();
-      tables.forEach(Flow::disconnected);
+      disconnect();
       report("the base", linkFailure, failure);
       linkFailure = failure;
       linkDue = retryTime(failure, linkFailures++);
@@ -150,6 +187,7 @@ final class Sender {
       report(table.name, table.failure, failure);
       table.failure = failure;
       table.due = retryTime(failure, table.failures++);
+      reporter.observe(table);
     }
     return false;
   }
@@ -174,8 +212,7 @@ final class Sender {
       } catch (SqlException e) {
         failure = Failure.ofDevice(e);
       }
-      link.disconnect();
-      tables.forEach(Flow::disconnected);
+      disconnect();
       throw new SyncException("cannot " + verb + " " + table.name + ": " + failure.message());
     }
     return results;

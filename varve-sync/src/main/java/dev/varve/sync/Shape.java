@@ -19,6 +19,7 @@ import dev.varve.sql.type.SeriesTimes;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,9 @@ record Shape(
   static final String DEVICE = "device";
 
   static final String SYNC_ID = "sync_id";
+
+  /// Starts the name of a field for which the base's table has no column left.
+  static final String UNPLACED = "\u0001";
 
   static final int NAME_MAX = 63;
   static final int INDEXES_MAX = 64;
@@ -113,7 +117,7 @@ record Shape(
   }
 
   static void requireSendable(Table table) {
-    table.columns().forEach(column -> requireFreeName(table.name(), column.name()));
+    sentFields(table).forEach(field -> requireFreeName(table.name(), field.name()));
   }
 
   private static void requireFreeName(String table, String column) {
@@ -141,8 +145,42 @@ record Shape(
         schema,
         table.name(),
         RowIdentity.of(table),
-        fields(table),
+        sentFields(table),
         RowIdentity.columns(table));
+  }
+
+  /// A payload chooses the names in a time series, so those that the base adds are escaped.
+  private static List<Field> sentFields(Table table) {
+    List<Field> fields = new ArrayList<>();
+    for (Field field : fields(table)) {
+      String name = field.name;
+      boolean escaped = table.series() != null && (name.equals(DEVICE) || name.equals(SYNC_ID));
+      while (escaped && table.columnIndex(name) >= 0) {
+        name += "_";
+      }
+      fields.add(new Field(name, field.type));
+    }
+    return fields;
+  }
+
+  Shape withNames(List<String> names) {
+    if (names.size() != fields.size()) {
+      throw Bytes.invalid("the base has answered for other columns");
+    }
+    return new Shape(
+        device,
+        schema,
+        table,
+        identity,
+        IntStream.range(0, names.size())
+            .mapToObj(i -> new Field(names.get(i), fields.get(i).type))
+            .toList(),
+        key);
+  }
+
+  /// Returns whether the base has a column for a field.
+  boolean isPlaced(int field) {
+    return key.contains(field) || !fields.get(field).name.startsWith(UNPLACED);
   }
 
   static List<Field> fields(Table table) {

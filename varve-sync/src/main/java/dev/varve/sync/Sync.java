@@ -1,5 +1,7 @@
 package dev.varve.sync;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.UsageException;
@@ -20,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Sends tables of a device's database to a base, which is a Varve server or cluster, and receives
@@ -131,8 +134,13 @@ public final class Sync implements AutoCloseable {
     return locked(
         false,
         () -> {
+          sender.discover();
           catchUp(sender.tables);
           List<TableStatus> tables = status();
+          sender.discovery.problems.forEach(
+              (table, problem) -> {
+                throw new SyncException("cannot sync " + table + ": " + problem);
+              });
           for (TableStatus table : tables) {
             if (table.rejected() > 0 && table.incoming()) {
               throw new SyncException(
@@ -168,6 +176,7 @@ public final class Sync implements AutoCloseable {
     return locked(
         false,
         () -> {
+          sender.discover();
           List<Flow> sent = sender.tables.stream().filter(TableSender.class::isInstance).toList();
           catchUp(sent);
           List<TableCheck> found = sender.forEach("check", (table, to) -> table.compare(to, mode));
@@ -198,6 +207,7 @@ public final class Sync implements AutoCloseable {
       }
     } finally {
       sender.tables.forEach(Flow::flush);
+      sender.tellBase(true);
     }
   }
 
@@ -325,7 +335,8 @@ public final class Sync implements AutoCloseable {
       return this;
     }
 
-    /// Adds tables, named as in SQL.
+    /// Adds tables, named as in SQL. A pattern such as `sensors_*` also adds those that are created
+    /// later.
     public Builder table(String... names) {
       for (String name : names) {
         if (!tables.contains(name)) {
@@ -420,9 +431,15 @@ public final class Sync implements AutoCloseable {
       if (device == null || (tables.isEmpty() && received.isEmpty())) {
         throw new UsageException("a sync needs the device's name and at least one table");
       }
+      String name = device;
+      List<String> patterns =
+          tables.stream().filter(each -> TablePattern.parse(each) != null).toList();
+      List<String> named = tables.stream().filter(each -> !patterns.contains(each)).toList();
+      patterns.forEach(
+          each -> Registry.requireOrdinary(requireNonNull(TablePattern.parse(each)).schema()));
       // An outbox stays, so none is opened unless every table can be synced.
       List<Table> sent =
-          tables.stream()
+          named.stream()
               .map(table -> naming(table, () -> database.checkOutbox(table, filter(table))))
               .toList();
       sent.forEach(Shape::requireSendable);
@@ -435,18 +452,37 @@ public final class Sync implements AutoCloseable {
             throw new UsageException(table + " cannot be both sent and received");
           }
         }
-        for (String table : tables) {
-          Outbox outbox = naming(table, () -> database.outbox(table, filter(table)));
-          senders.add(
-              new TableSender(
-                  device, table, priorities.getOrDefault(table, 0), outbox, bytesPerSecond));
+        for (String table : named) {
+          senders.add(naming(table, () -> sender(database, name, table, table)));
         }
       } catch (RuntimeException e) {
         senders.forEach(Flow::close);
         throw e;
       }
       Link link = links.get();
-      return new Sync(link, new Sender(link, senders, interval.toNanos()), timeout);
+      Discovery discovery =
+          new Discovery(
+              database,
+              patterns,
+              senders.stream().map(Flow::baseName).collect(Collectors.toSet()),
+              (table, pattern) -> {
+                Shape.requireSendable(database.checkOutbox(table, filter(pattern)));
+                return sender(database, name, table, pattern);
+              });
+      return new Sync(
+          link, new Sender(link, name, senders, discovery, interval.toNanos()), timeout);
+    }
+
+    /// @param added the name or pattern that has the table's settings
+    private TableSender sender(Database database, String name, String table, String added) {
+      Outbox outbox = database.outbox(table, filter(added));
+      return new TableSender(
+          name,
+          table,
+          Shape.name(outbox.schemaName(), outbox.table().name()),
+          priorities.getOrDefault(added, 0),
+          outbox,
+          bytesPerSecond);
     }
 
     private TableFetcher fetcher(Database database, String name, String table) {

@@ -45,6 +45,8 @@ final class TableFetcher extends Flow {
   private final Subscription base;
   private final BatchSize size;
   private final int rangeRows;
+  private final String baseName;
+  private boolean noteChecked;
   private final ChangeStamps stamps = new ChangeStamps();
   private final AtomicLong received = new AtomicLong();
   private @Nullable Pass pass;
@@ -81,6 +83,7 @@ final class TableFetcher extends Flow {
       session.execute("SET lock_timeout = '1s'").close();
       Publication.Address address =
           Publication.Address.of(device, session.schema().typedName(name));
+      baseName = address.name();
       definition = new CopyDefinition(session, address);
       base = new Subscription(session, address);
       Instant time = definition.find() == null ? null : definition.completeAt();
@@ -92,6 +95,18 @@ final class TableFetcher extends Flow {
       session.close();
       throw e;
     }
+  }
+
+  @Override
+  String baseName() {
+    return baseName;
+  }
+
+  @Override
+  boolean takeStaleNote() {
+    boolean first = !noteChecked;
+    noteChecked = true;
+    return first;
   }
 
   boolean writesTo(Table table) {

@@ -1,9 +1,14 @@
 package dev.varve.sync;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.storage.outbox.Outbox;
 import dev.varve.sql.storage.outbox.RejectedRows;
+import dev.varve.sql.type.Values;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +20,21 @@ final class TableSender extends Flow {
   /// An idle or waiting table reports its progress to the base this often.
   private static final long REPORT_NANOS = 10_000_000_000L;
 
+  private static final int TOO_LARGE_ATTEMPTS = 5;
+
   private final String device;
   private Outbox outbox;
   private final BatchSize size;
+  private final Parts parts = new Parts();
+  private String baseName;
+  private boolean staleNote;
+
+  /// How often in a row the base has lacked the memory for a batch that is mostly one row.
+  private int tooLarge;
+
+  /// Whether the last failure needs no smaller batch.
+  private boolean adapted;
+
   private @Nullable Greeting greeting;
   private long reported;
   private long reportedPending = -1;
@@ -29,9 +46,16 @@ final class TableSender extends Flow {
 
   private long retried = System.nanoTime();
 
-  TableSender(String device, String name, int priority, Outbox outbox, long bytesPerSecond) {
+  TableSender(
+      String device,
+      String name,
+      String baseName,
+      int priority,
+      Outbox outbox,
+      long bytesPerSecond) {
     super(name, priority);
     this.device = device;
+    this.baseName = baseName;
     this.outbox = outbox;
     size = new BatchSize(bytesPerSecond);
   }
@@ -105,17 +129,19 @@ final class TableSender extends Flow {
   private Greeting greet(Link link) throws SQLException {
     Outbox.Source source = locked(outbox::source);
     Greeting fresh =
-        Greeting.exchange(link, device, source, locked(outbox::writer), source.generation());
+        Greeting.exchange(link, parts, device, source, locked(outbox::writer), source.generation());
     if (fresh.welcome().sweep()) {
       var _ = compare(link, fresh, Comparison.Mode.SWEEP);
       fresh =
           Greeting.exchange(
-              link, device, source, locked(outbox::writer), source.generation().settled());
+              link, parts, device, source, locked(outbox::writer), source.generation().settled());
     }
     synchronized (this) {
       outbox.connected(fresh.welcome().position(), fresh.welcome().session());
       outbox.rejected(fresh.welcome().rejected());
     }
+    baseName = fresh.shape().name();
+    staleNote |= fresh.welcome().noted();
     reported = System.nanoTime() - 2 * REPORT_NANOS;
     return fresh;
   }
@@ -171,21 +197,49 @@ final class TableSender extends Flow {
   }
 
   private void send(Link link, Greeting current, Outbox.Batch batch) throws SQLException {
-    byte[] message = Messages.batch(current.shape(), current.welcome().session(), batch);
+    long session = current.welcome().session();
+    List<Outbox.Change> changes = new ArrayList<>(batch.changes());
+    // A batch ends with the row that fills it.
+    Outbox.Change last = changes.isEmpty() ? null : changes.getLast();
+    boolean large =
+        last != null
+            && !last.deleted()
+            && current.takesParts()
+            && Values.sizeOfAll(last.row()) > BatchSize.MAX;
+    if (large && last != null && tooLarge >= TOO_LARGE_ATTEMPTS) {
+      changes.set(
+          changes.size() - 1,
+          new Outbox.Change(Outbox.Action.SET_ASIDE, last.syncId(), last.firstTime(), last.row()));
+    }
     long start = System.nanoTime();
+    byte[] whole = current.takesParts() ? null : Messages.batch(current.shape(), session, batch);
     byte[] reply;
     try {
-      reply = link.call(message);
+      reply =
+          whole != null
+              ? link.call(whole)
+              : parts.call(
+                  link,
+                  current.shape(),
+                  Messages.VERSION,
+                  Messages.BATCH,
+                  Messages.rows(current.shape(), session, batch, changes));
     } catch (SQLException e) {
       size.halve();
+      if (Failure.ofBase(e).tooLarge() && whole == null) {
+        adapted =
+            (String.valueOf(e.getMessage()).contains("max-request") && parts.shrink())
+                || (large && tooLarge++ < TOO_LARGE_ATTEMPTS);
+      }
       throw e;
     }
+    tooLarge = large ? 0 : tooLarge;
     reported = System.nanoTime();
     reportedPending = batch.progress().pending();
     size.took(reported - start, batch.more() && !batch.changes().isEmpty());
     synchronized (this) {
       sent += batch.changes().size();
-      bytes += message.length;
+      bytes += whole != null ? whole.length : parts.sentBytes;
       outbox.delivered();
       outbox.rejected(Messages.readRejected(Messages.openReply(reply)));
     }
@@ -193,7 +247,51 @@ final class TableSender extends Flow {
 
   @Override
   boolean shrink() {
+    boolean done = adapted;
+    adapted = false;
+    if (done) {
+      return true;
+    }
+    var _ = parts.shrink();
     return size.shrink();
+  }
+
+  @Override
+  String baseName() {
+    return baseName;
+  }
+
+  @Override
+  synchronized List<PinAccess.Range> pins() {
+    return outbox.pins();
+  }
+
+  @Override
+  synchronized String rejection() {
+    RejectedRows rows = outbox.rejected();
+    return rows.count() == 0 ? "" : "rejected rows: " + rows.reason();
+  }
+
+  @Override
+  boolean takeStaleNote() {
+    boolean stale = staleNote;
+    staleNote = false;
+    return stale;
+  }
+
+  /// Returns whether the base knows that nothing is waiting.
+  boolean isIdle() {
+    return greeting != null && failure == null && !behind && reportedPending == 0;
+  }
+
+  synchronized void writeIdle(Bytes.Out out) {
+    out.text(baseName)
+        .number(requireNonNull(greeting).welcome().session())
+        .number(Math.clamp(outbox.lag().toMillis(), 0, Messages.COUNT_MAX));
+  }
+
+  void reportedIdle() {
+    reported = System.nanoTime();
   }
 
   @Override

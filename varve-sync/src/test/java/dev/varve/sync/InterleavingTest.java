@@ -54,7 +54,7 @@ class InterleavingTest {
   }
 
   private void open() {
-    sender = new TableSender("r1", "t", 0, device.database.outbox("t", FILTER), 1);
+    sender = new TableSender("r1", "t", "t", 0, device.database.outbox("t", FILTER), 1);
   }
 
   private void act() {

@@ -109,7 +109,7 @@ class ReceiverTest {
     assertDenied("bob", "r2", "t");
     assertEquals(List.of("r1|1"), base.rows("SELECT * FROM t"));
     assertEquals(
-        "device table_name received pending lost bytes last_contact lag",
+        "device table_name received pending lost bytes last_contact lag error",
         String.join(
             " ",
             base.rows(

@@ -270,7 +270,7 @@ class RepairTest {
     try (Sync sync = device.open(Node.builder("r1", "t"), link)) {
       assertEquals(found(ROWS, 2, 1, 1), sync.repair());
     }
-    assertEquals(Messages.REMOVE, kinds.size());
+    assertEquals(Set.of(1, 2, 3, 4, 5, Messages.REMOVE, Messages.STATUS), kinds);
     for (int i = definition.length() % STRIDE; i < kills.size(); i += STRIDE) {
       device.restore(kills.get(i).device);
       base.restore(kills.get(i).base);
@@ -314,6 +314,6 @@ class RepairTest {
         }
       }
     }
-    assertEquals(Messages.REMOVE, kinds.size());
+    assertEquals(Set.of(1, 2, 3, 4, 5, Messages.REMOVE, Messages.STATUS), kinds);
   }
 }

@@ -2,6 +2,9 @@ package dev.varve.mcap;
 
 import dev.varve.kv.UsageException;
 import dev.varve.mcap.file.McapRecord;
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.RecordedField;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.Json;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +12,7 @@ import java.util.stream.Collectors;
 
 /// The `mcap_` tables, which hold everything in a recording except its messages.
 final class Catalog {
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
   private static final String TABLES =
       """
       mcap_files (id BIGSERIAL PRIMARY KEY, name TEXT NOT NULL, profile TEXT NOT NULL DEFAULT '',
@@ -30,6 +33,9 @@ final class Catalog {
   private final Sql sql;
   final long fileId;
 
+  /// Whether an earlier import may have added some of the file's messages.
+  final boolean repeated;
+
   /// Creates the tables if needed, and finds or adds the file.
   Catalog(Sql sql, String name, byte[] sha256) {
     this.sql = sql;
@@ -37,19 +43,19 @@ final class Catalog {
       sql.update("CREATE TABLE IF NOT EXISTS " + table);
     }
     checkFormat(sql);
-    sql.update(
-        "INSERT INTO mcap_files (name, format, sha256) VALUES (?, ?, ?) ON CONFLICT DO NOTHING",
-        name,
-        FORMAT,
-        sha256);
+    repeated =
+        sql.update(
+                "INSERT INTO mcap_files (name, format, sha256) VALUES (?, ?, ?) ON CONFLICT DO"
+                    + " NOTHING",
+                name,
+                FORMAT,
+                sha256)
+            == 0;
     fileId = sql.rows("SELECT id FROM mcap_files WHERE sha256 = ?", sha256).getFirst().number(0);
   }
 
   static void checkFormat(Sql sql) {
-    if (!sql.hasTable("mcap_files")) {
-      throw new UsageException(
-          "the store has no recording; import an MCAP file or a ROS bag first");
-    }
+
     if (!sql.rows("SELECT id FROM mcap_files WHERE format > ?", FORMAT).isEmpty()) {
       throw new UsageException("a newer version of Varve imported these recordings; upgrade");
     }
@@ -99,6 +105,17 @@ final class Catalog {
     return name;
   }
 
+  /// Lists the decoded columns of a topic's time series in `mcap_columns`.
+  void columns(String topic, Table table) {
+    sql.update("DELETE FROM mcap_columns WHERE topic = ?", topic);
+    for (Column column : table.columns()) {
+      RecordedField field = RecordedField.of(table, column);
+      if (field != null && (field.path().isEmpty() || field.path().startsWith("/"))) {
+        sql.update("INSERT INTO mcap_columns VALUES (?, ?, ?)", topic, column.name(), field.path());
+      }
+    }
+  }
+
   private boolean isTaken(String name) {
     return sql.hasTable(name)
         || sql.session().schema().findView(name) != null
@@ -127,7 +144,7 @@ final class Catalog {
         record.get("data"));
   }
 
-  private static Json metadataOf(McapRecord record) {
+  static Json metadataOf(McapRecord record) {
     Map<?, ?> entries = (Map<?, ?>) record.get("metadata");
     return new Json(
         entries.entrySet().stream()

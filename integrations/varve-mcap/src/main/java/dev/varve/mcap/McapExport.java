@@ -1,37 +1,55 @@
 package dev.varve.mcap;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.UsageException;
+import dev.varve.mcap.MessageTable.Message;
 import dev.varve.mcap.file.McapWriter;
-import dev.varve.mcap.message.JsonDecoder;
+import dev.varve.sql.ingest.Channel;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
-import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.type.Json;
-import dev.varve.sql.type.Names;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/// Writes imported messages to an MCAP file, from one snapshot and in order of log time.
+/// Writes recorded and imported messages to an MCAP file, from one snapshot and in order of time.
 public final class McapExport {
-  /// Selects messages by log time and topic.
+  private static final long PAGE_BYTES_MIN = 16 << 10;
+
+  /// Selects messages. A range also gets the last earlier message of each latched topic.
   ///
   /// @param start the first time included
   /// @param end the first time excluded
   /// @param topics topic or table names; empty for all
-  public record Selection(Instant start, Instant end, Set<String> topics) {
+  /// @param devices on a base, the devices; empty for all
+  /// @param pinned whether only pinned ranges are exported
+  /// @param query exports only the times of its rows: their first timestamp, and on a base their
+  ///   column `device`
+  /// @param before extends each pin and match into the past
+  /// @param after extends it into the future
+  public record Selection(
+      Instant start,
+      Instant end,
+      Set<String> topics,
+      Set<String> devices,
+      boolean pinned,
+      @Nullable String query,
+      Duration before,
+      Duration after) {
     /// Selects every message.
     public static final Selection ALL = new Selection(Instant.MIN, Instant.MAX, Set.of());
 
@@ -40,35 +58,60 @@ public final class McapExport {
       if (!start.isBefore(end)) {
         throw new UsageException("the start " + start + " must be before the end " + end);
       }
+      if (before.isNegative() || after.isNegative()) {
+        throw new UsageException("the time before and after a match cannot be negative");
+      }
       topics = Set.copyOf(topics);
+      devices = Set.copyOf(devices);
+    }
+
+    /// Selects one range of all devices.
+    public Selection(Instant start, Instant end, Set<String> topics) {
+      this(start, end, topics, Set.of(), false, null, Duration.ZERO, Duration.ZERO);
     }
   }
 
   /// The outcome of an export.
   ///
   /// @param missingTables selected tables that were dropped or renamed after the import
-  public record Report(long messages, List<String> missingTables) {}
+  /// @param skipped the rows whose messages cannot be rebuilt, by table
+  public record Report(long messages, List<String> missingTables, Map<String, Long> skipped) {
+    /// Creates a report without skipped rows.
+    public Report(long messages, List<String> missingTables) {
+      this(messages, missingTables, Map.of());
+    }
+  }
 
-  /// The next key of a table. Payloads are read one at a time, so that memory stays small.
-  private record Head(Sql.Row key, SqlResult rest, String lookup) {}
+  private record Head(Message bound, MessageCursor cursor) {}
 
   private final Sql sql;
+  private final Selection selection;
+  private final Clip clip;
+  private final Map<String, String> missing = new TreeMap<>();
+  private final List<MessageTable> tables;
+  private final Set<String> devices = new TreeSet<>();
   private final McapWriter writer;
-  private final long first;
-  private final long last;
-  private final Map<Long, Integer> channels = new HashMap<>();
+  private final Map<Channel, Integer> channels = new HashMap<>();
+  private final Map<String, Long> skipped = new TreeMap<>();
   private final PriorityQueue<Head> heads =
-      new PriorityQueue<>(
-          Comparator.<Head>comparingLong(head -> head.key().number(1))
-              .thenComparingLong(head -> head.key().number(2))
-              .thenComparingLong(head -> head.key().number(3)));
+      new PriorityQueue<>(Comparator.comparing(Head::bound, Message.ORDER));
 
   private McapExport(Sql sql, Selection selection, OutputStream out) throws IOException {
     this.sql = sql;
-    List<Sql.Row> profiles = sql.rows("SELECT DISTINCT profile FROM mcap_files");
-    writer = new McapWriter(out, profiles.size() == 1 ? profiles.getFirst().text(0) : "");
-    first = nanos(selection.start());
-    last = nanos(selection.end().minusNanos(1));
+    this.selection = selection;
+    boolean imported = sql.mayRead("mcap_files");
+    if (imported) {
+      Catalog.checkFormat(sql);
+    }
+    tables = MessageTable.all(sql, missing);
+    if (tables.isEmpty() && !imported) {
+      throw new UsageException(
+          "the store has no recording; record one, or import an MCAP file or a ROS bag first");
+    }
+    clip = new Clip(sql, selection);
+    chooseTables();
+    chooseDevices();
+    writer = new McapWriter(out, profile(imported));
   }
 
   /// Writes a complete file to the stream, and leaves the stream open.
@@ -78,116 +121,193 @@ public final class McapExport {
       Database database, Selection selection, OutputStream out, ProgressListener listener)
       throws IOException {
     try (Session session = database.session()) {
-      Sql sql = new Sql(session);
-      sql.update("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
-      Catalog.checkFormat(sql);
-      Map<String, String> tables = tables(sql, selection.topics());
+      return runIn(session, selection, out, listener);
+    }
+  }
+
+  /// Likewise exports the tables that a session's user may read. No transaction may be open.
+  public static Report runIn(
+      Session session, Selection selection, OutputStream out, ProgressListener listener)
+      throws IOException {
+    if (session.inTransaction()) {
+      throw new UsageException("an export cannot run inside a transaction");
+    }
+    Sql sql = new Sql(session);
+    sql.update("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
+    try {
       McapExport job = new McapExport(sql, selection, out);
-      List<String> missing = new ArrayList<>();
-      for (var topic : tables.entrySet()) {
-        if (sql.hasTable(topic.getValue())) {
-          job.open(topic.getKey(), Names.quote(topic.getValue()));
-        } else {
-          missing.add(topic.getValue());
-        }
-      }
+      job.open();
       long messages = job.writeMessages(new Ticker(listener, "exporting", "messages", -1));
       job.writeMetadataAndAttachments();
       job.writer.finish();
-      return new Report(messages, List.copyOf(missing));
-    }
-  }
-
-  private static long nanos(Instant time) {
-    return TimeUnit.NANOSECONDS.convert(Duration.ofSeconds(time.getEpochSecond(), time.getNano()));
-  }
-
-  private static Map<String, String> tables(Sql sql, Set<String> wanted) {
-    Map<String, String> tables = new TreeMap<>();
-    sql.rows("SELECT topic, table_name FROM mcap_topics")
-        .forEach(row -> tables.put(row.text(0), row.text(1)));
-    for (String name : wanted) {
-      if (!tables.containsKey(name) && !tables.containsValue(name)) {
-        throw new UsageException(
-            "there is no topic '" + name + "'; the table mcap_topics lists them");
+      return new Report(messages, List.copyOf(job.missing.values()), job.skipped);
+    } finally {
+      if (!session.isClosed()) {
+        session.rollback();
       }
     }
+  }
+
+  private void chooseTables() {
+    Set<String> wanted = selection.topics();
+    Set<MessageTable> chosen = new HashSet<>();
+    for (String name : wanted) {
+      List<MessageTable> found =
+          tables.stream().filter(table -> table.name.equals(name) || table.hasTopic(name)).toList();
+      if (found.isEmpty() && !missing.containsKey(name) && !missing.containsValue(name)) {
+        throw new UsageException(
+            "there is no topic '" + name + "'; give a topic or the name of its table");
+      }
+      chosen.addAll(found);
+    }
     if (!wanted.isEmpty()) {
-      tables
+      tables.retainAll(chosen);
+      missing
           .entrySet()
-          .removeIf(t -> !wanted.contains(t.getKey()) && !wanted.contains(t.getValue()));
+          .removeIf(each -> !wanted.contains(each.getKey()) && !wanted.contains(each.getValue()));
     }
-    return tables;
   }
 
-  private void open(String topic, String table) throws IOException {
-    for (Sql.Row row :
-        sql.rows(
-            "SELECT id, encoding, metadata, schema_name, schema_encoding, schema_data FROM"
-                + " mcap_channels WHERE topic = ? ORDER BY id",
-            topic)) {
+  private void chooseDevices() {
+    List<Clip.Window> all = clip.of(null);
+    for (MessageTable table : tables) {
+      if (table.hasDevices && !all.isEmpty()) {
+        devices.addAll(table.devices(all.getFirst().first(), all.getLast().last()));
+      }
+    }
+    if (!selection.devices().isEmpty()) {
+      for (String device : selection.devices()) {
+        if (!devices.contains(device)) {
+          throw new UsageException("the selected time has no message of a device '" + device + "'");
+        }
+      }
+      devices.retainAll(selection.devices());
+      tables.removeIf(table -> !table.hasDevices);
+    }
+    devices.removeIf(device -> clip.of(device).isEmpty());
+  }
+
+  private String profile(boolean imported) {
+    if (imported && tables.stream().allMatch(MessageTable::isImported)) {
+      List<Sql.Row> profiles = sql.rows("SELECT DISTINCT profile FROM mcap_files");
+      return profiles.size() == 1 ? profiles.getFirst().text(0) : "";
+    }
+    Set<String> encodings =
+        tables.stream()
+            .flatMap(table -> table.channels.values().stream())
+            .map(Channel::encoding)
+            .collect(Collectors.toSet());
+    return encodings.equals(Set.of("cdr"))
+        ? "ros2"
+        : encodings.equals(Set.of("ros1")) ? "ros1" : "";
+  }
+
+  private boolean isWanted(MessageTable table, Channel channel) {
+    Set<String> wanted = selection.topics();
+    return wanted.isEmpty() || wanted.contains(table.name) || wanted.contains(channel.topic());
+  }
+
+  private void open() throws IOException {
+    long pageBytes =
+        Math.max(
+            PAGE_BYTES_MIN,
+            4 * sql.workingBytes() / Math.max(1, tables.size()) / Math.max(1, devices.size()));
+    for (String device : devices) {
+      List<Clip.Window> windows = clip.of(device);
+      tables.stream()
+          .filter(table -> table.hasDevices)
+          .forEach(table -> queue(new MessageCursor(table, device, windows, pageBytes)));
+    }
+    List<Clip.Window> windows = clip.of(null);
+    for (MessageTable table : tables) {
+      if (!table.hasDevices) {
+        queue(new MessageCursor(table, null, windows, pageBytes));
+        for (Channel channel : table.channels.values()) {
+          if (table.isImported() && isWanted(table, channel)) {
+            var _ = id(channel);
+          }
+        }
+      }
+    }
+  }
+
+  private void queue(MessageCursor cursor) {
+    Message bound = cursor.bound();
+    if (bound != null) {
+      heads.add(new Head(bound, cursor));
+    }
+  }
+
+  private int id(Channel channel) throws IOException {
+    Integer id = channels.get(channel);
+    if (id == null) {
       int schema =
-          row.text(3).isEmpty() && row.text(4).isEmpty()
+          channel.schemaName().isEmpty() && channel.schemaEncoding().isEmpty()
               ? 0
-              : writer.schema(row.text(3), row.text(4), row.bytes(5));
-      channels.put(
-          row.number(0),
-          writer.channel(schema, topic, row.text(1), JsonDecoder.strings((Json) row.get(2))));
+              : writer.schema(
+                  channel.schemaName(),
+                  channel.schemaEncoding(),
+                  channel.schema().getBytes(ISO_8859_1));
+      id = writer.channel(schema, channel.topic(), channel.encoding(), channel.metadata());
+      channels.put(channel, id);
     }
-    String keys =
-        "SELECT %s FROM %s WHERE ts BETWEEN ? AND ? AND log_time BETWEEN ? AND ? ORDER BY %s"
-            .formatted(TopicTable.KEY, table, TopicTable.KEY);
-    String lookup =
-        "SELECT %s FROM %s WHERE ts = ? AND log_time = ? AND file_id = ? AND ordinal = ?"
-            .formatted(TopicTable.PAYLOAD, table);
-    advance(
-        sql.session()
-            .execute(keys, TopicTable.timestamp(first), TopicTable.timestamp(last), first, last),
-        lookup);
-  }
-
-  private void advance(SqlResult keys, String lookup) {
-    Object[] key = keys.next();
-    if (key != null) {
-      heads.add(new Head(new Sql.Row(Arrays.asList(key)), keys, lookup));
-    }
+    return id;
   }
 
   private long writeMessages(Ticker ticker) throws IOException {
     long messages = 0;
-    for (Head head; (head = heads.poll()) != null; ) {
-      Sql.Row row = sql.rows(head.lookup(), head.key().values().toArray()).getFirst();
-      Integer channel = channels.get(row.number(0));
-      if (channel == null) {
-        throw new UsageException(
-            "channel_id " + row.number(0) + " of a message is missing from mcap_channels");
-      }
-      writer.message(channel, row.number(1), head.key().number(1), row.number(2), row.bytes(3));
-      advance(head.rest(), head.lookup());
-      ticker.tick(++messages);
+    for (Head head; (head = heads.poll()) != null; queue(head.cursor)) {
+      Message message = head.cursor.take();
+      messages += message != null && write(head.cursor, message) ? 1 : 0;
+      ticker.tick(messages);
     }
     return messages;
   }
 
+  private boolean write(MessageCursor from, Message message) throws IOException {
+    Channel channel = message.channel();
+    byte[] data = message.data();
+    if (channel != null && !isWanted(from.table, channel)) {
+      return false;
+    }
+    if (channel == null || data == null) {
+      skipped.merge(from.table.name, 1L, Long::sum);
+      return false;
+    }
+    if (from.device != null && devices.size() > 1) {
+      String topic = channel.topic();
+      channel =
+          channel.withTopic(
+              topic.startsWith("/") ? "/" + from.device + topic : from.device + "/" + topic);
+    }
+    writer.message(id(channel), message.sequence(), message.logTime(), message.publishTime(), data);
+    return true;
+  }
+
   private void writeMetadataAndAttachments() throws IOException {
+    if (!sql.mayRead("mcap_metadata")
+        || !sql.mayRead("mcap_attachments")
+        || !selection.devices().isEmpty()) {
+      return;
+    }
     // The record of rosbag2 states the counts and times of the original file.
     for (Sql.Row row :
         sql.rows("SELECT name, metadata FROM mcap_metadata WHERE name <> 'rosbag2'")) {
-      writer.metadata(row.text(0), JsonDecoder.strings((Json) row.get(1)));
+      writer.metadata(row.text(0), Channel.strings((Json) row.get(1)));
     }
-    for (Sql.Row key :
-        sql.rows(
-            "SELECT file_id, ordinal FROM mcap_attachments WHERE log_time BETWEEN ? AND ?",
-            first,
-            last)) {
-      Sql.Row row =
-          sql.rows(
-                  "SELECT log_time, create_time, name, media_type, data FROM mcap_attachments WHERE"
-                      + " file_id = ? AND ordinal = ?",
-                  key.get(0),
-                  key.get(1))
-              .getFirst();
-      writer.attachment(row.number(0), row.number(1), row.text(2), row.text(3), row.bytes(4));
+    List<Clip.Window> windows = clip.of(null);
+    for (Sql.Row key : sql.rows("SELECT file_id, ordinal, log_time FROM mcap_attachments")) {
+      if (windows.stream()
+          .anyMatch(each -> each.first() <= key.number(2) && key.number(2) <= each.last())) {
+        Sql.Row row =
+            sql.rows(
+                    "SELECT log_time, create_time, name, media_type, data FROM mcap_attachments"
+                        + " WHERE file_id = ? AND ordinal = ?",
+                    key.get(0),
+                    key.get(1))
+                .getFirst();
+        writer.attachment(row.number(0), row.number(1), row.text(2), row.text(3), row.bytes(4));
+      }
     }
   }
 }

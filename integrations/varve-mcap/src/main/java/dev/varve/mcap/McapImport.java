@@ -1,21 +1,19 @@
 package dev.varve.mcap;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.varve.kv.FormatException;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.UsageException;
-import dev.varve.mcap.file.Compressed;
 import dev.varve.mcap.file.Db3Reader;
 import dev.varve.mcap.file.McapRecord;
 import dev.varve.mcap.file.RecordKind;
 import dev.varve.mcap.file.RecordSource;
-import dev.varve.mcap.message.DecodeException;
 import dev.varve.mcap.message.Decoder;
-import dev.varve.mcap.message.Field;
 import dev.varve.mcap.message.StandardTypes;
+import dev.varve.sql.ingest.Channel;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
-import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// Rows commit in batches. A message is identified by the file's hash and its place in the file, so
 /// repeating an import adds only the missing rows.
 public final class McapImport {
-  private static final int BATCH_RECORDS = 10_000;
+
   private static final int PROBLEMS_MAX = 20;
   private static final McapRecord NO_SCHEMA =
       new McapRecord(RecordKind.SCHEMA, List.of(0L, "", "", new byte[0]));
@@ -66,38 +64,18 @@ public final class McapImport {
     }
   }
 
-  /// A topic's table and counters.
-  private static final class Target {
-    final TopicTable table;
-    long messages;
-    long added;
-    long undecoded;
-    String reason = "";
-
-    Target(TopicTable table) {
-      this.table = table;
-    }
-
-    void undecoded(String why) {
-      if (undecoded++ == 0) {
-        reason = why.substring(0, Math.min(why.length(), 200));
-      }
-    }
-  }
-
-  private record Channel(long id, boolean isCdr, Decoder decoder, Target target) {}
-
   private final Sql sql;
   private final Catalog catalog;
   private final Consumer<String> problems;
   private final Map<Long, McapRecord> schemas = new HashMap<>();
-  private final Map<Long, Channel> channels = new HashMap<>();
-  private final Map<String, Target> targets = new TreeMap<>();
+  private final Map<Long, ImportedRows.Source> channels = new HashMap<>();
+  private final ImportedRows rows;
   private final StandardTypes standardTypes = new StandardTypes();
   private long ordinal;
   private boolean missedChannel;
 
-  private McapImport(Sql sql, Catalog catalog, Consumer<String> problems) {
+  private McapImport(Sql sql, Catalog catalog, boolean compact, Consumer<String> problems) {
+    rows = new ImportedRows(sql, catalog, compact);
     this.sql = sql;
     this.catalog = catalog;
     this.problems = problems;
@@ -155,17 +133,31 @@ public final class McapImport {
   /// @param name the file's name in messages and in `mcap_files`
   public static Report runIn(Session session, Path file, String name, ProgressListener listener)
       throws IOException {
+    return runIn(session, file, name, false, listener);
+  }
+
+  /// Likewise imports one file.
+  ///
+  /// @param compact whether decoded messages are stored only as columns, without a copy in `raw`
+  public static Report runIn(
+      Session session, Path file, String name, boolean compact, ProgressListener listener)
+      throws IOException {
     try (Unpacked content = Unpacked.of(file, listener)) {
       RecordingFormat format = RecordingFormat.of(content.path());
       if (format == null) {
         throw new FormatException(file, name + " is not an MCAP file or a ROS bag");
       }
-      return runIn(session, content.path(), format, name, listener);
+      return runIn(session, content.path(), format, name, compact, listener);
     }
   }
 
   private static Report runIn(
-      Session session, Path file, RecordingFormat format, String name, ProgressListener listener)
+      Session session,
+      Path file,
+      RecordingFormat format,
+      String name,
+      boolean compact,
+      ProgressListener listener)
       throws IOException {
     List<String> found = new ArrayList<>();
     Consumer<String> problems =
@@ -179,11 +171,14 @@ public final class McapImport {
       byte[] hash = sha256(file, log, new Ticker(listener, "hashing", "bytes", Files.size(file)));
       session.autoCommit(false);
       Sql sql = new Sql(session);
-      McapImport job = new McapImport(sql, new Catalog(sql, name, hash), problems);
+      McapImport job = new McapImport(sql, new Catalog(sql, name, hash), compact, problems);
+      session.commit();
+      session.autoCommit(true);
       job.read(reader, new Ticker(listener, "importing", "bytes", Files.size(file)));
       if (job.missedChannel) {
         // The definitions of a corrupt chunk are repeated in the summary, which is known now.
-        job.targets.values().forEach(target -> target.messages = target.undecoded = 0);
+        job.rows.repeated = true;
+        job.rows.targets.values().forEach(target -> target.messages = target.undecoded = 0);
         try (RecordSource again = format.open(file, name, problems)) {
           job.read(again, new Ticker(listener, "recovering", "bytes", Files.size(file)));
         }
@@ -220,23 +215,31 @@ public final class McapImport {
     missedChannel = false;
     for (McapRecord record; (record = reader.next()) != null; ) {
       accept(record);
-      if (++ordinal % BATCH_RECORDS == 0 || sql.session().isTransactionLarge()) {
-        sql.session().commit();
-      }
+      ordinal++;
       ticker.tick(reader.position());
     }
+    rows.commit();
   }
 
   private List<Topic> finish() {
     if (missedChannel) {
       problems.accept("skipped messages whose channel is not defined in the file");
     }
-    catalog.finish();
-    sql.session().commit();
+    sql.session()
+        .atomically(
+            () -> {
+              rows.targets.forEach(
+                  (topic, target) -> {
+                    if (target.released == null) {
+                      catalog.columns(topic, sql.session().schema().table(target.table));
+                    }
+                  });
+              catalog.finish();
+            });
     List<Topic> topics = new ArrayList<>();
-    targets.forEach(
+    rows.targets.forEach(
         (name, t) ->
-            topics.add(new Topic(name, t.table.name, t.messages, t.added, t.undecoded, t.reason)));
+            topics.add(new Topic(name, t.table, t.messages, t.added, t.undecoded, t.reason)));
     return List.copyOf(topics);
   }
 
@@ -257,7 +260,7 @@ public final class McapImport {
     }
   }
 
-  private Channel channel(McapRecord record) {
+  private ImportedRows.Source channel(McapRecord record) {
     McapRecord schema = schemas.getOrDefault(record.number("schema_id"), NO_SCHEMA);
     boolean isCdr = record.text("message_encoding").equals("cdr");
     McapRecord usable = isCdr ? withDefinition(schema) : schema;
@@ -267,12 +270,16 @@ public final class McapImport {
             usable.text("name"),
             usable.text("encoding"),
             usable.bytes("data"));
-    Target target =
-        targets.computeIfAbsent(
+    McapRecord kept = schema.bytes("data").length == 0 ? usable : schema;
+    Channel channel =
+        new Channel(
             record.text("topic"),
-            topic -> new Target(new TopicTable(sql, topic, catalog.tableOf(topic))));
-    long id = catalog.channel(record, schema.bytes("data").length == 0 ? usable : schema);
-    return new Channel(id, isCdr, decoder, target);
+            record.text("message_encoding"),
+            kept.text("name"),
+            kept.text("encoding"),
+            new String(kept.bytes("data"), ISO_8859_1),
+            Channel.strings(Catalog.metadataOf(record)));
+    return rows.open(catalog.channel(record, kept), channel, decoder);
   }
 
   /// Supplies the definition of a ROS 2 type if the recording has none that can be read.
@@ -289,41 +296,11 @@ public final class McapImport {
   }
 
   private void message(McapRecord recorded) {
-    Channel channel = channels.get(recorded.number("channel_id"));
+    ImportedRows.Source channel = channels.get(recorded.number("channel_id"));
     if (channel == null) {
       missedChannel = true;
-      return;
-    }
-    Target target = channel.target();
-    target.messages++;
-    McapRecord message = recorded;
-    try {
-      if (channel.isCdr() && Compressed.isZstd(recorded.bytes("data"))) {
-        List<Object> values = new ArrayList<>(recorded.values());
-        values.set(values.size() - 1, Compressed.message(recorded.bytes("data")));
-        message = new McapRecord(RecordKind.MESSAGE, values);
-      }
-      insert(channel, message, channel.decoder().decode(message.bytes("data")));
-      return;
-    } catch (DecodeException | IOException e) {
-      target.undecoded(String.valueOf(e.getMessage()));
-    } catch (SqlException e) {
-      boolean isBadValue =
-          e.state().code().startsWith("22") || e.state() == SqlState.PROGRAM_LIMIT_EXCEEDED;
-      if (!isBadValue) {
-        throw e;
-      }
-      target.undecoded(e.reason());
-    }
-    insert(channel, message, Map.of());
-  }
-
-  private void insert(Channel channel, McapRecord message, Map<Field, Object> fields) {
-    Target target = channel.target();
-    boolean fits = target.table.addColumns(fields.keySet());
-    target.added += target.table.insert(catalog.fileId, ordinal, channel.id(), message, fields);
-    if (!fits) {
-      target.undecoded("the topic has more than " + Decoder.FIELDS_MAX + " different fields");
+    } else {
+      rows.add(channel, ordinal, recorded);
     }
   }
 }

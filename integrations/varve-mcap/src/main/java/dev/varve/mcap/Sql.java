@@ -2,11 +2,12 @@ package dev.varve.mcap;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Privilege;
+import dev.varve.sql.ingest.Origin;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
-import dev.varve.sql.syntax.Parser;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -43,19 +44,33 @@ record Sql(Session session) {
     }
   }
 
+  /// Returns how many bytes of messages a job should hold at a time.
+  long workingBytes() {
+    return Math.clamp(
+        session.runStatement(context -> context.store().options().memory().bytes()) / 16,
+        256 << 10,
+        16 << 20);
+  }
+
+  /// Returns whether a relation exists and the user may read it.
+  boolean mayRead(@Nullable Entry relation) {
+    return relation != null
+        && session.runStatement(context -> context.rights().allows(relation, Privilege.SELECT));
+  }
+
+  boolean mayRead(String table) {
+    return mayRead(session.schema().findRelation(session.schema().typedName(table)));
+  }
+
   boolean hasTable(String name) {
     return session.schema().findTable(name) != null;
   }
 
   /// Returns an unused name that needs no quotes: `/Left/imu` becomes `left_imu`.
   static String freeName(String path, Predicate<String> isTaken) {
-    String base =
-        path.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "_").replaceAll("^_|_$", "");
-    base = base.isEmpty() ? "value" : base.substring(Math.max(0, base.length() - 100));
-    base = Character.isDigit(base.charAt(0)) ? "_" + base : base;
-    String name = Parser.quote(base).equals(base) ? base : base + "_";
+    String name = Origin.IMPORT.name(path);
     for (int n = 2; isTaken.test(name); n++) {
-      name = base + "_" + n;
+      name = Origin.IMPORT.name(path, n);
     }
     return name;
   }

@@ -20,7 +20,7 @@ class ArchitectureTest {
             "dev.varve.mcap.file",
             "mcap.file|zstd|kv",
             "dev.varve.mcap.message",
-            "mcap.message|sql.type");
+            "mcap.message|sql.type|sql.ingest");
     var classes =
         new ClassFileImporter()
             .importUrl(McapImport.class.getProtectionDomain().getCodeSource().getLocation());

@@ -97,7 +97,7 @@ class BagImportTest {
             message(3, join(data, data)));
     assertEquals("the message is longer than its definition", report.topics().getFirst().reason());
     assertEquals(
-        "[[2000000007, 4294967295, map, -2, [1.5], -3]]",
+        "[[2000000007, 4294967295, map, -2, {1.5}, -3]]",
         query(
             "SELECT log_time, header_stamp_sec, header_frame_id, b, xs, d_nanosec FROM t LIMIT 1"));
   }

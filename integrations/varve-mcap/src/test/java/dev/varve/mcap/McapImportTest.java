@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.varve.format.FormatPage;
 import dev.varve.mcap.file.RecordKind;
 import dev.varve.sql.session.Database;
+import dev.varve.sql.session.Session;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -81,8 +81,20 @@ class McapImportTest {
   void stored_bytes_are_those_of_the_format_page() throws IOException {
     byte[] message = "{\"ok\":true}".getBytes(UTF_8);
     load(file(w -> w.message(w.channel(0, "/door", "json", Map.of()), 7, 5000, 4000, message)));
-    FormatPage.read("recordings")
-        .requireEntries("message", database.store().layerKeyspaces("sql").get("lsm"));
+    Path other =
+        file(w -> w.message(w.channel(0, "/door", "json", Map.of()), 8, 6000, 6000, message));
+    try (Session session = database.session()) {
+      var _ = McapImport.runIn(session, other, "other", true, _ -> true);
+      String page = Files.readString(Path.of("../../docs/format/recordings.md")).replace(" ", "");
+      for (List<Object> row :
+          session
+              .execute(
+                  "SELECT encode(_message, 'hex') FROM door UNION ALL SELECT unnest(attoptions)"
+                      + " FROM pg_attribute WHERE attname = '_message'")
+              .toList()) {
+        assertTrue(page.contains((String) row.getFirst()), row::toString);
+      }
+    }
   }
 
   @Test

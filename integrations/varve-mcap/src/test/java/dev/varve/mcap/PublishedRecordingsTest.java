@@ -9,7 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.mcap.file.McapRecord;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.type.ArrayValue;
+import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Json;
+import dev.varve.sql.type.SqlType;
 import dev.varve.testing.OutsideData;
 import java.io.IOException;
 import java.io.InputStream;
@@ -70,6 +73,8 @@ class PublishedRecordingsTest {
     Map<String, String> leaves = new TreeMap<>();
     switch (value) {
       case Json json -> leaves.putAll(leaves(path, json));
+      case ArrayValue array ->
+          leaves.putAll(leaves(path, (Json) Casts.convert(array, SqlType.JSON)));
       case byte[] bytes ->
           IntStream.range(0, bytes.length)
               .forEach(i -> leaves.put(path + "/" + i, "" + (bytes[i] & 0xFF)));
@@ -190,6 +195,23 @@ class PublishedRecordingsTest {
         || (actual.contains(".")
             && (Double.parseDouble(expected) == Double.parseDouble(actual)
                 || Double.parseDouble(expected) == Float.parseFloat(actual)));
+  }
+
+  @Test
+  void real_recordings_are_rebuilt_from_their_columns_alone() throws IOException {
+    for (String folder : List.of("data/ros2-recordings", "data/intel-lab")) {
+      for (Path file : recordings(OutsideData.path(folder))) {
+        try (Database database = Database.inMemory();
+            Session session = database.session()) {
+          for (McapImport.Topic topic :
+              McapImport.runIn(session, file, "in", true, _ -> true).topics()) {
+            assertEquals(
+                "[[0]]", Recordings.query(database, "SELECT count(raw) FROM " + topic.table()));
+          }
+          assertExportMatches(database, file);
+        }
+      }
+    }
   }
 
   @Test

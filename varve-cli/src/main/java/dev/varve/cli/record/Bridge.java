@@ -14,7 +14,10 @@ interface Bridge {
   /// Runs at the start, and then every few seconds.
   default void tick() throws IOException, InterruptedException {}
 
-  void text(String frame) throws IOException, InterruptedException;
+  void text(Frame frame) throws IOException, InterruptedException;
 
-  void binary(byte[] frame) throws InterruptedException;
+  void binary(Frame frame) throws IOException, InterruptedException;
+
+  /// Runs when the connection has ended.
+  default void close() {}
 }

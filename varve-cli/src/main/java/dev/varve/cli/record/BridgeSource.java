@@ -2,12 +2,10 @@ package dev.varve.cli.record;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
@@ -33,9 +31,13 @@ final class BridgeSource implements Source {
     this.subscription = subscription;
     this.inbox = inbox;
     this.tally = tally;
-    Path trusted = subscription.trusted();
+
     HttpClient.Builder builder = HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY);
-    http = (trusted == null ? builder : builder.sslContext(Trust.context(trusted))).build();
+    http =
+        (subscription.trusted() == null && subscription.certificate() == null
+                ? builder
+                : builder.sslContext(Trust.context(subscription)))
+            .build();
   }
 
   @Override
@@ -48,14 +50,18 @@ final class BridgeSource implements Source {
                 .subprotocols("foxglove.sdk.v1", "foxglove.websocket.v1")
                 .buildAsync(subscription.address(), frames));
     try {
-      Topics topics = new Topics(subscription.topics());
+
       Bridge.Sender sender = text -> await(socket.sendText(text, true));
       Bridge bridge =
           socket.getSubprotocol().isEmpty()
-              ? new Rosbridge(topics, subscription.binary(), sender, inbox, tally)
-              : new Foxglove(topics, subscription.binary(), sender, inbox, tally);
+              ? new Rosbridge(subscription, sender, inbox, tally)
+              : new Foxglove(subscription, sender, inbox, tally);
       connected.run();
-      run(socket, frames, bridge);
+      try {
+        run(socket, frames, bridge);
+      } finally {
+        bridge.close();
+      }
     } finally {
       socket.abort();
     }
@@ -79,8 +85,8 @@ final class BridgeSource implements Source {
         case null -> {
           continue;
         }
-        case String text -> bridge.text(text);
-        case byte[] bytes -> bridge.binary(bytes);
+        case Received(Frame frame, boolean isText) when isText -> bridge.text(frame);
+        case Received(Frame frame, boolean _) -> bridge.binary(frame);
         default -> throw new IOException((Throwable) event);
       }
       frames.heardAt = System.nanoTime();
@@ -98,48 +104,40 @@ final class BridgeSource implements Source {
     }
   }
 
+  private record Received(Frame frame, boolean isText) {}
+
   /// Joins the parts of a frame. After a whole one, the socket is not read until it is handled.
   private final class Frames implements WebSocket.Listener {
-    /// Each is a `String`, a `byte[]` or the `Throwable` that ended the connection.
+    /// Each is a [Received] or the `Throwable` that ended the connection.
     final BlockingQueue<Object> events = new LinkedBlockingQueue<>();
 
     volatile long heardAt = System.nanoTime();
-    private ByteArrayOutputStream parts = new ByteArrayOutputStream();
-    private long size;
+    private Frame parts = new Frame(inbox.messageBytesMax);
 
     @Override
     public @Nullable CompletionStage<?> onText(WebSocket socket, CharSequence text, boolean last) {
-      add(socket, text.toString().getBytes(UTF_8), last, true);
+      add(socket, ByteBuffer.wrap(text.toString().getBytes(UTF_8)), last, true);
       return null;
     }
 
     @Override
     public @Nullable CompletionStage<?> onBinary(WebSocket socket, ByteBuffer data, boolean last) {
-      byte[] bytes = new byte[data.remaining()];
-      data.get(bytes);
-      add(socket, bytes, last, false);
+      add(socket, data, last, false);
       return null;
     }
 
-    private void add(WebSocket socket, byte[] part, boolean last, boolean isText) {
+    private void add(WebSocket socket, ByteBuffer part, boolean last, boolean isText) {
       heardAt = System.nanoTime();
-      size += part.length;
-      boolean fits = size <= inbox.messageBytesMax;
-      if (fits) {
-        parts.writeBytes(part);
-      }
+      Frame frame = parts.add(part);
       if (!last) {
         socket.request(1);
         return;
       }
-      Object frame = !fits ? null : isText ? parts.toString(UTF_8) : parts.toByteArray();
-      long whole = size;
-      parts = new ByteArrayOutputStream();
-      size = 0;
-      if (frame != null) {
-        events.add(frame);
+      parts = new Frame(inbox.messageBytesMax);
+      if (frame.fits()) {
+        events.add(new Received(frame, isText));
       } else {
-        inbox.skip(whole);
+        inbox.skip(frame.size());
         socket.request(1);
       }
     }

@@ -1,20 +1,21 @@
 package dev.varve.cli.record;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.mcap.message.Decoder;
 import dev.varve.mcap.message.StandardTypes;
+import dev.varve.sql.ingest.Channel;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.SqlException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 
 /// Foxglove's WebSocket protocol. The server advertises channels with their schemas, and sends the
 /// messages of those that the client subscribes to as binary frames.
@@ -25,32 +26,32 @@ final class Foxglove implements Bridge {
   /// An opcode, the subscription's id and the time at which the server received the message.
   private static final int HEADER_BYTES = 1 + 4 + 8;
 
-  private record Channel(long id, String topic, @Nullable Decoder decoder) {}
+  private record Subscribed(long id, String topic, Feed feed) {}
 
   private final Topics topics;
-  private final boolean undecoded;
+  private final Subscription subscription;
   private final Sender sender;
   private final Inbox inbox;
   private final Tally tally;
   private final StandardTypes standardTypes = new StandardTypes();
 
   /// By the id of the subscription.
-  private final Map<Integer, Channel> channels = new HashMap<>();
+  private final Map<Integer, Subscribed> channels = new HashMap<>();
 
   private int lastSubscription;
 
-  Foxglove(Topics topics, boolean undecoded, Sender sender, Inbox inbox, Tally tally) {
-    this.topics = topics;
-    this.undecoded = undecoded;
+  Foxglove(Subscription subscription, Sender sender, Inbox inbox, Tally tally) {
+    this.subscription = subscription;
+    topics = new Topics(subscription.topics());
     this.sender = sender;
     this.inbox = inbox;
     this.tally = tally;
   }
 
   @Override
-  public void text(String frame) throws IOException, InterruptedException {
+  public void text(Frame frame) throws IOException, InterruptedException {
     try {
-      Json message = Json.verbatim(frame);
+      Json message = Json.verbatim(frame.takeText());
       switch (Members.text(message, "op")) {
         case "advertise" -> {
           for (Json channel : Members.list(message, "channels")) {
@@ -71,7 +72,7 @@ final class Foxglove implements Bridge {
         default -> {}
       }
     } catch (SqlException | NumberFormatException e) {
-      tally.dropped(1, "the bridge sent a malformed frame: " + e.getMessage());
+      tally.refused("the bridge sent a malformed frame: " + e.getMessage());
     }
   }
 
@@ -84,13 +85,13 @@ final class Foxglove implements Bridge {
       Tally.warn(topic + " is not recorded: over " + CHANNELS_MAX + " channels match");
       return;
     }
-    channels.put(++lastSubscription, new Channel(id, topic, undecoded ? null : decoder(channel)));
+    channels.put(++lastSubscription, new Subscribed(id, topic, feed(topic, channel)));
     sender.send(
         "{\"op\":\"subscribe\",\"subscriptions\":[{\"id\":%s,\"channelId\":%s}]}"
             .formatted(lastSubscription, id));
   }
 
-  private Decoder decoder(Json channel) {
+  private Feed feed(String topic, Json channel) {
     String encoding = Members.text(channel, "encoding");
     String name = Members.text(channel, "schemaName");
     String schema = Members.text(channel, "schema");
@@ -98,38 +99,61 @@ final class Foxglove implements Bridge {
         switch (encoding) {
           case "cdr" -> "ros2msg";
           case "ros1" -> "ros1msg";
+          case "json" -> "jsonschema";
           default -> encoding;
         };
     String given = Members.text(channel, "schemaEncoding");
     String format = given.isEmpty() ? usual : given;
-    if (encoding.equals("cdr") && (schema.isEmpty() || !format.equals(usual))) {
-      byte[] standard = standardTypes.schema(name);
-      if (standard != null) {
-        return Decoder.of(encoding, name, usual, standard);
-      }
+    byte[] bytes = definition(format, schema);
+    byte[] standard =
+        encoding.equals("cdr") && (schema.isEmpty() || !format.equals(usual))
+            ? standardTypes.schema(name)
+            : null;
+    Decoder decoder =
+        standard == null
+            ? Decoder.of(encoding, name, format, bytes)
+            : Decoder.of(encoding, name, usual, standard);
+    if (standard != null && standard.length > 1 && schema.isEmpty()) {
+      bytes = standard;
+      format = usual;
     }
+    Json metadata = Objects.requireNonNullElse(channel.member("metadata"), Json.of(null));
+    return Feed.of(
+        subscription,
+        new Channel(
+            topic,
+            encoding,
+            name,
+            name.isEmpty() && schema.isEmpty() ? "" : format,
+            new String(bytes, ISO_8859_1),
+            Channel.strings(metadata)),
+        decoder);
+  }
+
+  private static byte[] definition(String format, String schema) {
     try {
-      byte[] bytes =
-          format.equals("protobuf") ? Base64.getDecoder().decode(schema) : schema.getBytes(UTF_8);
-      return Decoder.of(encoding, name, format, bytes);
+      return format.matches("protobuf|flatbuffer")
+          ? Base64.getDecoder().decode(schema)
+          : schema.getBytes(UTF_8);
     } catch (IllegalArgumentException _) {
-      return Decoder.of(encoding, name, "", new byte[0]);
+      return schema.getBytes(UTF_8);
     }
   }
 
   @Override
-  public void binary(byte[] frame) throws InterruptedException {
+  public void binary(Frame whole) throws IOException, InterruptedException {
+    byte[] frame = whole.input().readNBytes(HEADER_BYTES);
     if (frame.length > 0 && frame[0] != MESSAGE_DATA) {
       return;
     }
     ByteBuffer header = ByteBuffer.wrap(frame).order(ByteOrder.LITTLE_ENDIAN);
-    Channel channel = frame.length < HEADER_BYTES ? null : channels.get(header.getInt(1));
+    Subscribed channel = frame.length < HEADER_BYTES ? null : channels.get(header.getInt(1));
     if (channel == null) {
-      tally.dropped(1, "the bridge sent a message that is cut off or has no known channel");
+      tally.refused("the bridge sent a message that is cut off or has no known channel");
       return;
     }
     Instant time = Instant.EPOCH.plusNanos(header.getLong(5));
-    byte[] payload = Arrays.copyOfRange(frame, HEADER_BYTES, frame.length);
-    inbox.put(new Message(channel.topic(), time, payload, channel.decoder(), null));
+    byte[] payload = whole.take(HEADER_BYTES, whole.size());
+    inbox.put(new Message(channel.topic(), time, payload, channel.feed(), null));
   }
 }

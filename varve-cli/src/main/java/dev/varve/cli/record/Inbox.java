@@ -1,5 +1,6 @@
 package dev.varve.cli.record;
 
+import dev.varve.sql.storage.LargeValues;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -14,8 +15,13 @@ final class Inbox {
   /// How long the writer collects messages whose sender is not waiting, to save syncs.
   private static final long LINGER_NANOS = 100_000_000;
 
+  private static final int HEADER_BYTES = 64 << 10;
+
   /// The size of the largest message that a source may put.
   final int messageBytesMax;
+
+  /// The most that one row can hold apart from bytes, which stream to the disk.
+  final int rowBytesMax;
 
   private final long capacity;
   private final long batchBytes;
@@ -26,10 +32,21 @@ final class Inbox {
   private boolean stalled;
   private boolean closed;
 
+  /// Whether a message that exceeds the capacity is waiting or being written.
+  private boolean overfull;
+
   /// A transaction needs about four times a value's size of the store's memory budget.
   Inbox(long heapBytes, long budgetBytes, Tally tally) {
     this.tally = tally;
-    messageBytesMax = (int) Math.min(32 << 20, Math.min(heapBytes / 32, budgetBytes / 6));
+    rowBytesMax = (int) Math.min(32 << 20, Math.min(heapBytes / 32, budgetBytes / 6));
+    // Sync must be able to hold the largest value. Its message has a header too.
+    messageBytesMax =
+        (int)
+            Math.min(
+                32 << 20,
+                Math.min(
+                    heapBytes / 8,
+                    Math.max(budgetBytes / 6, LargeValues.BYTES_MAX + HEADER_BYTES)));
     capacity = Math.min(Math.clamp(budgetBytes / 4, 4 << 20, 16 << 20), heapBytes / 32);
     batchBytes = capacity / 4;
   }
@@ -37,14 +54,15 @@ final class Inbox {
   /// Waits for space. While the writer is stalled, it drops a message that its source would not
   /// keep either.
   synchronized void put(Message message) throws InterruptedException {
-    while (!closed && bytes >= capacity) {
-      if (stalled && message.acknowledgement == null) {
-        tally.dropped(1, "the store takes no writes, and the queue is full");
-        return;
-      }
-      wait();
+    awaitSpace(message);
+    if (!closed && bytes >= capacity) {
+      tally.refused("the store takes no writes, and the queue is full");
+      return;
     }
-    if (!closed) {
+    if (closed && message.acknowledgement == null) {
+      tally.refused("the recorder was stopping");
+    } else if (!closed) {
+      tally.received(1);
       boolean wasDue = isDue();
       messages.add(message);
       bytes += message.size();
@@ -52,12 +70,30 @@ final class Inbox {
       if (!wasDue && isDue()) {
         notifyAll();
       }
+      // Receiving the next large message meanwhile would double the memory.
+      overfull = message.size() > capacity;
+      while (overfull && !closed && !stalled) {
+        wait();
+      }
+    }
+  }
+
+  private synchronized void awaitSpace(Message message) throws InterruptedException {
+    try {
+      while (!closed && bytes >= capacity && !(stalled && message.acknowledgement == null)) {
+        wait();
+      }
+    } catch (InterruptedException e) {
+      if (message.acknowledgement == null) {
+        tally.refused("the recorder was stopping");
+      }
+      throw e;
     }
   }
 
   /// Counts a message that is over [#messageBytesMax].
   void skip(long size) {
-    tally.dropped(1, "a message of " + size + " bytes exceeds the limit of " + messageBytesMax);
+    tally.refused("a message of " + size + " bytes exceeds the limit of " + messageBytesMax);
   }
 
   private boolean isDue() {
@@ -66,6 +102,10 @@ final class Inbox {
 
   /// Returns the next batch, which is empty if nothing has arrived for a while.
   synchronized List<Message> take() throws InterruptedException {
+    if (overfull && messages.isEmpty()) {
+      overfull = false;
+      notifyAll();
+    }
     if (!isDue()) {
       TimeUnit.NANOSECONDS.timedWait(this, LINGER_NANOS);
     }

@@ -1,7 +1,7 @@
 package dev.varve.cli.record;
 
-import dev.varve.mcap.message.Decoder;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A message that has arrived, and is not decoded yet.
@@ -13,23 +13,23 @@ final class Message {
   final Instant time;
   final byte[] payload;
 
-  /// Null if the payload is stored as bytes.
-  final @Nullable Decoder decoder;
+  final Feed feed;
 
   /// Null if the source does not send the message again.
   final @Nullable Runnable acknowledgement;
 
   Message(
-      String topic,
-      Instant time,
-      byte[] payload,
-      @Nullable Decoder decoder,
-      @Nullable Runnable acknowledgement) {
+      String topic, Instant time, byte[] payload, Feed feed, @Nullable Runnable acknowledgement) {
     this.topic = topic;
     this.time = time;
     this.payload = payload;
-    this.decoder = decoder;
+    this.feed = feed;
     this.acknowledgement = acknowledgement;
+  }
+
+  /// Returns the time of arrival, as exactly as a timestamp stores it.
+  static Instant now() {
+    return Instant.now().truncatedTo(ChronoUnit.MICROS);
   }
 
   long size() {

@@ -2,6 +2,8 @@ package dev.varve.cli.record;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -26,8 +28,11 @@ final class MqttLoop extends MultiThreadIoEventLoopGroup {
   /// Only the loop's thread uses it.
   private int unacknowledged;
 
-  MqttLoop() {
+  private final LargePayloads large;
+
+  MqttLoop(LargePayloads large) {
     super(1, new DefaultThreadFactory("varve-mqtt", true), NioIoHandler.newFactory());
+    this.large = large;
   }
 
   /// The client does not expose its channel, but registers it here.
@@ -37,9 +42,24 @@ final class MqttLoop extends MultiThreadIoEventLoopGroup {
       @Override
       public ChannelFuture register(Channel channel) {
         connection = channel;
+        channel.pipeline().addFirst(new Installer());
         return super.register(channel);
       }
     };
+  }
+
+  /// Waits for the client's decoder, which it adds after any TLS handshake and before its first
+  /// packet.
+  private final class Installer extends ChannelInboundHandlerAdapter {
+    private static final String DECODER = "decoder";
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) {
+      if (context.pipeline().get(DECODER) != null) {
+        context.pipeline().addBefore(DECODER, null, large.handler()).remove(this);
+      }
+      context.fireChannelRead(bytes);
+    }
   }
 
   /// Counts a message on the loop's thread, and returns its acknowledgement for any thread.

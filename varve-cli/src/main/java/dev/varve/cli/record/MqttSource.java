@@ -19,8 +19,7 @@ import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5RetainHandling;
 import dev.varve.kv.Store;
-import dev.varve.mcap.message.Decoder;
-import dev.varve.mcap.message.JsonDecoder;
+import dev.varve.sql.ingest.Channel;
 import io.reactivex.Flowable;
 import io.reactivex.disposables.Disposable;
 import io.reactivex.disposables.Disposables;
@@ -29,7 +28,9 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Instant;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -58,11 +59,20 @@ final class MqttSource implements Source {
       Flowable<?> messages,
       Supplier<CompletableFuture<Boolean>> connect,
       Function<String, CompletableFuture<?>> subscribe,
+      Function<String, CompletableFuture<?>> unsubscribe,
       Supplier<CompletableFuture<?>> disconnect) {}
 
   private final Subscription subscription;
   private final Inbox inbox;
-  private final @Nullable Decoder decoder;
+  private final LargePayloads large;
+  private final Topics topics;
+  private final Topics latched;
+  private final List<String> filters;
+
+  /// Whether the filters also match topics that were not asked for.
+  private final boolean widened;
+
+  private final Map<MqttQos, Feed> feeds = new EnumMap<>(MqttQos.class);
   private final MqttLoop loop;
   private final MqttClientBuilder builder;
 
@@ -82,7 +92,11 @@ final class MqttSource implements Source {
     name = given != null ? given : requireNonNull(session).open();
     this.subscription = subscription;
     this.inbox = inbox;
-    decoder = subscription.binary() ? null : new JsonDecoder();
+    large = new LargePayloads(subscription.mqtt5(), inbox.messageBytesMax);
+    topics = new Topics(subscription.topics());
+    latched = new Topics(subscription.latched());
+    filters = topics.disjoint();
+    widened = !subscription.topics().containsAll(filters);
     URI address = subscription.address();
     boolean tls = address.getScheme().equals("mqtts");
     MqttClientBuilder builder =
@@ -96,9 +110,10 @@ final class MqttSource implements Source {
           builder
               .sslConfig()
               .trustManagerFactory(trusted == null ? null : Trust.managers(trusted))
+              .keyManagerFactory(Trust.identity(subscription))
               .applySslConfig();
     }
-    loop = new MqttLoop();
+    loop = new MqttLoop(large);
     this.builder =
         builder
             .executorConfig()
@@ -164,9 +179,6 @@ final class MqttSource implements Source {
                 .cleanStart(false)
                 .sessionExpiryInterval(SESSION_SECONDS)
                 .keepAlive(KEEP_ALIVE_SECONDS)
-                .restrictions()
-                .maximumPacketSize(4 * inbox.messageBytesMax)
-                .applyRestrictions()
                 .send()
                 .thenApply(reply -> reply.isSessionPresent()),
         topic ->
@@ -175,6 +187,7 @@ final class MqttSource implements Source {
                 .qos(MqttQos.AT_LEAST_ONCE)
                 .retainHandling(Mqtt5RetainHandling.SEND_IF_SUBSCRIPTION_DOES_NOT_EXIST)
                 .send(),
+        topic -> mqtt.unsubscribeWith().topicFilter(topic).send(),
         mqtt::disconnect);
   }
 
@@ -198,21 +211,42 @@ final class MqttSource implements Source {
                 .send()
                 .thenApply(reply -> reply.isSessionPresent()),
         topic -> mqtt.subscribeWith().topicFilter(topic).qos(MqttQos.AT_LEAST_ONCE).send(),
+        topic -> mqtt.unsubscribeWith().topicFilter(topic).send(),
         mqtt::disconnect);
+  }
+
+  private Feed feed(String topic, MqttQos qos) {
+    return Feed.of(
+        subscription,
+        new Channel(
+            topic,
+            subscription.binary() ? "" : "json",
+            "",
+            "",
+            "",
+            Map.of("qos", Integer.toString(qos.getCode()))),
+        Feed.JSON);
   }
 
   /// Runs on the event loop, and blocks it while the inbox is full. The client's own queue would be
   /// bounded only by a number of messages, and would drop some without a count.
   private void accept(
       MqttTopic topic, Optional<ByteBuffer> payload, MqttQos qos, Runnable acknowledgement) {
-    int size = payload.map(ByteBuffer::remaining).orElse(0);
-    if (size > inbox.messageBytesMax) {
-      inbox.skip(size);
+    LargePayloads.Payload content = large.resolve(payload.orElseGet(() -> ByteBuffer.allocate(0)));
+    byte[] bytes = content.bytes();
+    String named = topic.toString();
+    boolean wanted = !widened || topics.matchesExactly(named);
+    if (bytes == null || !wanted) {
+      if (wanted) {
+        inbox.skip(content.size());
+      }
       acknowledgement.run();
       return;
     }
-    byte[] bytes = new byte[size];
-    payload.ifPresent(buffer -> buffer.get(bytes));
+    Feed feed =
+        !latched.patterns().isEmpty() && latched.matches(named)
+            ? feed(named, qos)
+            : feeds.computeIfAbsent(qos, _ -> feed("", qos));
     boolean once = qos == MqttQos.AT_MOST_ONCE;
     if (once) {
       acknowledgement.run(); // This sends nothing, and lets the client forget the message.
@@ -220,11 +254,7 @@ final class MqttSource implements Source {
     try {
       inbox.put(
           new Message(
-              topic.toString(),
-              Instant.now(),
-              bytes,
-              decoder,
-              once ? null : loop.counted(acknowledgement)));
+              named, Message.now(), bytes, feed, once ? null : loop.counted(acknowledgement)));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
@@ -245,10 +275,16 @@ final class MqttSource implements Source {
       }
       hadSession = true;
 
-      for (String topic : subscription.topics()) {
+      for (String topic : filters) {
         CompletableFuture<?> subscribed = client.subscribe().apply(topic);
         // In a persistent session, a subscription would wait for the next connection.
         CompletableFuture.anyOf(subscribed, lost).get();
+      }
+      // A session from an earlier release has a subscription for every pattern.
+      for (String topic : subscription.topics()) {
+        if (!filters.contains(topic)) {
+          CompletableFuture.anyOf(client.unsubscribe().apply(topic), lost).get();
+        }
       }
       accepted = true;
       connected.run();

@@ -6,12 +6,24 @@ import dev.varve.mcap.message.DecodeException;
 import dev.varve.mcap.message.Decoder;
 import dev.varve.mcap.message.Field;
 import dev.varve.mcap.message.JsonDecoder;
+import dev.varve.sql.ingest.Channel;
+import dev.varve.sql.ingest.Cutter;
+import dev.varve.sql.ingest.Origin;
 import dev.varve.sql.ingest.Reading;
-import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.type.ArrayValue;
+import dev.varve.sql.type.Json;
+import dev.varve.sql.type.Values;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
+import java.time.temporal.ChronoUnit;
+import java.time.temporal.TemporalAccessor;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -20,131 +32,183 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Decodes messages, and names their tables and columns.
+/// Decodes messages into rows.
 ///
 /// @threads one at a time
 final class Readings {
-  private static final Pattern PUNCTUATION = Pattern.compile("[^\\p{L}\\p{N}]+");
-  private static final int NAME_CHARS_MAX = 100;
   private static final int CACHED_NAMES_MAX = 4096;
-  private static final long EXACT_MAX = 1L << 53;
+  private static final int CACHED_CHARS_MAX = 100;
+  private static final int TEXT_BYTES_MAX = 64 << 10;
   private static final long SECONDS_MAX = 100_000_000_000L;
+  private static final Pattern NO_TEXT = Pattern.compile("^\\s*+\\{|[\\p{Cc}&&\\S]");
+  private static final DateTimeFormatter ISO_TIME =
+      new DateTimeFormatterBuilder()
+          .parseCaseInsensitive()
+          .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
+          .appendPattern("[ ][XXXXX][X]")
+          .toFormatter(Locale.ROOT)
+          .withResolverStyle(ResolverStyle.STRICT);
 
-  private final @Nullable String table;
   private final @Nullable String timeField;
+  private final long rowBytesMax;
+  private final SparkplugNodes sparkplug;
   private final Tally tally;
   private final Map<String, String> names = new HashMap<>();
 
-  Readings(@Nullable String table, @Nullable String timeField, Tally tally) {
-    this.table = table;
-    this.timeField = timeField == null ? null : plain(timeField);
+  /// @param rowBytesMax bounds the values of a message that are not bytes, since only those stream
+  Readings(@Nullable String timeField, long rowBytesMax, SparkplugNodes sparkplug, Tally tally) {
+    this.timeField = timeField == null ? null : Origin.RECORDER.name(timeField);
+    this.rowBytesMax = rowBytesMax;
+    this.sparkplug = sparkplug;
     this.tally = tally;
-  }
-
-  /// Returns a name that needs no quotes, if it is ASCII: `/Left/imu` becomes `left_imu`.
-  static String plain(String path) {
-    String name =
-        PUNCTUATION.matcher(path.toLowerCase(Locale.ROOT)).replaceAll("_").replaceAll("^_|_$", "");
-    int excess = name.codePointCount(0, name.length()) - NAME_CHARS_MAX;
-    name = excess > 0 ? name.substring(name.offsetByCodePoints(0, excess)) : name;
-    if (name.isEmpty()) {
-      return "value";
-    }
-    name = Character.isDigit(name.charAt(0)) ? "_" + name : name;
-    return name.chars().anyMatch(c -> c > 127) || Parser.quote(name).equals(name)
-        ? name
-        : name + "_";
   }
 
   private String name(String path) {
     if (names.size() == CACHED_NAMES_MAX) {
       names.clear();
     }
-    return path.length() > NAME_CHARS_MAX
-        ? plain(path)
-        : names.computeIfAbsent(path, Readings::plain);
+    return path.length() > CACHED_CHARS_MAX
+        ? Origin.RECORDER.name(path)
+        : names.computeIfAbsent(path, Origin.RECORDER::name);
   }
 
   /// A message that cannot be decoded is kept in the column `raw`.
-  Reading of(Message message) {
-    String target = table != null ? table : name(message.topic);
+  Reading of(String table, Message message) {
     Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("topic", message.topic);
-    Decoder decoder = message.decoder;
-    String problem = decoder == null ? null : decode(decoder, message.payload, fields);
+    fields.put(Reading.TOPIC, message.topic);
+    Instant time = message.time;
+    Decoder decoder = message.feed.decoder();
+    String problem = decoder == null ? null : decode(decoder, message, fields);
+    if (problem != null) {
+      tally.undecoded(message.topic + ": " + problem + "; the column raw has the bytes");
+    }
     if (decoder == null || problem != null) {
-      if (problem != null) {
-        tally.undecoded(message.topic + ": " + problem + "; the column raw has the bytes");
+      Cutter.addWhole(message.payload, message.feed.channel(), fields);
+    } else if (timeField != null) {
+      Instant own = takeTime(timeField, fields);
+      if (own == null) {
+        tally.undecoded(
+            message.topic + ": " + timeField + " is no time, so the arrival time is used");
+      } else {
+        time = own;
       }
-      return new Reading(
-          target, message.time, Map.of("topic", message.topic, "raw", message.payload));
     }
-    Instant time = timeField == null ? message.time : takeTime(timeField, fields);
-    if (time == null) {
-      tally.undecoded(
-          message.topic + ": " + timeField + " is no time, so the arrival time is used");
+    if (!time.equals(message.time)
+        || time.getNano() % 1000 != 0
+        || (decoder != null && !(decoder instanceof JsonDecoder))) {
+      fields.put(Reading.LOG_TIME, ChronoUnit.NANOS.between(Instant.EPOCH, message.time));
     }
-    return new Reading(target, time == null ? message.time : time, fields);
+    return new Reading(table, time, fields);
   }
 
-  /// Returns null, or why the payload cannot be decoded.
-  private @Nullable String decode(Decoder decoder, byte[] payload, Map<String, Object> fields) {
+  /// Adds the fields and the template, or returns why that is impossible.
+  private @Nullable String decode(Decoder decoder, Message message, Map<String, Object> fields) {
+    byte[] payload = message.payload;
     boolean isJson = decoder instanceof JsonDecoder;
-    if (isJson && !Arrays.equals(new String(payload, UTF_8).getBytes(UTF_8), payload)) {
+    if (isJson && payload.length > rowBytesMax) {
+      return tooLarge();
+    }
+    Cutter holes = new Cutter(payload, message.feed.channel());
+    Map<Field, Object> decoded;
+    try {
+      decoded = decoder.decode(payload, holes);
+    } catch (DecodeException e) {
+      return isJson
+          ? decodeOther(message, fields, String.valueOf(e.getMessage()))
+          : String.valueOf(e.getMessage());
+    }
+    if (!isJson && decoded.values().stream().mapToLong(Readings::heldBytes).sum() > rowBytesMax) {
+      return tooLarge();
+    }
+    decoded.forEach((field, value) -> fields.put(field.path(), value));
+    holes.addTo(fields);
+    return null;
+  }
+
+  private String tooLarge() {
+    return "its values exceed " + rowBytesMax + " bytes";
+  }
+
+  private static long heldBytes(Object value) {
+    return switch (value) {
+      case String text -> text.length();
+      case Json json -> json.text().length();
+      case ArrayValue array -> Values.size(array);
+      default -> 0;
+    };
+  }
+
+  /// Reads a payload that is not JSON. It stays in `raw` too.
+  private @Nullable String decodeOther(
+      Message message, Map<String, Object> fields, String problem) {
+    byte[] payload = message.payload;
+    Decoder node = sparkplug.decoder(message.topic);
+    String whole = node == null ? new String(payload, UTF_8) : "";
+    if (node == null && !Arrays.equals(whole.getBytes(UTF_8), payload)) {
       return "the payload is not UTF-8";
     }
+    String text = LooseJson.unterminated(whole);
+    Channel.Stored channel = message.feed.channel();
     try {
-      for (Map.Entry<Field, Object> field : decoder.decode(payload).entrySet()) {
-        Object value = field.getValue();
-        if (isJson && value instanceof BigDecimal number) {
-          value = jsonNumber(number);
-          if (value instanceof Double rounded && rounded.isInfinite()) {
-            return "a number is out of range";
-          }
-        }
-        String name = name(field.getKey().path());
-        String free = name;
-        for (int n = 2; fields.putIfAbsent(free, value) != null; n++) {
-          free = name + "_" + n;
-        }
-      }
-      return null;
+      (node != null
+              ? node.decode(payload)
+              : Feed.JSON.decode(LooseJson.repair(text).getBytes(UTF_8)))
+          .forEach((field, value) -> fields.put(field.path(), value));
+      channel = node != null ? message.feed.encodedAs("sparkplug_b") : channel;
     } catch (DecodeException e) {
-      return String.valueOf(e.getMessage());
+      if (text.isEmpty() || payload.length > TEXT_BYTES_MAX || NO_TEXT.matcher(text).find()) {
+        return node != null ? String.valueOf(e.getMessage()) : problem;
+      }
+      fields.put("", text);
+      channel = message.feed.encodedAs("text");
     }
+    Cutter.addWhole(payload, channel, fields);
+    return null;
   }
 
-  /// JSON does not tell 21 from 21.0, so a number is a float unless that would change an integer.
-  /// Devices then agree on a column's type, and no table is rewritten when a fraction arrives.
-  private static Object jsonNumber(BigDecimal number) {
-    double rounded = number.doubleValue();
-    if (number.scale() != 0 || Math.abs(rounded) < EXACT_MAX) {
-      return rounded;
-    }
-    return number.unscaledValue().bitLength() < Long.SIZE ? (Object) number.longValue() : number;
+  /// Returns the path of the first field with a name, or that name.
+  private String path(String name, Map<String, Object> fields) {
+    return fields.keySet().stream()
+        .filter(path -> name(path).equals(name))
+        .findFirst()
+        .orElse(name);
   }
 
   /// Removes the time from the fields, unless it is a ROS time. Returns null if there is none.
-  private static @Nullable Instant takeTime(String name, Map<String, Object> fields) {
+  private @Nullable Instant takeTime(String name, Map<String, Object> fields) {
     try {
+      String path = path(name, fields);
       Instant time =
-          switch (fields.get(name)) {
-            case String text -> OffsetDateTime.parse(text.replace(' ', 'T')).toInstant();
+          switch (fields.get(path)) {
+            case String text -> parse(text);
             case Number number -> sinceEpoch(new BigDecimal(number.toString()));
             case null, default -> null;
           };
       if (time != null && Math.abs(time.getEpochSecond()) < SECONDS_MAX) {
-        fields.remove(name);
+        Cutter.remove(path, fields);
         return time;
       }
-      return fields.get(name + "_sec") instanceof Number seconds
-              && fields.get(name + "_nanosec") instanceof Number nanos
+      return fields.get(path(name + "_sec", fields)) instanceof Number seconds
+              && fields.get(path(name + "_nanosec", fields)) instanceof Number nanos
               && Math.abs(seconds.doubleValue()) < SECONDS_MAX
           ? Instant.ofEpochSecond(seconds.longValue(), nanos.longValue())
           : null;
     } catch (DateTimeException | ArithmeticException | NumberFormatException _) {
       return null;
     }
+  }
+
+  /// A time without a zone is in that of the machine, which is next to its sender.
+  private static Instant parse(String text) {
+    if (text.matches("\\d{9,19}(\\.\\d{1,9})?")) {
+      return sinceEpoch(new BigDecimal(text));
+    }
+    TemporalAccessor time =
+        ISO_TIME.parseBest(
+            text.replaceFirst("^(.{10}) ", "$1T"), OffsetDateTime::from, LocalDateTime::from);
+    return time instanceof LocalDateTime local
+        ? local.atZone(ZoneId.systemDefault()).toInstant()
+        : Instant.from(time);
   }
 
   /// Takes the largest of seconds, ms, µs and ns that gives a time before the year 5138.

@@ -4,21 +4,20 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreFailedException;
+import dev.varve.sql.ingest.Origin;
 import dev.varve.sql.ingest.Reading;
 import dev.varve.sql.ingest.SeriesWriter;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.storage.Cancellation;
-import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -28,14 +27,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @lifetime until [#close], which must precede that of the store
 public final class Recorder implements AutoCloseable {
-  private static final long DEFAULT_MAX_SIZE = 1L << 30;
+
   private static final long RETRY_MILLIS_MIN = 100;
   private static final long RETRY_MILLIS_MAX = 5_000;
   private static final int MEMORY_ATTEMPTS = 5;
   private static final Duration CLOSING = Duration.ofSeconds(5);
 
-  /// The numbers of messages. Those that are `undecoded` also count as stored or dropped.
-  public record Counts(long stored, long undecoded, long dropped) {}
+  /// The numbers of messages. Each that was `received` is soon stored or dropped, also if it is
+  /// `undecoded`.
+  public record Counts(long received, long stored, long undecoded, long dropped) {
+    /// Returns the numbers by their names.
+    public Map<String, Long> byOutcome() {
+      return Map.of(
+          "received", received, "stored", stored, "undecoded", undecoded, "dropped", dropped);
+    }
+  }
 
   private final Subscription subscription;
   private final Tally tally = new Tally();
@@ -46,8 +52,8 @@ public final class Recorder implements AutoCloseable {
   private final SeriesWriter writer;
   private final Source source;
 
-  /// The tables that have been given `--max-size`.
-  private final Set<String> capped = new HashSet<>();
+  private final TopicTables tables;
+  private final SparkplugNodes sparkplug;
 
   private final CountDownLatch closing = new CountDownLatch(1);
   private final Thread receiving = thread("varve-record-receive", this::receive);
@@ -60,15 +66,19 @@ public final class Recorder implements AutoCloseable {
   public Recorder(Store store, @Nullable Path directory, Subscription subscription) {
     this.subscription = subscription;
     inbox = new Inbox(Runtime.getRuntime().maxMemory(), store.options().memory().bytes(), tally);
-    readings = new Readings(subscription.table(), subscription.timeField(), tally);
+
     database = Database.on(store);
     try {
       session = database.session();
-      long maxSize = requireNonNullElse(subscription.maxSize(), DEFAULT_MAX_SIZE);
-      writer = new SeriesWriter(session, maxSize, () -> new Cancellation(0));
-      for (String table : knownTables()) {
+      tables = new TopicTables(session, subscription);
+      sparkplug = new SparkplugNodes(tables::lastPayload);
+      readings = new Readings(subscription.timeField(), inbox.rowBytesMax, sparkplug, tally);
+      writer =
+          new SeriesWriter(session, Origin.RECORDER, tables.options(), () -> new Cancellation(0));
+      tables.capGroup();
+      for (String table : tables.known()) {
         writer.create(table);
-        cap(table);
+        tables.cap(table);
       }
       source =
           subscription.isMqtt()
@@ -78,13 +88,6 @@ public final class Recorder implements AutoCloseable {
       database.close();
       throw e;
     }
-  }
-
-  private List<String> knownTables() {
-    String table = subscription.table();
-    return table != null
-        ? List.of(table)
-        : new Topics(subscription.topics()).literals().stream().map(Readings::plain).toList();
   }
 
   private Thread thread(String name, Task task) {
@@ -180,7 +183,8 @@ public final class Recorder implements AutoCloseable {
     while (!inbox.isFinished()) {
       List<Message> batch = inbox.take();
       if (!batch.isEmpty()) {
-        store(batch, batch.stream().map(readings::of).toList());
+        store(batch, batch.stream().map(each -> readings.of(tables.of(each.topic), each)).toList());
+        sparkplug.trim();
       }
       tally.report();
     }
@@ -210,6 +214,8 @@ public final class Recorder implements AutoCloseable {
         tally.report();
         if (!retry.after("cannot store messages: " + e.reason())) {
           long lost = batch.stream().filter(each -> each.acknowledgement == null).count();
+          // The broker sends the others again.
+          tally.received(lost - batch.size());
           if (lost > 0) {
             tally.dropped(lost, e.reason());
           }
@@ -227,27 +233,15 @@ public final class Recorder implements AutoCloseable {
   }
 
   private void commit(List<Reading> rows) {
-    rows.forEach(row -> cap(row.table()));
+    rows.forEach(row -> tables.cap(row.table()));
     SeriesWriter.Outcome outcome = writer.write(rows);
     tally.stored(outcome.written());
+    outcome
+        .partial()
+        .forEach(
+            row -> tally.undecoded("the table " + row.table() + " is full of columns or schemas"));
     if (outcome.reason() != null) {
       tally.dropped(outcome.rejected(), outcome.reason());
-    }
-  }
-
-  /// Applies `--max-size` to an existing time series, once.
-  private void cap(String name) {
-    Long maxSize = subscription.maxSize();
-    if (maxSize == null || capped.contains(name)) {
-      return;
-    }
-    var table = session.schema().findTable(name);
-    if (table != null && table.timeColumn() >= 0) {
-      String size = maxSize == 0 ? "none" : "'" + maxSize + "'";
-      session
-          .execute("ALTER TABLE " + Names.quote(name) + " SET (max_size = " + size + ")")
-          .close();
-      capped.add(name);
     }
   }
 

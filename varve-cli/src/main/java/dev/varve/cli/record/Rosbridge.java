@@ -1,22 +1,32 @@
 package dev.varve.cli.record;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import dev.varve.mcap.message.Decoder;
-import dev.varve.mcap.message.JsonDecoder;
+import dev.varve.sql.ingest.Channel;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.SqlException;
 import java.io.IOException;
-import java.time.Instant;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonReadFeature;
 
 /// Version 2 of the rosbridge protocol, with JSON messages. The server announces no topics, so the
 /// client asks the node `rosapi` for them.
 final class Rosbridge implements Bridge {
+  private static final JsonFactory JSON =
+      JsonFactory.builder()
+          .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+          .disable(TokenStreamFactory.Feature.CHARSET_DETECTION)
+          .build();
   private static final int TOPICS_MAX = 4096;
+  private static final int MEMBERS_MAX = 64;
   private static final String LIST =
       "{\"op\":\"call_service\",\"id\":\"topics\",\"service\":\"/rosapi/topics\",\"args\":{}}";
 
@@ -27,17 +37,19 @@ final class Rosbridge implements Bridge {
   private final Sender sender;
   private final Inbox inbox;
   private final Tally tally;
-  private final @Nullable Decoder decoder;
+  private final Subscription subscription;
+  private final Fragments fragments;
 
   /// The topics that were subscribed to with their type, or have had a message.
-  private final Set<String> active = new HashSet<>();
+  private final Map<String, Feed> active = new HashMap<>();
 
   private int ticksUntilList;
   private boolean warned;
 
-  Rosbridge(Topics topics, boolean undecoded, Sender sender, Inbox inbox, Tally tally) {
-    this.topics = topics;
-    decoder = undecoded ? null : new JsonDecoder();
+  Rosbridge(Subscription subscription, Sender sender, Inbox inbox, Tally tally) {
+    this.subscription = subscription;
+    topics = new Topics(subscription.topics());
+    fragments = new Fragments(inbox.messageBytesMax, tally);
     this.sender = sender;
     this.inbox = inbox;
     this.tally = tally;
@@ -46,10 +58,11 @@ final class Rosbridge implements Bridge {
   /// A subscription fails while the topic's type is unknown. Repeating it has no other effect.
   @Override
   public void tick() throws IOException, InterruptedException {
+    fragments.tick();
     List<String> literals = topics.literals();
     for (String literal : literals) {
       String topic = literal.startsWith("/") ? literal : "/" + literal;
-      if (!active.contains(topic)) {
+      if (!active.containsKey(topic)) {
         subscribe(topic, "");
       }
     }
@@ -69,30 +82,66 @@ final class Rosbridge implements Bridge {
   }
 
   @Override
-  public void text(String frame) throws IOException, InterruptedException {
+  public void text(Frame frame) throws IOException, InterruptedException {
     try {
-      Json message = Json.verbatim(frame);
-      switch (Members.text(message, "op")) {
-        case "publish" -> publish(Members.text(message, "topic"), message);
-        case "service_response" -> listed(message);
-        case "status" -> warnOnce("the bridge reports: " + Members.text(message, "msg"));
-        default -> tally.dropped(1, "the bridge sent an operation that was not requested");
+      for (Frame next = frame; next != null; ) {
+        next = handle(next);
       }
-    } catch (SqlException e) {
-      tally.dropped(1, "the bridge sent a malformed frame: " + e.reason());
+    } catch (SqlException | JacksonException | NumberFormatException e) {
+      tally.refused("the bridge sent a malformed frame: " + e.getMessage());
     }
   }
 
-  private void publish(String topic, Json message) throws InterruptedException {
-    Json content = message.member("msg");
-    if (content == null || !topics.matches(topic)) {
-      tally.dropped(1, "the bridge sent a message without content, or of another topic");
+  /// Finds a message within its frame without decoding it. Returns the frame that a fragment
+  /// completes.
+  private @Nullable Frame handle(Frame frame) throws IOException, InterruptedException {
+    Map<String, String> members = new HashMap<>();
+    long from = 0;
+    long to = 0;
+    try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), frame.input())) {
+      for (boolean isObject = parser.nextToken() == JsonToken.START_OBJECT;
+          isObject && parser.nextValue() != JsonToken.END_OBJECT; ) {
+        String name = parser.currentName();
+        long start = parser.currentTokenLocation().getByteOffset();
+        if (parser.currentToken().isScalarValue() && members.size() < MEMBERS_MAX) {
+          members.put(name, parser.getString());
+        }
+        parser.skipChildren();
+        if (name.equals("msg")) {
+          from = start;
+          to = parser.currentLocation().getByteOffset();
+        }
+      }
+    }
+    UnaryOperator<String> member = name -> members.getOrDefault(name, "");
+    switch (member.apply("op")) {
+      case "publish" -> publish(member.apply("topic"), frame.take(from, to));
+      case "fragment" -> {
+        return fragments.add(
+            member.apply("id"),
+            Integer.parseInt(member.apply("num")),
+            Integer.parseInt(member.apply("total")),
+            member.apply("data"));
+      }
+      case "service_response" -> listed(Json.verbatim(frame.takeText()));
+      case "status" -> warnOnce("the bridge reports: " + member.apply("msg"));
+      default -> tally.refused("the bridge sent an operation that was not requested");
+    }
+    return null;
+  }
+
+  private Feed feed(String topic) {
+    return Feed.of(subscription, new Channel(topic, "json", "", "", "", Map.of()), Feed.JSON);
+  }
+
+  private void publish(String topic, byte[] content) throws InterruptedException {
+    if (content.length == 0 || !topics.matches(topic)) {
+      tally.refused("the bridge sent a message without content, or of another topic");
       return;
     }
-    if (active.size() < TOPICS_MAX) {
-      active.add(topic);
-    }
-    inbox.put(new Message(topic, Instant.now(), content.text().getBytes(UTF_8), decoder, null));
+    Feed feed =
+        active.size() < TOPICS_MAX ? active.computeIfAbsent(topic, this::feed) : feed(topic);
+    inbox.put(new Message(topic, Message.now(), content, feed, null));
   }
 
   private void listed(Json response) throws IOException, InterruptedException {
@@ -105,13 +154,13 @@ final class Rosbridge implements Bridge {
     List<Json> types = Members.list(response.member("values"), "types");
     for (int i = 0; i < Math.min(names.size(), types.size()); i++) {
       String topic = String.valueOf(names.get(i).unquoted());
-      if (!topics.matches(topic) || active.contains(topic)) {
+      if (!topics.matches(topic) || active.containsKey(topic)) {
         continue;
       } else if (active.size() == TOPICS_MAX) {
         warnOnce(topic + " is not recorded: over " + TOPICS_MAX + " topics match");
         return;
       }
-      active.add(topic);
+      active.put(topic, feed(topic));
       subscribe(topic, String.valueOf(types.get(i).unquoted()));
     }
   }
@@ -124,7 +173,12 @@ final class Rosbridge implements Bridge {
   }
 
   @Override
-  public void binary(byte[] frame) {
-    tally.dropped(1, "the bridge sent a binary frame, which was not requested");
+  public void close() {
+    fragments.close();
+  }
+
+  @Override
+  public void binary(Frame frame) {
+    tally.refused("the bridge sent a binary frame, which was not requested");
   }
 }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param address has no user or password
 /// @param maxSize in bytes; 0 for no cap, and null to leave existing tables as they are
+/// @param sharedSize whether `maxSize` covers all tables together
 public record Subscription(
     URI address,
     List<String> topics,
@@ -21,7 +22,11 @@ public record Subscription(
     @Nullable String password,
     @Nullable Path trusted,
     boolean mqtt5,
-    @Nullable String clientId) {
+    @Nullable String clientId,
+    boolean sharedSize,
+    List<String> latched,
+    @Nullable Path certificate,
+    @Nullable Path key) {
   /// Returns whether the source is an MQTT broker rather than a ROS bridge.
   public boolean isMqtt() {
     return address.getScheme().startsWith("mqtt");

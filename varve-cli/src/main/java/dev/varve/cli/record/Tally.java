@@ -13,12 +13,23 @@ final class Tally {
   private static final long REPORT_NANOS = 10_000_000_000L;
   private static final int REASON_CHARS_MAX = 300;
 
+  private long received;
   private long stored;
   private long undecoded;
   private long dropped;
   private @Nullable String whyUndecoded;
   private @Nullable String whyDropped;
   private long reportedAt = System.nanoTime() - REPORT_NANOS;
+
+  synchronized void received(long count) {
+    received += count;
+  }
+
+  /// Counts a message that is dropped as it arrives.
+  synchronized void refused(String reason) {
+    received++;
+    dropped(1, reason);
+  }
 
   synchronized void stored(long count) {
     stored += count;
@@ -35,7 +46,7 @@ final class Tally {
   }
 
   synchronized Recorder.Counts counts() {
-    return new Recorder.Counts(stored, undecoded, dropped);
+    return new Recorder.Counts(received, stored, undecoded, dropped);
   }
 
   /// Logs the totals that have grown, at most every ten seconds.

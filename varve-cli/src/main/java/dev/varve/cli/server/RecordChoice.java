@@ -41,6 +41,18 @@ final class RecordChoice {
   private @Nullable String maxSize;
 
   @Option(
+      names = "--max-total-size",
+      paramLabel = "SIZE",
+      description = "Cap all tables of the recording together instead. The largest shrink first.")
+  private @Nullable String totalSize;
+
+  @Option(
+      names = "--latched",
+      paramLabel = "PATTERN",
+      description = "Topics whose last message belongs in every later clip. Repeatable.")
+  private List<String> latched = new ArrayList<>();
+
+  @Option(
       names = "--time-field",
       paramLabel = "FIELD",
       description = "Take the time from this field, such as header.stamp. Default: the arrival.")
@@ -66,6 +78,18 @@ final class RecordChoice {
       paramLabel = "FILE",
       description = "Trust the certificates in this PEM file instead of the JVM's.")
   private @Nullable Path trusted;
+
+  @Option(
+      names = "--tls-cert",
+      paramLabel = "FILE",
+      description = "Present this PEM certificate to the broker or bridge.")
+  private @Nullable Path certificate;
+
+  @Option(
+      names = "--tls-key",
+      paramLabel = "FILE",
+      description = "The PEM key of that certificate.")
+  private @Nullable Path key;
 
   /// The options as `serve` spells them.
   static final class Prefixed {
@@ -126,6 +150,27 @@ final class RecordChoice {
       given().trusted = value;
     }
 
+    @Option(names = "--record-tls-cert", hidden = true)
+    void certificate(Path value) {
+      given().certificate = value;
+    }
+
+    @Option(names = "--record-tls-key", hidden = true)
+    void key(Path value) {
+      given().key = value;
+    }
+
+    @Option(names = "--record-max-total-size", hidden = true)
+    void totalSize(String value) {
+      given().totalSize = value;
+    }
+
+    @Option(names = "--record-latched", hidden = true)
+    void latched(List<String> values) {
+      given |= !values.isEmpty();
+      choice.latched = values;
+    }
+
     /// Returns null if no option was given.
     @Nullable Subscription subscription(Console console) {
       require(url != null || !given, "the --record-X options need --record URL");
@@ -155,6 +200,17 @@ final class RecordChoice {
     require(
         !binary || timeField == null,
         "%1$stime-field needs decoded messages; remove %1$sbinary".formatted(prefix));
+    latched.forEach(topic -> check(topic, mqtt));
+    require(
+        (certificate == null) == (key == null),
+        "%1$stls-cert and %1$stls-key belong together".formatted(prefix));
+    require(
+        certificate == null || address.getScheme().matches("mqtts|wss"),
+        prefix + "tls-cert needs mqtts:// or wss://");
+    require(
+        maxSize == null || totalSize == null,
+        "give either %1$smax-size or %1$smax-total-size".formatted(prefix));
+    String cap = totalSize != null ? totalSize : maxSize;
     String login = address.getRawUserInfo();
     String[] credentials = login == null ? new String[0] : login.split(":", 2);
     String password =
@@ -168,14 +224,20 @@ final class RecordChoice {
         login == null ? address : URI.create(url.replace("//" + login + "@", "//")),
         topics.stream().distinct().toList(),
         table,
-        maxSize == null ? null : size(maxSize, prefix),
+        cap == null
+            ? null
+            : size(cap, prefix + (totalSize != null ? "max-total-size" : "max-size")),
         timeField,
         binary,
         login == null ? null : decode(credentials[0]),
         password,
         trusted,
         !"3.1.1".equals(version),
-        clientId);
+        clientId,
+        totalSize != null && !totalSize.equals("none"),
+        List.copyOf(latched),
+        certificate,
+        key);
   }
 
   /// The errors do not repeat the URL, which can hold a password.
@@ -211,12 +273,12 @@ final class RecordChoice {
     require(mqtt || !topic.contains("*"), "the wildcards of a topic are + and #, not *");
   }
 
-  private static long size(String text, String prefix) {
+  private static long size(String text, String option) {
     if (text.equals("none")) {
       return 0;
     }
     ByteSize size = ByteSize.parse(text);
-    require(size.compareTo(SIZE_MIN) >= 0, prefix + "max-size must be at least 1MiB, or none");
+    require(size.compareTo(SIZE_MIN) >= 0, option + " must be at least 1MiB, or none");
     return size.bytes();
   }
 

@@ -70,8 +70,9 @@ final class ServeCommand implements Callable<Integer> {
         sending.start();
       }
       recorder = recording;
-      if (recorder != null) {
-        recorder.start();
+      if (recording != null) {
+        server.stats().recorded = () -> recording.counts().byOutcome();
+        recording.start();
       }
       if (server.pgPort().isPresent() || server.pgSocket().isPresent()) {
         address.publish(directory, addresses(config, server), local.linger());

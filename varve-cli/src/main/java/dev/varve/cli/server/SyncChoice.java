@@ -28,7 +28,11 @@ final class SyncChoice {
   @Option(names = "--as", paramLabel = "NAME", description = "The name of this device.")
   private @Nullable String device;
 
-  @Option(names = "--table", paramLabel = "T", arity = "1..*", description = "The tables to send.")
+  @Option(
+      names = "--table",
+      paramLabel = "T",
+      arity = "1..*",
+      description = "The tables to send, or patterns such as 'sensors_*'.")
   private List<String> tables = new ArrayList<>();
 
   @Option(

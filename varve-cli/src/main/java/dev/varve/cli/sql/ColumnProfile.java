@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,12 @@ final class ColumnProfile {
       Pattern.compile("(.*_)?(ver|rev|revision|release|firmware)|.*(?<!con|in|di|re)version");
   private static final Pattern NANOSECONDS = Pattern.compile(":\\d\\d\\.\\d{6}0*[1-9]");
   private static final Set<String> MISSING_NUMBERS = Set.of("NA", "N/A", "n/a", "#N/A");
+
+  private static final Pattern NOT_FINITE =
+      Pattern.compile("(?i)\\s*+([-+]?)(nan|inf(?:inity)?)\\s*+");
+
+  /// A float keeps every number of this many characters.
+  private static final int FLOAT_CHARS = 15;
 
   final String name;
   private final @Nullable SqlType declared;
@@ -47,6 +54,10 @@ final class ColumnProfile {
   /// The first mark for a missing number, with its line.
   private @Nullable String missing;
 
+  /// The first NaN or infinity, with its line.
+  private @Nullable String notFinite;
+
+  private boolean hasLongValue;
   private boolean isDecimalGiven;
   private long values;
   private int sampled;
@@ -97,6 +108,11 @@ final class ColumnProfile {
       missing = missing != null ? missing : Values.describe(text) + " in line " + line;
       return;
     }
+    if (notFinite(text) != null) {
+      notFinite = notFinite != null ? notFinite : Values.describe(text) + " in line " + line;
+      return;
+    }
+    hasLongValue |= text.length() > FLOAT_CHARS;
     values++;
     hasUnquoted |= kind != Kind.QUOTED;
     hasMarked = hasMarked || (kind == Kind.QUOTED && CsvDialect.isMarked(text));
@@ -133,6 +149,17 @@ final class ColumnProfile {
         && !text.isEmpty()
         && !Character.isDigit(text.charAt(0))
         && MISSING_NUMBERS.contains(text.strip());
+  }
+
+  private @Nullable Double notFinite(String text) {
+    if (csv == null || text.isEmpty() || Character.isDigit(text.charAt(text.length() - 1))) {
+      return null;
+    }
+    Matcher word = NOT_FINITE.matcher(text);
+    return !word.matches()
+        ? null
+        : Double.valueOf(
+            word.group(2).equalsIgnoreCase("nan") ? "NaN" : word.group(1) + "Infinity");
   }
 
   /// Checks whether a first value that is text is typical of its column.
@@ -184,8 +211,8 @@ final class ColumnProfile {
     long most = readings.stream().mapToLong(r -> r.matches).max().orElse(0);
     readings.removeIf(r -> r.matches < most || most == 0);
     if (declared == null && !readings.isEmpty()) {
-      if (missing != null && !readings.getFirst().notation.isNumber()) {
-        stayText("of " + missing);
+      if ((missing != null || notFinite != null) && !readings.getFirst().notation.isNumber()) {
+        stayText("of " + (missing != null ? missing : notFinite));
       } else if (csv != null && csv.marksText() && hasMarked && !hasUnquoted) {
         stayText("its values are in quotes");
       } else if (csv != null
@@ -311,7 +338,11 @@ final class ColumnProfile {
     if (declared != null || structured != null) {
       return declared != null ? declared : requireNonNull(structured);
     }
-    return nested ? SqlType.JSON : readings.isEmpty() ? SqlType.TEXT : readings.getFirst().type;
+    SqlType type =
+        nested ? SqlType.JSON : readings.isEmpty() ? SqlType.TEXT : readings.getFirst().type;
+    return notFinite == null || !type.isNumeric() || type.isFloat()
+        ? type
+        : hasLongValue ? SqlType.DECIMAL : SqlType.DOUBLE;
   }
 
   /// Converts a value, and rejects one that an exact type would round or cut.
@@ -332,6 +363,7 @@ final class ColumnProfile {
       return point;
     }
     Object parsed = readings.isEmpty() ? null : parse(readings.getFirst().notation, text, kind);
+    parsed = parsed == null && type.isNumeric() ? notFinite(text) : parsed;
     try {
       Object exact = parsed != null ? parsed : FileValues.parse(text, type);
       Object stored = Casts.convert(exact, type);

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Write all keyspaces with their options and entries to a new file, or to standard output"
             + " (-). Read it with import. The file appears only when it is complete and synced."
-            + " A FILE that ends in .mcap receives only the imported recordings, as MCAP. One"
+            + " A FILE that ends in .mcap receives only the recordings, as MCAP. One"
             + " that ends in .parquet or .csv receives the table that --table names.")
 final class ExportCommand implements Callable<Integer> {
   static final String STANDARD_STREAM = "-";
@@ -67,16 +67,22 @@ final class ExportCommand implements Callable<Integer> {
       return writeCsv(store, Path.of(file));
     }
     boolean parquet = table != null || ParquetLoad.hasParquetName(file);
+    if (table == null
+        && store == null
+        && root.server().isGiven()
+        && RecordingImport.hasMcapName(Path.of(file))) {
+      return recording.fetch(root, Path.of(file));
+    }
     if (!parquet && root.server().isGiven()) {
       throw new UsageException(
-          "export writes only Parquet with --server; use backup, or stop the server and use -d"
-              + " DIR");
+          "export writes only Parquet and MCAP with --server; use backup, or stop the server and"
+              + " use -d DIR");
     }
     if (table == null && RecordingImport.hasMcapName(Path.of(file))) {
       return recording.run(root.access(store), Path.of(file), console);
     }
     if (recording.isAsked()) {
-      throw new UsageException("--start, --end and --topic need a FILE that ends in .mcap");
+      throw new UsageException("the options that select messages need a FILE that ends in .mcap");
     }
     if (parquet) {
       return ParquetOutput.table(root, store, table, file);
@@ -115,8 +121,8 @@ final class ExportCommand implements Callable<Integer> {
   private int writeCsv(@Nullable Path store, Path file) throws IOException {
     if (root.server().isGiven()) {
       throw new UsageException(
-          "export writes only Parquet with --server; for CSV, use: sql \"SELECT * FROM NAME\" --csv"
-              + " > "
+          "export writes only Parquet and MCAP with --server; for CSV, use: sql \"SELECT * FROM"
+              + " NAME\" --csv > "
               + file);
     }
     if (table == null) {

@@ -54,6 +54,12 @@ final class FileLoad {
       if (name.equals("--round") && format != LoadFormat.PARQUET) {
         throw new UsageException("--round needs a Parquet file");
       }
+      if (name.equals("--compact")) {
+        if (format.isRecording()) {
+          continue;
+        }
+        throw new UsageException("--compact is only for MCAP files and ROS bags");
+      }
       String file =
           switch (format) {
             case PARQUET -> PARQUET.contains(name) ? null : "a Parquet file";
@@ -74,7 +80,7 @@ final class FileLoad {
       return new SqliteImport(destination, settings, listener).run(input);
     }
     if (input.format().isRecording()) {
-      return RecordingImport.load(destination.session(), input, listener);
+      return RecordingImport.load(destination.session(), input, options.compact, listener);
     }
     String table = settings.tableFor(input);
     Rejections rejections = new Rejections(listener, settings.strict());

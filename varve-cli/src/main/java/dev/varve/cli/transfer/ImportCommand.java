@@ -53,6 +53,11 @@ final class ImportCommand implements Callable<Integer> {
   private final VarveCommand root;
 
   @Option(
+      names = "--compact",
+      description = "For a recording: keep no copy of decoded messages in the column raw.")
+  private boolean compact;
+
+  @Option(
       names = "--overwrite",
       description = "Replace the contents of existing keyspaces. Not with standard input.")
   private boolean overwrite;
@@ -101,6 +106,9 @@ final class ImportCommand implements Callable<Integer> {
     StoreAccess access = root.access(store);
     if (overwrite && root.server().isGiven()) {
       throw new UsageException("--overwrite is not available with --server");
+    }
+    if (compact && (standard || RecordingImport.find(path).files().isEmpty())) {
+      throw new UsageException("--compact is only for MCAP files and ROS bags");
     }
     if (product != null) {
       return staged(access, target -> fromProduct(target, product, path));
@@ -212,12 +220,17 @@ final class ImportCommand implements Callable<Integer> {
 
   private int fromRecordings(StoreAccess access, List<Path> recordings) throws IOException {
     if (!root.server().isGiven()) {
-      return RecordingImport.run(recordings, access, root.console());
+      return RecordingImport.run(recordings, compact, access, root.console());
     }
     int code = ExitCode.DONE;
     for (Path recording : recordings) {
       if (!RecordingImport.skips(recording, root.console())) {
-        code = Math.max(code, TableLoading.withDefaults(root, access).run(recording));
+        code =
+            Math.max(
+                code,
+                TableLoading.withDefaults(
+                        root, access, compact ? new String[] {"--compact"} : new String[0])
+                    .run(recording));
       } else {
         code = ExitCode.DIFFERS;
       }

@@ -80,6 +80,11 @@ final class LoadChoice {
               + " rejecting the row.")
   boolean round;
 
+  @Option(
+      names = "--compact",
+      description = "For a recording: keep no copy of decoded messages in the column raw.")
+  boolean compact;
+
   /// Parses options into this object.
   ParseResult parse(List<String> options) {
     try {

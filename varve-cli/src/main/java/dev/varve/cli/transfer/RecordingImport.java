@@ -66,12 +66,13 @@ final class RecordingImport {
     return other;
   }
 
-  static int run(List<Path> files, StoreAccess access, Console console) throws IOException {
+  static int run(List<Path> files, boolean compact, StoreAccess access, Console console)
+      throws IOException {
     boolean valid = true;
     try (StoreAccess.Lease lease = access.existingOrNew();
         Database database = Database.on(lease.store())) {
       for (Path file : files) {
-        valid &= importFile(database, file, console);
+        valid &= importFile(database, file, compact, console);
       }
     } catch (IOException | CancellationException | SqlException e) {
       console.note("the import is incomplete; repeat it to add the missing messages");
@@ -81,12 +82,14 @@ final class RecordingImport {
   }
 
   /// Imports a recording as `load` does, here or on a server.
-  static List<Loaded> load(Session session, InputFile input, Listener listener) throws IOException {
+  static List<Loaded> load(Session session, InputFile input, boolean compact, Listener listener)
+      throws IOException {
     McapImport.Report report =
         McapImport.runIn(
             session,
             input.path(),
             input.name(),
+            compact,
             step -> {
               listener.progress(step.task(), step.unit(), step.done(), step.total());
               return true;
@@ -100,7 +103,7 @@ final class RecordingImport {
     return report.topics().stream().map(t -> new Loaded(t.table(), t.added(), 0, true)).toList();
   }
 
-  private static boolean importFile(Database database, Path file, Console console)
+  private static boolean importFile(Database database, Path file, boolean compact, Console console)
       throws IOException {
     if (skips(file, console)) {
       return false;
@@ -110,7 +113,7 @@ final class RecordingImport {
     try (LoadMessages unpacking = new LoadMessages(console);
         InputFile input = InputFile.open(file, name, InputFile.Choice.of(null), unpacking);
         Session session = database.session()) {
-      report = McapImport.runIn(session, input.path(), name, unpacking.meter);
+      report = McapImport.runIn(session, input.path(), name, compact, unpacking.meter);
     }
     if (console.isJson()) {
       console.json(

@@ -182,6 +182,12 @@ public final class ServerLoader implements FileLoader {
   }
 
   @Override
+  public long writeMcap(Session session, List<String> options, OutputStream out, Listener listener)
+      throws IOException {
+    return RecordingExport.write(session, options, out, listener);
+  }
+
+  @Override
   public long writeParquet(Store store, SqlResult result, OutputStream out, Listener listener)
       throws IOException {
     return ParquetExport.writeResult(

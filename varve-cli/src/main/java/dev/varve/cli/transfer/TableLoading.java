@@ -41,9 +41,10 @@ public final class TableLoading {
   }
 
   /// Prepares the load of a file that names its own tables.
-  public static TableLoading withDefaults(VarveCommand root, StoreAccess access) {
+  public static TableLoading withDefaults(
+      VarveCommand root, StoreAccess access, String... arguments) {
     LoadChoice options = new LoadChoice();
-    return new TableLoading(root, access, options, options.parse(List.of()));
+    return new TableLoading(root, access, options, options.parse(List.of(arguments)));
   }
 
   /// Loads a file or a named pipe, and returns the exit code.

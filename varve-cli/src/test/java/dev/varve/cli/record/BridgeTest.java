@@ -1,22 +1,33 @@
 package dev.varve.cli.record;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.cli.FreePorts;
 import dev.varve.cli.Ran;
 import dev.varve.cli.Running;
 import dev.varve.cli.Transcript;
+import dev.varve.mcap.file.McapReader;
+import dev.varve.mcap.file.McapRecord;
+import dev.varve.mcap.file.RecordKind;
+import java.io.IOException;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -159,6 +170,80 @@ final class BridgeTest {
   }
 
   @Test
+  @Tag("slow")
+  void a_running_base_exports_the_clip_around_a_match_of_each_device(@TempDir Path others)
+      throws Exception {
+    int port = FreePorts.next();
+    int pgPort = FreePorts.next();
+    try (Running _ = varve("serve --http-port off --port " + port + " --pg-port " + pgPort)) {
+      for (String name : List.of("r1", "r2")) {
+        String store = others.resolve(name).toString();
+        try (FakeBridge bridge = new FakeBridge("foxglove.sdk.v1");
+            Running _ =
+                new Running(
+                    Map.of(),
+                    List.of(
+                        "-d", store, "record", bridge.url(), "--topic=#", "--latched=/origin"))) {
+          bridge.accept();
+          bridge.send(VECTOR.formatted(1, "/origin"));
+          bridge.send(VECTOR.formatted(2, "/imu"));
+          for (int second = 0; second < 30; second++) {
+            bridge.send(vector(second == 0 ? 1 : 2, second));
+          }
+          bridge.send(VECTOR.formatted(3, "/last"));
+          bridge.await("\"channelId\":3");
+        }
+        assertEquals(
+            0,
+            Ran.varve("-d", store, "sql", "SELECT pin_range(to_timestamp(5), to_timestamp(6))")
+                .code());
+        assertEquals(
+            0,
+            Ran.varve(
+                    "-d",
+                    store,
+                    "sync",
+                    "--once",
+                    "--table=*",
+                    "--as=" + name,
+                    "--to=postgresql://default@127.0.0.1:" + pgPort)
+                .code());
+      }
+      assertEquals("{/imu=2, /origin=1}", clip(port, others, "--pinned", "--device=r2"));
+      assertEquals(
+          "{/r1/imu=7, /r1/origin=1, /r2/imu=7, /r2/origin=1}",
+          clip(
+              port,
+              others,
+              "--after=1s",
+              "--query=SELECT device, ts FROM imu WHERE ts = to_timestamp(10 * right(device,"
+                  + " 1)::int)"));
+    }
+  }
+
+  /// Returns the number of messages of each topic.
+  private static String clip(int port, Path folder, String option, String other)
+      throws IOException {
+    Path file = folder.resolve("clip.mcap");
+    Files.deleteIfExists(file);
+    Ran ran = Ran.varve("--server", "127.0.0.1:" + port, "export", file.toString(), option, other);
+    assertEquals(0, ran.code(), ran::toString);
+    Map<Long, String> topics = new HashMap<>();
+    Map<String, Integer> counts = new TreeMap<>();
+    try (McapReader reader = new McapReader(file, Assertions::fail)) {
+      for (McapRecord record; (record = reader.next()) != null; ) {
+        if (record.kind() == RecordKind.CHANNEL) {
+          topics.put(record.number("id"), record.text("topic"));
+        } else if (record.kind() == RecordKind.MESSAGE) {
+          assertArrayEquals(Arrays.copyOfRange(vector(0, 0), 13, 41), record.bytes("data"));
+          counts.merge(topics.get(record.number("channel_id")), 1, Integer::sum);
+        }
+      }
+    }
+    return counts.toString();
+  }
+
+  @Test
   void invalid_options_are_rejected_before_a_store_is_created() {
     Path store = directory.resolve("new");
     for (String line :
@@ -197,24 +282,45 @@ final class BridgeTest {
             "{'op':'unadvertise','channelIds':[1,9,4]}",
             "{'op':'publish','topic':'/a','msg':{'t':1e3,'t_sec':1e99,'t_nanosec':2,'c':'\\ud800'}}",
             "{'op':'service_response','values':{'topics':['/a',null],'types':[1,{}]}}",
+            "{'op':'fragment','id':1,'num':0,'total':1,'data':'{}'}",
             "['op']");
     Random random = new Random(1);
     Tally tally = new Tally();
-    Readings readings = new Readings(null, "t", tally);
+    Readings readings = new Readings("t", 1 << 20, new SparkplugNodes(_ -> null), tally);
     int decoded = 0;
     for (int round = 0; round < 1000; round++) {
       Inbox inbox = new Inbox(1L << 30, 1L << 30, tally);
-      Topics all = new Topics(List.of("#"));
+      Subscription all =
+          new Subscription(
+              URI.create("ws://127.0.0.1"),
+              List.of("#"),
+              null,
+              null,
+              null,
+              false,
+              null,
+              null,
+              null,
+              true,
+              null,
+              false,
+              List.of(),
+              null,
+              null);
       Bridge bridge =
           random.nextBoolean()
-              ? new Foxglove(all, false, _ -> {}, inbox, tally)
-              : new Rosbridge(all, false, _ -> {}, inbox, tally);
+              ? new Foxglove(all, _ -> {}, inbox, tally)
+              : new Rosbridge(all, _ -> {}, inbox, tally);
       for (String frame : frames) {
-        bridge.text(new String(mutate(frame.replace('\'', '"').getBytes(UTF_8), random), UTF_8));
-        bridge.binary(mutate(vector(1 + random.nextInt(4), 1), random));
+        bridge.text(
+            new Frame(1 << 20)
+                .add(ByteBuffer.wrap(mutate(frame.replace('\'', '"').getBytes(UTF_8), random))));
+        bridge.binary(
+            new Frame(1 << 20)
+                .add(ByteBuffer.wrap(mutate(vector(1 + random.nextInt(4), 1), random))));
       }
       inbox.close();
-      decoded += inbox.take().stream().map(readings::of).toList().size();
+      decoded += inbox.take().stream().map(each -> readings.of("t", each)).toList().size();
     }
     assertTrue(decoded > 100 && tally.counts().dropped() > 100 && tally.counts().undecoded() > 100);
   }

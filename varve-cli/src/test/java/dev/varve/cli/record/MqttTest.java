@@ -14,7 +14,9 @@ import dev.varve.cli.Ran;
 import dev.varve.cli.Running;
 import dev.varve.kv.Store;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,6 +31,7 @@ import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,7 +64,7 @@ final class MqttTest {
     return processes.getLast();
   }
 
-  private Process startBroker() throws Exception {
+  private Process startBroker(String... more) throws Exception {
     Path settings = directory.resolve("mosquitto.conf");
     Files.write(
         settings,
@@ -72,7 +75,8 @@ final class MqttTest {
             "max_queued_messages 0",
             "persistence true",
             "persistence_location " + directory + "/",
-            "log_type all"));
+            "log_type all",
+            String.join("\n", more)));
     long before = logged("broker.log", " running");
     Process broker = start("broker.log", List.of("mosquitto", "-c", settings.toString()));
     await(() -> logged("broker.log", " running") > before);
@@ -273,6 +277,51 @@ final class MqttTest {
     String robot = directory.resolve("robot").toString();
     Ran image = Ran.varve("-d", robot, "sql", "--csv", "SELECT encode(raw, 'hex') FROM arm_image");
     assertTrue(image.lines().contains("000102"), image::toString);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"5", "3.1.1"})
+  void with_a_client_certificate_each_message_is_stored_once_or_counted(String version)
+      throws Exception {
+    String key = directory + "/key.pem";
+    String certificate = directory + "/cert.pem";
+    for (String line :
+        List.of(
+            "genrsa -traditional -out " + key,
+            "req -x509 -subj /CN=robot -addext subjectAltName=IP:127.0.0.1 -key "
+                + key
+                + " -out "
+                + certificate)) {
+      assertEquals(0, start("openssl.log", List.of(("openssl " + line).split(" ", -1))).waitFor());
+    }
+    int tlsPort = FreePorts.next();
+    int httpPort = FreePorts.next();
+    startBroker(
+        "listener " + tlsPort + " 127.0.0.1",
+        "require_certificate true",
+        "cafile " + certificate,
+        "certfile " + certificate,
+        "keyfile " + key);
+    startVarve(
+        arguments(
+            "robot",
+            "serve --port %d"
+                + " --http-port %d --record mqtts://127.0.0.1:%d --record-topic a/+ --record-topic +/b --record-table t --record-max-total-size 99MiB --record-mqtt-version %s --record-tls-key %s --record-tls-cert %s --record-tls-ca %<s"
+                    .formatted(httpPort, tlsPort, version, key, certificate)));
+    await(() -> logged("varve.log", "recording from") > 0);
+    publish("c/d", MqttQos.AT_LEAST_ONCE, List.of("1"));
+    publish("a/b", MqttQos.AT_LEAST_ONCE, List.of("x".repeat(40 << 20), "y".repeat(2 << 20), "2"));
+    await(() -> query("SELECT sum(value) FROM t").equals("2"));
+    assertEquals("2," + (2 << 20), query("SELECT count(*), max(length(raw)) FROM t"));
+    await(
+        () -> {
+          try (InputStream in =
+              URI.create("http://127.0.0.1:" + httpPort + "/metrics").toURL().openStream()) {
+            String metrics = new String(in.readAllBytes(), UTF_8);
+            return Stream.of("received_total 3", "stored_total 2", "dropped_total 1")
+                .allMatch(each -> metrics.contains("varve_messages_" + each));
+          }
+        });
   }
 
   @Test

@@ -85,4 +85,12 @@ final class TableNotationsTest {
     assertEquals(expected, query(columns + " FROM t ORDER BY id"));
     assertEquals(expected, query(columns + " FROM read_csv('" + file + "') ORDER BY id"));
   }
+
+  @Test
+  void nan_and_infinity_keep_a_column_numeric() throws IOException {
+    load("a,b,c,d\nnan,1,9007199254740993,Nan\n2.5,-Inf,NaN,inf\n");
+    assertEquals(
+        List.of("NaN,2,9007199254740994,Nan", "3.5,-Infinity,NaN,inf"),
+        query("SELECT a + 1, b + 1, c + 1, d FROM t").subList(1, 3));
+  }
 }

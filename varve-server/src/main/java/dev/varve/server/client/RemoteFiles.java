@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Sends files to a server's SQL session, and fetches files from it.
 ///
@@ -77,6 +78,13 @@ public final class RemoteFiles {
   /// Writes a table or a query's result as Parquet, and returns the number of rows.
   public long parquet(boolean isTable, String source, OutputStream out) throws IOException {
     return Requests.number(run(out, "SQL", "PARQUET", isTable ? "TABLE" : "QUERY", source));
+  }
+
+  /// Writes recorded messages as MCAP, with the options of `varve export`, and returns their
+  /// number.
+  public long mcap(List<String> options, OutputStream out) throws IOException {
+    return Requests.number(
+        run(out, Stream.concat(Stream.of("SQL", "MCAP"), options.stream()).toArray()));
   }
 
   private Reply run(OutputStream out, Object... words) throws IOException {

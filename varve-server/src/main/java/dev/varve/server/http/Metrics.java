@@ -100,6 +100,13 @@ final class Metrics {
     samples.counter("commands.denied", "Commands denied by ACL rules.", stats.deniedCommands);
     samples.counter("lines.written", "Lines of the line protocol stored.", stats.writtenLines);
     samples.counter("lines.dropped", "Lines that were invalid or rejected.", stats.droppedLines);
+    stats
+        .recorded
+        .get()
+        .forEach(
+            (outcome, count) ->
+                samples.counter(
+                    "messages." + outcome, "The recorder's " + outcome + " messages.", count));
   }
 
   private static void command(Samples all, CommandStats command) {

@@ -7,15 +7,20 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import java.util.Map;
 import tools.jackson.databind.json.JsonMapper;
 
 /// A complete HTTP response.
-record Response(int status, String type, byte[] body) {
+record Response(int status, String type, byte[] body, Map<String, String> headers) {
   /// Allows only the page's own files and forbids turning strings into markup.
   private static final String POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
           + " base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
           + " require-trusted-types-for 'script'";
+
+  Response(int status, String type, byte[] body) {
+    this(status, type, body, Map.of());
+  }
 
   static Response text(int status, String text) {
     return new Response(status, "text/plain", (text + "\n").getBytes(UTF_8));
@@ -38,6 +43,7 @@ record Response(int status, String type, byte[] body) {
         .set("Content-Security-Policy", POLICY)
         .set("Cross-Origin-Resource-Policy", "same-origin")
         .set("X-Content-Type-Options", "nosniff");
+    headers.forEach(response.headers()::set);
     if (status == 401) {
       response.headers().set("WWW-Authenticate", "Basic realm=\"Varve\", charset=\"UTF-8\"");
     }

@@ -21,7 +21,7 @@ import tools.jackson.core.JacksonException;
 
 /// Maps requests to responses. Runs on worker threads and may block.
 ///
-/// The paths under `/api`, except `/api/v2/write`, serve the workbench and are not a stable
+/// The paths under `/api`, except those of InfluxDB, serve the workbench and are not a stable
 /// interface.
 final class Routes {
   private static final System.Logger LOG = System.getLogger(Routes.class.getName());
@@ -30,7 +30,12 @@ final class Routes {
   private static final Pattern SQL =
       Pattern.compile("/api/(sql(/next|/cancel|/close)?|upload(/.*)?)");
   private static final Set<String> LONG_RUNNING =
-      Set.of("/api/sql", "/api/sql/next", "/api/upload/preview", "/api/upload/load");
+      Set.of(
+          "/api/sql",
+          "/api/sql/next",
+          "/api/upload/preview",
+          "/api/upload/load",
+          "/api/upload/mcap");
 
   final WriteApi writes;
 
@@ -49,7 +54,7 @@ final class Routes {
     history = new History(service);
     sql = new SqlApi(service);
     uploads = new UploadApi(service);
-    writes = new WriteApi(service);
+    writes = new WriteApi(service, tokens);
     ServerConfig config = service.config();
     loopback = config.bindAddress().isLoopbackAddress();
     String names = "localhost," + config.text(Setting.BIND) + "," + config.text(Setting.HTTP_HOSTS);
@@ -114,9 +119,14 @@ final class Routes {
     String path = request.path();
     boolean isWrite = WriteApi.PATHS.contains(path);
     List<String> methods =
-        isWrite || POSTED.matcher(path).matches() ? List.of("POST") : List.of("GET", "HEAD");
+        path.equals("/query")
+            ? List.of("POST", "GET")
+            : isWrite || POSTED.matcher(path).matches() ? List.of("POST") : List.of("GET", "HEAD");
     if (!methods.contains(request.method())) {
       throw new Rejection(405, "use " + methods.getFirst());
+    }
+    if (path.equals("/ping") || path.equals("/health")) {
+      return WriteApi.probe(request, health.notReadyReasons());
     }
     if (path.equals("/livez") || path.equals("/readyz")) {
       List<String> reasons =
@@ -179,7 +189,7 @@ final class Routes {
       case "/api/sql/next" -> sql.next(peer, request);
       case "/api/sql/cancel" -> sql.cancel(peer, request);
       case "/api/sql/close" -> sql.close(peer, request);
-      case "/write" -> writes.handleForwarded(peer, request);
+      case "/write", "/query" -> writes.handleForwarded(peer, request);
       default -> uploads.handle(peer, request);
     };
   }

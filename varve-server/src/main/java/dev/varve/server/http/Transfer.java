@@ -11,11 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A file that a browser sends and loads.
+/// A file that a browser sends and loads, or fetches.
 ///
 /// @threads one at a time, except for [#progress], [#cancel] and [#close]
 final class Transfer implements Leases.Resource {
   private static final int NOTES_MAX = 200;
+  private static final int PIECE_BYTES = 512 << 10;
 
   /// `task` is empty before a load has begun, and `total` is -1 if it is unknown.
   record Progress(String task, String unit, long done, long total) {}
@@ -100,6 +101,25 @@ final class Transfer implements Leases.Resource {
       errors.add(e.reason());
     }
     return new Outcome(tables, notes, errors.isEmpty() ? null : String.join("; ", errors));
+  }
+
+  /// What an export has written.
+  record Clip(long messages, List<String> notes) {}
+
+  Clip writeMcap(List<String> options) {
+    List<String> notes = new ArrayList<>();
+    FileLoader.Listener listener =
+        new FileLoader.Listener() {
+          @Override
+          public void note(String text) {
+            notes.add(text);
+          }
+        };
+    return new Clip(whole().writeMcap(options, listener), notes);
+  }
+
+  byte[] read(long offset) {
+    return whole().read(offset, PIECE_BYTES);
   }
 
   Progress progress() {

@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import tools.jackson.databind.JsonNode;
 
-/// The requests that send a file in pieces, preview it and load it. Each names its file by `id`.
+/// The requests that send a file in pieces, preview it and load it, or that write and fetch a clip.
+/// Each names its file by `id`.
 final class UploadApi {
   static final String PATH = "/api/upload";
 
@@ -62,6 +63,12 @@ final class UploadApi {
       }
       case "/load" -> {
         return read(peer, user, body, Transfer::load);
+      }
+      case "/mcap" -> {
+        return read(peer, user, body, Transfer::writeMcap);
+      }
+      case "/read" -> {
+        return transfers.use(user, id, transfer -> transfer.read(body.required("offset").asLong()));
       }
       case "/progress" -> {
         return found == null ? Map.of() : found.progress();

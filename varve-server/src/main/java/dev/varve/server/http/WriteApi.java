@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.server.auth.User;
 import dev.varve.server.config.Setting;
+import dev.varve.server.influx.ArrivalTimes;
 import dev.varve.server.influx.LineProtocol;
+import dev.varve.server.influx.SetupQuery;
 import dev.varve.server.session.Identity;
 import dev.varve.server.session.Service;
 import dev.varve.server.sql.SeriesClient;
@@ -18,34 +20,42 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
-import java.time.Instant;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.StreamSupport;
 import java.util.zip.GZIPInputStream;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The write endpoints of InfluxDB 1 and 2.
+/// The write endpoints of InfluxDB 1, 2 and 3, and what their clients call first.
 final class WriteApi {
-  static final Set<String> PATHS = Set.of("/write", "/api/v2/write");
+  static final Set<String> PATHS = Set.of("/write", "/api/v2/write", "/api/v3/write_lp", "/query");
+
+  /// The release of InfluxDB that has both older APIs. Clients check for it.
+  private static final String VERSION = "1.8.10";
 
   private static final int BODY_BYTES_MAX = 32 << 20;
   private static final long TABLE_BYTES_MIN = 1 << 20;
+  private static final int FORM_BYTES_MAX = 8192;
 
   /// Bodies are outside the memory budget. This many are unpacked at a time, and the bodies that
   /// have been received can take as much as this many of the largest.
   private static final int BODIES = 4;
 
   private final Service service;
+  private final Tokens tokens;
   private final int bodyLimit;
   private final AtomicLong received = new AtomicLong();
   private final Semaphore running = new Semaphore(BODIES, true);
 
-  WriteApi(Service service) {
+  WriteApi(Service service, Tokens tokens) {
+    this.tokens = tokens;
     this.service = service;
     bodyLimit = (int) Math.min(BODY_BYTES_MAX, service.config().number(Setting.MAX_REQUEST));
   }
@@ -66,16 +76,80 @@ final class WriteApi {
       Request plain = normalize(request);
       return service.sql().forwards()
           ? new ForwardedRequests(service).forward(peer, plain)
-          : write(peer, plain);
+          : handleForwarded(peer, plain);
     } catch (Rejection e) {
       return failure(e);
     }
   }
 
+  /// Answers `/ping` and `/health`, which need no login.
+  static Response probe(Request request, List<String> problems) {
+    Map<String, Object> report =
+        Map.of(
+            "name",
+            "varve",
+            "status",
+            problems.isEmpty() ? "pass" : "fail",
+            "message",
+            problems.isEmpty() ? "ready for writes" : String.join("; ", problems),
+            "checks",
+            List.of(),
+            "version",
+            VERSION);
+    boolean brief =
+        request.path().equals("/ping")
+            && problems.isEmpty()
+            && !parameter(request, "verbose").equals("true");
+    return new Response(
+        brief ? 204 : problems.isEmpty() ? 200 : 503,
+        "application/json",
+        brief ? new byte[0] : JsonMapper.shared().writeValueAsBytes(report),
+        Map.of("X-Influxdb-Version", VERSION, "X-Influxdb-Build", "Varve"));
+  }
+
+  private Response query(Peer peer, Request request) {
+    Identity user = peer.identifyOnce(request);
+    SetupQuery query = SetupQuery.parse(parameter(request, "q"));
+    if (query == null) {
+      throw new Rejection(
+          400, "only CREATE DATABASE name and SHOW DATABASES are supported here; query with SQL");
+    }
+    Map<String, Object> result = new LinkedHashMap<>(Map.of("statement_id", 0));
+    try {
+      String name = query.database();
+      if (name == null) {
+        result.put(
+            "series",
+            List.of(
+                Map.of(
+                    "name",
+                    "databases",
+                    "columns",
+                    List.of("name"),
+                    "values",
+                    run(peer, user, SeriesClient::databases).stream().map(List::of).toList())));
+      } else {
+        var _ =
+            run(
+                peer,
+                user,
+                client -> {
+                  client.create(name);
+                  return true;
+                });
+      }
+    } catch (SqlException e) {
+      throw new Rejection(
+          e.code().equals("42501") ? 403 : e.code().matches("(22|42|54).*") ? 400 : 503,
+          e.reason());
+    }
+    return Response.json(Map.of("results", List.of(result)));
+  }
+
   /// Serves a request that [#handle] has forwarded from another node.
   Response handleForwarded(Peer peer, Request request) {
     try {
-      return write(peer, request);
+      return request.path().equals("/query") ? query(peer, request) : write(peer, request);
     } catch (Rejection e) {
       return failure(e);
     }
@@ -83,24 +157,46 @@ final class WriteApi {
 
   /// Moves the credentials to a Basic header and all else to the query, which is what a follower
   /// passes to the leader.
-  private static Request normalize(Request request) {
+  private Request normalize(Request request) {
     String authorization = request.header("Authorization");
     String password = parameter(request, "p");
-    if (authorization.regionMatches(true, 0, "Token ", 0, 6)) {
-      String token = authorization.substring(6);
+    boolean third = request.path().startsWith("/api/v3/");
+    boolean isPassword =
+        authorization.regionMatches(true, 0, "Bearer ", 0, 7) && tokens.find(authorization) == null;
+    if (isPassword || authorization.regionMatches(true, 0, "Token ", 0, 6)) {
+      String token = authorization.substring(isPassword ? 7 : 6);
       authorization = basic(token.contains(":") ? token : User.DEFAULT + ":" + token);
     } else if (authorization.isEmpty() && !password.isEmpty()) {
       String user = parameter(request, "u");
       authorization = basic((user.isEmpty() ? User.DEFAULT : user) + ":" + password);
     }
     HttpHeaders headers = new DefaultHttpHeaders().set("Authorization", authorization);
-    String database = parameter(request, request.path().equals("/write") ? "db" : "bucket");
+    if (request.path().equals("/query")) {
+      // A page of another site can make a browser send a GET without an Origin header.
+      if (request.header("Sec-Fetch-Site").endsWith("-site")) {
+        throw new Rejection(403, "requests from other origins are not allowed");
+      }
+      String form =
+          request.query()
+              + "&"
+              + new String(
+                  request.body(), 0, Math.min(request.body().length, FORM_BYTES_MAX), UTF_8);
+      return new Request(
+          "POST",
+          "/query",
+          "q=" + URLEncoder.encode(parameter(form, "q"), UTF_8),
+          headers,
+          new byte[0]);
+    }
+    String database = parameter(request, request.path().equals("/api/v2/write") ? "bucket" : "db");
+    String precision = parameter(request, "precision");
     String query =
-        "db=%s&precision=%s&encoding=%s"
+        "db=%s&precision=%s&encoding=%s&whole=%s"
             .formatted(
                 URLEncoder.encode(database.split("/", -1)[0], UTF_8),
-                URLEncoder.encode(parameter(request, "precision"), UTF_8),
-                URLEncoder.encode(request.header("Content-Encoding"), UTF_8));
+                URLEncoder.encode(third && precision.isEmpty() ? "auto" : precision, UTF_8),
+                URLEncoder.encode(request.header("Content-Encoding"), UTF_8),
+                third && parameter(request, "accept_partial").equalsIgnoreCase("false"));
     return new Request(request.method(), "/write", query, headers, request.body());
   }
 
@@ -109,8 +205,12 @@ final class WriteApi {
   }
 
   private static String parameter(Request request, String name) {
+    return parameter(request.query(), name);
+  }
+
+  private static String parameter(String query, String name) {
     try {
-      return new QueryStringDecoder(request.query(), false)
+      return new QueryStringDecoder(query, false)
           .parameters()
           .getOrDefault(name, List.of(""))
           .getFirst();
@@ -127,16 +227,22 @@ final class WriteApi {
     }
     running.acquireUninterruptibly();
     try {
-      LineProtocol lines = new LineProtocol(unpack(request), unitNanos, Instant.now());
-      SeriesWriter.Outcome outcome = store(peer, user, parameter(request, "db"), lines);
+      LineProtocol lines = new LineProtocol(unpack(request), unitNanos, ArrivalTimes.reserve(1));
+      boolean whole = parameter(request, "whole").equals("true");
+      long valid = whole ? StreamSupport.stream(lines.spliterator(), false).count() : 0;
+      SeriesWriter.Outcome outcome =
+          lines.invalid() > 0
+              ? new SeriesWriter.Outcome(0, valid, null)
+              : store(peer, user, parameter(request, "db"), whole, lines);
       long dropped = lines.invalid() + outcome.rejected();
       service.stats().writtenLines.add(outcome.written());
       service.stats().droppedLines.add(dropped);
       if (dropped > 0) {
         throw new Rejection(
             400,
-            "partial write: %s; written=%d dropped=%d"
+            "%s: %s; written=%d dropped=%d"
                 .formatted(
+                    whole ? "nothing is written" : "partial write",
                     Objects.requireNonNullElse(lines.reason(), outcome.reason()),
                     outcome.written(),
                     dropped));
@@ -150,9 +256,17 @@ final class WriteApi {
   }
 
   private SeriesWriter.Outcome store(
-      Peer peer, Identity user, String database, LineProtocol lines) {
+      Peer peer, Identity user, String database, boolean whole, LineProtocol lines) {
     long setting = service.config().number(Setting.WRITE_MAX_SIZE);
     long maxSize = setting == 0 ? 0 : Math.max(TABLE_BYTES_MIN, setting);
+    return run(
+        peer,
+        user,
+        client ->
+            client.write(database.isEmpty() ? Parser.DATABASE : database, maxSize, whole, lines));
+  }
+
+  private <T> T run(Peer peer, Identity user, Function<SeriesClient, T> work) {
     BrowserClient<SeriesClient> client =
         new BrowserClient<>(
             service,
@@ -163,10 +277,7 @@ final class WriteApi {
             SeriesClient::abort,
             SeriesClient::close);
     try {
-      return peer.onSqlWorker(
-          client::close,
-          () ->
-              client.get().write(database.isEmpty() ? Parser.DATABASE : database, maxSize, lines));
+      return peer.onSqlWorker(client::close, () -> work.apply(client.get()));
     } finally {
       client.close();
     }

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
 /// Parses `measurement[,tag=value...] field=value[,field=value...] [timestamp]`.
 final class Line {
@@ -27,9 +28,27 @@ final class Line {
 
   private final byte[] text;
   private final int end;
+  private final String nameEscapes;
   private int position;
 
-  Line(byte[] text, int start, int end) {
+  /// As in InfluxDB, a backslash is not escaped outside a string, so no name or tag can end in one.
+  /// Earlier releases accepted two there, and a line that is valid in that way keeps its meaning.
+  static Reading parse(byte[] text, int start, int end, long unitNanos, ArrivalTimes untimed)
+      throws Invalid {
+    for (int i = start + 2; i < end && text[i] != '"'; i++) {
+      if (text[i - 1] == '\\' && text[i - 2] == '\\' && ",= ".indexOf(text[i]) >= 0) {
+        try {
+          return new Line(text, start, end, ",= \\").parse(unitNanos, untimed);
+        } catch (Invalid _) {
+          break;
+        }
+      }
+    }
+    return new Line(text, start, end, ",= ").parse(unitNanos, untimed);
+  }
+
+  private Line(byte[] text, int start, int end, String nameEscapes) {
+    this.nameEscapes = nameEscapes;
     this.text = text;
     position = start;
     int last = end;
@@ -39,17 +58,19 @@ final class Line {
     this.end = last;
   }
 
-  Reading parse(long unitNanos, Instant now) throws Invalid {
+  private Reading parse(long unitNanos, ArrivalTimes untimed) throws Invalid {
     String table = name(", ", "measurement");
     Map<String, Object> fields = new LinkedHashMap<>();
     while (take(',')) {
       String key = key("tag key");
-      String value = token(", ", ",= \\");
+      String value = token(", ", nameEscapes);
       if (value.isEmpty()) {
         throw new Invalid("tag " + key + " has no value");
       }
       put(fields, key, value);
     }
+    int series = 31 * table.hashCode() + fields.hashCode();
+    Set<String> tags = Set.copyOf(fields.keySet());
     if (!takeSpaces()) {
       throw new Invalid("expected a space and then fields");
     }
@@ -57,11 +78,11 @@ final class Line {
       String key = key("field key");
       put(fields, key, take('"') ? string() : scalar(key));
     } while (take(','));
-    Instant time = takeSpaces() ? time(unitNanos) : now;
+    Instant time = takeSpaces() ? time(unitNanos) : untimed.next(series);
     if (position < end) {
       throw new Invalid("unexpected text at the end");
     }
-    return new Reading(table, time, fields);
+    return new Reading(table, time, fields, tags);
   }
 
   private static void put(Map<String, Object> fields, String key, Object value) throws Invalid {
@@ -81,7 +102,7 @@ final class Line {
   }
 
   private String name(String delimiters, String what) throws Invalid {
-    String name = token(delimiters, ",= \\");
+    String name = token(delimiters, nameEscapes);
     if (name.isEmpty() || name.length() > NAME_CHARS_MAX) {
       throw new Invalid("a " + what + " must have 1 to " + NAME_CHARS_MAX + " characters");
     }
@@ -171,7 +192,16 @@ final class Line {
 
   private Instant time(long unitNanos) throws Invalid {
     try {
-      return Instant.EPOCH.plusNanos(Math.multiplyExact(Long.parseLong(word()), unitNanos));
+      long count = Long.parseLong(word());
+      long unit = unitNanos;
+      if (unit == LineProtocol.AUTOMATIC) {
+        long billions = Math.abs(count / 1_000_000_000);
+        unit =
+            billions < 5
+                ? 1_000_000_000
+                : billions < 5_000 ? 1_000_000 : billions < 5_000_000 ? 1_000 : 1;
+      }
+      return Instant.EPOCH.plusNanos(Math.multiplyExact(count, unit));
     } catch (NumberFormatException | ArithmeticException _) {
       throw new Invalid("the timestamp is not an integer within the years 1677 to 2262");
     }

@@ -10,9 +10,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads one at a time
 public final class LineProtocol implements Iterable<Reading> {
+  /// The unit of InfluxDB 3's precision `auto`, which depends on the size of each timestamp.
+  static final long AUTOMATIC = -1;
+
   private final byte[] text;
   private final long unitNanos;
-  private final Instant now;
+  private final ArrivalTimes untimed;
   private long invalid;
   private @Nullable String reason;
 
@@ -23,17 +26,17 @@ public final class LineProtocol implements Iterable<Reading> {
   public LineProtocol(byte[] text, long unitNanos, Instant now) {
     this.text = text;
     this.unitNanos = unitNanos;
-    this.now = now;
+    untimed = new ArrivalTimes(now);
   }
 
-  /// Returns the nanoseconds of a `precision` parameter of either API version, or 0 if it is
-  /// unknown.
+  /// Returns the nanoseconds of a `precision` parameter of any API version, or 0 if it is unknown.
   public static long unitNanos(String precision) {
     return switch (precision) {
-      case "", "n", "ns" -> 1;
-      case "u", "us", "µ", "µs" -> 1_000;
-      case "ms" -> 1_000_000;
-      case "s" -> 1_000_000_000;
+      case "auto" -> AUTOMATIC;
+      case "", "n", "ns", "nanosecond" -> 1;
+      case "u", "us", "µ", "µs", "microsecond" -> 1_000;
+      case "ms", "millisecond" -> 1_000_000;
+      case "s", "second" -> 1_000_000_000;
       case "m" -> 60_000_000_000L;
       case "h" -> 3_600_000_000_000L;
       default -> 0;
@@ -54,6 +57,7 @@ public final class LineProtocol implements Iterable<Reading> {
   public Iterator<Reading> iterator() {
     invalid = 0;
     reason = null;
+    untimed.rewind();
     return new Lines();
   }
 
@@ -85,7 +89,7 @@ public final class LineProtocol implements Iterable<Reading> {
       int number = lineNumber;
       skipLine();
       try {
-        next = new Line(text, start, position).parse(unitNanos, now);
+        next = Line.parse(text, start, position, unitNanos, untimed);
       } catch (Line.Invalid e) {
         // A stray quote joins lines, which are all lost.
         invalid += lineNumber - number + (text[position - 1] == '\n' ? 0 : 1);

@@ -64,6 +64,12 @@ final class SqlCommands {
         "Starts a COPY from that file or to the client.",
         SqlCommands::perform);
     table.add(
+        "sql|mcap [option ...]",
+        -2,
+        "no_multi",
+        "Starts sending recorded messages as MCAP, with the options of varve export.",
+        SqlCommands::perform);
+    table.add(
         "sql|parquet TABLE|QUERY source",
         4,
         "no_multi",

@@ -67,4 +67,12 @@ public interface FileLoader {
   /// Writes a result as Parquet and returns the number of rows. `store` provides temporary files.
   long writeParquet(Store store, SqlResult result, OutputStream out, Listener listener)
       throws IOException;
+
+  /// Writes and flushes recorded messages as MCAP, and returns their number.
+  ///
+  /// @param options those of `varve export`, such as `--device=r1`
+  default long writeMcap(Session session, List<String> options, OutputStream out, Listener listener)
+      throws IOException {
+    throw new IOException("this server cannot write MCAP");
+  }
 }

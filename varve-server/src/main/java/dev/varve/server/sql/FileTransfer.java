@@ -2,6 +2,7 @@ package dev.varve.server.sql;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.kv.UsageException;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.sql.FileLoader.Destination;
 import dev.varve.sql.session.Command;
@@ -142,6 +143,22 @@ public final class FileTransfer {
             long rows = loader.writeParquet(tables.store(), result, out, new Events());
             out.flush();
             return Reply.of(rows);
+          }
+        });
+  }
+
+  /// Starts sending recorded messages as MCAP. The result is their number.
+  public Reply mcap(List<String> options) {
+    return start(
+        (client, _) -> {
+          try {
+            return Reply.of(
+                Upload.loader()
+                    .writeMcap(
+                        client.destination().session(), options, download(client), new Events()));
+          } catch (UsageException e) {
+            throw new SqlException(
+                SqlState.INVALID_PARAMETER_VALUE, String.valueOf(e.getMessage()), e);
           }
         });
   }

@@ -120,6 +120,7 @@ public final class ScriptSession implements AutoCloseable {
       case "copy" -> files.copy(text(words.get(1)));
       case "parquet" ->
           files.parquet(text(words.get(1)).equalsIgnoreCase("table"), text(words.get(2)));
+      case "mcap" -> files.mcap(words.stream().skip(1).map(ScriptSession::text).toList());
       case "poll" -> files.poll();
       default -> throw new IllegalArgumentException(name);
     };

@@ -12,8 +12,10 @@ import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.WritableByteChannel;
@@ -26,9 +28,9 @@ import java.util.ServiceLoader;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// A file that a user sends. Until it is closed, it is kept in the temporary directory, readable by
-/// the server's account only, or as a [SpillPath] if the store is encrypted. Every failure is a
-/// [SqlException].
+/// A file that a user sends or fetches. Until it is closed, it is kept in the temporary directory,
+/// readable by the server's account only, or as a [SpillPath] if the store is encrypted. Every
+/// failure is a [SqlException].
 ///
 /// @threads one at a time, except for [#cancel] and [#close]; methods block
 public final class Upload implements AutoCloseable {
@@ -162,6 +164,41 @@ public final class Upload implements AutoCloseable {
         principal.audit("admin", "LOAD FROM " + name, "error");
       }
       throw e;
+    }
+  }
+
+  /// Fills the empty file with recorded messages for the user to fetch, and returns their number.
+  public long writeMcap(List<String> options, Listener listener) {
+    OutputStream out =
+        new OutputStream() {
+          @Override
+          public void write(int value) {
+            write(new byte[] {(byte) value}, 0, 1);
+          }
+
+          @Override
+          public void write(byte[] bytes, int offset, int length) {
+            append(ByteBuffer.wrap(bytes, offset, length));
+          }
+        };
+    try (SqlClient client = service.connect(principal)) {
+      client.open(database);
+      return run(
+          client,
+          options,
+          listener,
+          (from, _, events) ->
+              loader().writeMcap(from.session(), options, new BufferedOutputStream(out), events));
+    }
+  }
+
+  /// Returns a piece of the file, which is empty at its end.
+  public byte[] read(long offset, int length) {
+    try (InputStream in = open()) {
+      in.skipNBytes(offset);
+      return in.readNBytes(length);
+    } catch (IOException e) {
+      throw cannotStore(e);
     }
   }
 

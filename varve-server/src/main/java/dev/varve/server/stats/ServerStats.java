@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 
 /// Counters since startup or `CONFIG RESETSTAT`, and current gauges.
 ///
@@ -24,6 +25,9 @@ public final class ServerStats {
   public final LongAdder deniedCommands = new LongAdder();
   public final LongAdder writtenLines = new LongAdder();
   public final LongAdder droppedLines = new LongAdder();
+
+  /// The numbers of a recorder's messages in this process, by outcome.
+  public volatile Supplier<Map<String, Long>> recorded = Map::of;
 
   private final Map<String, Long> errors = new ConcurrentSkipListMap<>();
   private final LatencyHistogram latency = new LatencyHistogram();

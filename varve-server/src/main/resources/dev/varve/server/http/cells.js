@@ -1,14 +1,21 @@
 // Shows SQL values: briefly in the grid, and whole in a row's dialog.
+import { toBytes } from "./api.js";
 import { isJson, isVector } from "./columns.js";
 import { save } from "./download.js";
-import { fromHex, imageElement, imageFormat, rawImageElement } from "./images.js";
+import { fromHex, imageElement, imageFormat, rawImageElement, toHex } from "./images.js";
 import { isJsonDocument, jsonElement } from "./json.js";
 import { button, bytes, dialog, element, shorten } from "./view.js";
 
 const CELL_LENGTH = 200;
 const DETAIL_LENGTH = 200_000;
 
-const hexOf = (column, value) => (column.kind === "BYTES" && value.startsWith("\\x") ? value.slice(2) : undefined);
+/** A JPEG or PNG file in Base64, as JSON messages carry it. */
+const BASE64_IMAGE = /^(\/9j\/|iVBORw0KGgo)[A-Za-z0-9+/]{40,}={0,2}$/;
+
+function hexOf(column, value) {
+  if (column.kind === "TEXT" && value.length % 4 === 0 && BASE64_IMAGE.test(value)) return toHex(toBytes(atob(value)));
+  return column.kind === "BYTES" && value.startsWith("\\x") ? value.slice(2) : undefined;
+}
 
 function image(columns, row, index, hex, size) {
   const format = imageFormat(hex);

@@ -1,7 +1,7 @@
 // Shows the devices that sync tables to this server.
 import { reportPage } from "./page.js";
 import { query } from "./session.js";
-import { badge, bytes, card, count, duration, element, empty, note, plural, table } from "./view.js";
+import { badge, bytes, card, count, duration, element, empty, failure, note, plural, table } from "./view.js";
 
 /** A connected device reports on each table every 10 seconds. */
 const SILENT_SECONDS = 60;
@@ -12,13 +12,14 @@ async function loadTables() {
     SELECT count(*) AS present FROM pg_catalog.pg_namespace WHERE nspname = 'varve_sync'`);
   if (Number(present) === 0) return [];
   const rows = await query(`
-    SELECT device, table_name, received, pending, lost, bytes, extract(epoch FROM lag) AS lag,
+    SELECT *, extract(epoch FROM lag) AS lag_seconds,
       extract(epoch FROM now() - last_contact) AS silence
     FROM varve_sync.status ORDER BY device, table_name LIMIT ${TABLES_MAX}`);
   return rows.map((row) => ({
     device: row.device,
     name: row.table_name,
-    lag: row.lag === null ? null : Math.max(0, row.lag),
+    error: row.error,
+    lag: row.lag === null ? null : Math.max(0, row.lag_seconds),
     ...Object.fromEntries(["received", "pending", "lost", "bytes", "silence"].map((key) => [key, Math.max(0, row[key])])),
   }));
 }
@@ -35,6 +36,7 @@ function progress({ name, received, pending, lag }) {
 
 function state(tables) {
   if (silence(tables) > SILENT_SECONDS) return badge(`offline for ${seconds(silence(tables))}`, "bad");
+  if (tables.some((each) => each.error)) return badge("failing", "bad");
   return tables.some((each) => each.pending > 0 || each.lag === null) ? badge("sending", "warn") : badge("up to date", "good");
 }
 
@@ -48,7 +50,7 @@ function device([name, tables]) {
       each.lag === null ? "" : seconds(each.lag),
       each.lost ? badge(count(each.lost), "bad") : "0",
       bytes(each.bytes),
-    ])));
+    ])), ...tables.filter((each) => each.error).map((each) => failure(new Error(`${each.name || name}: ${each.error}`))));
 }
 
 export const showDevices = reportPage("devices", async () => {

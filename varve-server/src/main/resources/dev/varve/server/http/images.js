@@ -7,7 +7,9 @@ const SIGNATURES = [
 ];
 
 /** For each encoding of a ROS image: the bytes of a pixel, and the places of red, green and blue. */
-const RAW = new Map(Object.entries({ mono8: [1, 0, 0, 0], rgb8: [3, 0, 1, 2], bgr8: [3, 2, 1, 0], rgba8: [4, 0, 1, 2], bgra8: [4, 2, 1, 0] }));
+const RAW = new Map(Object.entries({
+  mono8: [1, 0, 0, 0], "8UC1": [1, 0, 0, 0], rgb8: [3, 0, 1, 2], bgr8: [3, 2, 1, 0], "8UC3": [3, 2, 1, 0], rgba8: [4, 0, 1, 2], bgra8: [4, 2, 1, 0],
+}));
 
 export const toHex = (data) => Array.from(data, (byte) => byte.toString(16).padStart(2, "0")).join("");
 

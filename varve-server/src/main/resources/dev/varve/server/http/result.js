@@ -1,6 +1,7 @@
 // Shows a result as a table, a chart, a plot, a summary or a plan. The views share one filter.
 import { barsView } from "./bars.js";
 import { showRow } from "./cells.js";
+import { downloadClip } from "./clip.js";
 import { analyse } from "./columns.js";
 import { download } from "./download.js";
 import { gridView } from "./grid.js";
@@ -71,6 +72,7 @@ export function showResult(host, { result, statements }, { messages, findSimilar
     summary.textContent = (filters.size ? `${count(context.rows().length)} of ` : "")
       + (result.cut || (result.more && result.isFull) ? `the first ${total}` : result.more ? `${total} so far` : total)
       + ` · ${duration(result.millis / 1000)}`;
+    clip.hidden = !filters.get("range")?.column.isTime;
     fill(chips, ...[...filters].map(([name, { label }]) =>
       Object.assign(button(`${label} ×`, () => context.filter(name), "chip"), { title: "Remove this filter" })));
   }
@@ -118,9 +120,11 @@ export function showResult(host, { result, statements }, { messages, findSimilar
       describe();
     }
   }), { ariaLabel: `Download as ${format}`, title: `Download as ${format}` });
+  const clip = Object.assign(button("↓ MCAP", () => downloadClip(filters.get("range"), result.columns, context.rows())),
+    { ariaLabel: "Download as MCAP", title: "Download the messages that were recorded in the selected range" });
 
   fill(host, element("div.bar.toolbar", element("div.tabs", { role: "tablist" }, ...tabs), summary, chips,
-    element("div.bar.end", stop, save("CSV"), save("JSON"))), body);
+    element("div.bar.end", stop, clip, save("CSV"), save("JSON"))), body);
   describe();
   open(...((!isPlan && views.find(([name]) => name === preferred)) || views[0]));
   return close;

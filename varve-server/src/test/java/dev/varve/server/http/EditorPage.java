@@ -180,6 +180,14 @@ abstract class EditorPage {
     browser.click("Chart");
     browser.drag(".view .u-over", -300, 0, 0, 0);
     browser.awaitText(".chips", "ts: 2026-05-01 00:");
+    browser.click("Download as MCAP");
+    assertEquals(
+        20_000,
+        browser
+            .downloaded("clip.mcap")
+            .lines()
+            .filter(line -> line.matches(".--start=2026-05-01T00:.*, --end=2026-05-01T00:.*"))
+            .count());
     browser.click("Table");
     browser.awaitGone(".grid", "(5,3)");
     browser.awaitText(".grid", "1 2026-05-01 00:15:00 15 (5,1)");

@@ -1,8 +1,11 @@
 package dev.varve.server.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.server.sql.FileLoader;
+import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -53,5 +56,13 @@ public final class LineLoader implements FileLoader {
   @Override
   public long writeParquet(Store store, SqlResult result, OutputStream out, Listener listener) {
     throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public long writeMcap(Session session, List<String> options, OutputStream out, Listener listener)
+      throws IOException {
+    out.write((options + "\n").repeat(20_000).getBytes(UTF_8));
+    out.flush();
+    return 1;
   }
 }

@@ -168,6 +168,8 @@ abstract class ServerPages {
       browser.awaitText("main", "seen starting");
       workbench.sql("UPDATE varve_sync.status SET pending = 0 WHERE table_name = 'imu'");
       browser.awaitText("main", MARKUP + " up to date");
+      workbench.sql("ALTER TABLE varve_sync.status ADD error text DEFAULT '" + MARKUP + "'");
+      browser.awaitText("main", "imu: " + MARKUP);
       browser.resize(360);
       browser.awaitTrue("document.querySelector('main').scrollWidth <= innerWidth");
     } finally {

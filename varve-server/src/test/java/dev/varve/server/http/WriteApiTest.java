@@ -145,6 +145,44 @@ class WriteApiTest {
   }
 
   @Test
+  void writers_of_each_version_set_up_and_repeat_their_batches() {
+    assertTrue(anonymous.get("/ping").headers().firstValue("X-Influxdb-Version").isPresent());
+    assertTrue(anonymous.get("/health").body().contains("\"pass\""));
+    assertEquals(200, status(post(anonymous, "/query", "q=CREATE+DATABASE+%22a%3B%5C%22b%22")));
+    assertTrue(anonymous.get("/query?q=show+databases").body().contains("[\"a;\\\"b\"]"));
+    assertEquals(400, status(post(anonymous, "/query?q=DROP+DATABASE+varve", "")));
+    assertEquals(
+        403,
+        status(
+            anonymous
+                .request("/query?q=CREATE+DATABASE+x")
+                .header("Sec-Fetch-Site", "cross-site")));
+    assertEquals(
+        204,
+        status(
+            post(anonymous, "/api/v2/write?bucket=one&precision=s", "m,k=a v=1,w=1 1700000000")));
+    // Its history is in the main database, so its later lines stay there.
+    assertEquals(200, status(post(anonymous, "/query?q=CREATE+DATABASE+one", "")));
+    for (String bucket : List.of("one", "two", "one")) {
+      assertEquals(
+          204,
+          status(
+              post(
+                      anonymous,
+                      "/api/v3/write_lp?db=" + bucket,
+                      "m,k=a v=2 1700000000000\nm,k=a v=3 1700000000000000001")
+                  .header("Authorization", "Bearer any")));
+    }
+    assertEquals(
+        400, status(post(anonymous, "/api/v3/write_lp?accept_partial=false", "m v=9\nm v=")));
+    assertEquals(
+        "one 2 1, one 3, two 2, two 3",
+        admin.value(
+            "s",
+            "SELECT string_agg(concat_ws(' ', _bucket, v, w), ', ' ORDER BY _bucket, v) FROM m"));
+  }
+
+  @Test
   void concurrent_requests_extend_one_table() {
     List<CompletableFuture<HttpResponse<String>>> replies =
         IntStream.range(0, 12)

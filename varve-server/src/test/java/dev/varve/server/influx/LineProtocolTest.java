@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -49,7 +50,7 @@ class LineProtocolTest {
             "a\\n\nb");
     assertEquals(
         List.of(
-            new Reading("m", Instant.ofEpochMilli(-5), fields),
+            new Reading("m", Instant.ofEpochMilli(-5), fields, Set.of("t")),
             new Reading("n", NOW, Map.of("e", 1000.0))),
         read(new LineProtocol(text.getBytes(UTF_8), 1_000_000, NOW)));
   }
@@ -108,11 +109,11 @@ class LineProtocolTest {
     for (int left = random.nextInt(6); left >= 0; left--) {
       word.append(alphabet.charAt(random.nextInt(alphabet.length())));
     }
-    return word.toString();
+    return alphabet.contains("\n") ? word.toString() : word.toString().replaceAll("\\\\+", "$0a");
   }
 
   private static String escape(String name) {
-    return name.replaceAll("[,= \\\\]", "\\\\$0");
+    return name.replaceAll("[,= ]", "\\\\$0");
   }
 
   @Test
@@ -138,7 +139,8 @@ class LineProtocolTest {
                   time);
       byte[] text = line.repeat(2).getBytes(UTF_8);
       Reading expected =
-          new Reading(table, Instant.EPOCH.plusNanos(time), Map.of(tag, value, field, string));
+          new Reading(
+              table, Instant.EPOCH.plusNanos(time), Map.of(tag, value, field, string), Set.of(tag));
       assertEquals(List.of(expected, expected), read(new LineProtocol(text, 1, NOW)), line);
 
       for (int left = random.nextInt(4); left >= 0; left--) {
@@ -150,5 +152,17 @@ class LineProtocolTest {
       assertTrue(count <= new String(text, ISO_8859_1).split("\n", -1).length);
       assertEquals(mutated.invalid() > 0, mutated.reason() != null);
     }
+  }
+
+  @Test
+  void a_backslash_in_a_tag_escapes_only_a_delimiter() {
+    Map.of("||host|dir", "||host|dir", "a|| b", "a| b", "C:||", "C:|")
+        .forEach(
+            (sent, stored) -> {
+              byte[] line = ("m,t=" + sent + " f=1").replace('|', '\\').getBytes(UTF_8);
+              assertEquals(
+                  stored.replace('|', '\\'),
+                  read(new LineProtocol(line, 1, NOW)).getFirst().fields().get("t"));
+            });
   }
 }

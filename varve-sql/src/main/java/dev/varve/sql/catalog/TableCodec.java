@@ -70,7 +70,13 @@ public final class TableCodec {
                     .record(
                         4,
                         s.rollUp(),
-                        (link, r) -> link.id(1, r.view()).id(2, r.source()).id(3, r.finer())))
+                        (link, r) -> link.id(1, r.view()).id(2, r.source()).id(3, r.finer()))
+                    .text(5, s.sizeGroup())
+                    .numbers(6, s.uniqueSlots())
+                    .records(
+                        TaggedRecord.IGNORABLE,
+                        new TreeMap<>(s.fields()).entrySet(),
+                        (field, each) -> each.getValue().write(field.number(1, each.getKey()))))
         .record(20, table.distribution(), (o, d) -> o.number(1, d.column()))
         .record(30, table.partitionKey(), (o, key) -> key.write(o))
         .record(31, table.bound(), (o, bound) -> bound.write(o))
@@ -103,8 +109,16 @@ public final class TableCodec {
                     s.integer(1),
                     s.number(2),
                     s.number(3),
-                    s.optionalRecord(
-                        4, r -> new RollUp(r.integer(1), r.integer(2), r.integer(3))))),
+                    s.optionalRecord(4, r -> new RollUp(r.integer(1), r.integer(2), r.integer(3))),
+                    s.optionalText(5),
+                    s.integers(6),
+                    s
+                        .records(
+                            TaggedRecord.IGNORABLE,
+                            f -> Map.entry(f.integer(1), RecordedField.read(f)))
+                        .stream()
+                        .collect(
+                            Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue)))),
         in.optionalRecord(20, d -> new Distribution(d.integer(1))),
         in.optionalRecord(30, PartitionKey::read),
         in.optionalRecord(31, PartitionBound::read),

@@ -77,6 +77,16 @@ final class AlterTable {
     }
     for (int i = 0; i < changes.size(); i++) {
       Ddl.Change change = changes.get(i);
+      if (change instanceof Ddl.SetColumnOptions) {
+        // A recorder sets them for every column at once, and nothing depends on them.
+        List<Ddl.Change> run =
+            changes.stream().skip(i).takeWhile(Ddl.SetColumnOptions.class::isInstance).toList();
+        edit(
+            draft ->
+                run.forEach(each -> SeriesOptions.alterColumn(draft, (Ddl.SetColumnOptions) each)));
+        i += run.size() - 1;
+        continue;
+      }
       List<Ddl.SetType> types =
           changes.stream()
               .skip(i)
@@ -178,6 +188,7 @@ final class AlterTable {
       case Ddl.AlterConstraint alter -> constraints().alter(alter.name(), alter.checking());
       case Ddl.ValidateConstraint validate -> constraints().validate(validate.name());
       case Ddl.SetOptions set -> setOptions(set.options());
+      case Ddl.SetColumnOptions set -> edit(draft -> SeriesOptions.alterColumn(draft, set));
       case Ddl.ForceRowSecurity set ->
           ddl.put(ddl.schema().entry(tableId).with(Entry.Flag.FORCE_ROW_SECURITY, set.on()));
       case Ddl.SwitchRowSecurity set ->
@@ -379,7 +390,7 @@ final class AlterTable {
         columns -> columns.stream().map(i -> i > position ? i - 1 : i).toList();
     edit(
         rest -> {
-          rest.columns.remove(position);
+          SeriesOptions.dropColumn(rest, rest.columns.remove(position).slot());
           rest.indexes.replaceAll(index -> index.withPositions(shift));
           rest.foreignKeys.replaceAll(key -> key.withPositions(shift));
         });

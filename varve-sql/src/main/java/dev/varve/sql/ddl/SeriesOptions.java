@@ -3,8 +3,10 @@ package dev.varve.sql.ddl;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.RecordedField;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
+import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Casts;
@@ -14,14 +16,21 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Parses and checks the table options `timeseries`, `ttl` and `max_size`.
+/// Parses and checks the table options of a time series, and those of its columns.
 final class SeriesOptions {
   private static final long TTL_SECONDS_MAX = 36_525L * 86_400;
   private static final long SIZE_MIN = 1 << 20;
+
+  private static final Pattern LISTED_NAME = Pattern.compile("(?:\"[^\"]*+\"|[^,])++");
 
   private SeriesOptions() {}
 
@@ -100,17 +109,83 @@ final class SeriesOptions {
                 name -> name.matches(TableOptions.TIMESCALE) && !name.endsWith(".hypertable"))) {
       throw draft.invalid("is not a hypertable");
     }
-    if (ttl == null && size == null) {
+    String group = options.get("size_group");
+    String key = options.get("deduplicate");
+    if (ttl == null && size == null && group == null && key == null) {
       return old;
     }
     if (old == null) {
-      throw draft.invalid("needs TIMESERIES(column) for TTL or max_size");
+      throw draft.invalid(
+          "needs TIMESERIES(column) for " + (key != null ? "deduplicate" : "TTL or max_size"));
+    }
+    if ((group != null || key != null)
+        && !draft.ddl.statement().transaction().store().storage.hasVersion4()) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "size_group and deduplicate need every node of the cluster to be upgraded");
+    }
+    long maxBytes = size == null ? old.maxBytes() : bytes(size);
+    String shared = group == null ? old.sizeGroup() : group.equals("none") ? null : group;
+    if (maxBytes == 0 && group != null && shared != null) {
+      throw draft.invalid("needs max_size for its size_group");
     }
     return new TimeSeries(
         old.slot(),
         ttl == null ? old.ttlSeconds() : seconds(ttl),
-        size == null ? old.maxBytes() : bytes(size),
-        old.rollUp());
+        maxBytes,
+        old.rollUp(),
+        maxBytes == 0 ? null : shared,
+        key == null ? old.uniqueSlots() : uniqueSlots(draft, old, key),
+        old.fields());
+  }
+
+  private static List<Integer> uniqueSlots(TableDraft draft, TimeSeries series, String names) {
+    if (names.equals("none")) {
+      return List.of();
+    }
+    Set<Integer> slots = new TreeSet<>(Set.of(series.slot()));
+    LISTED_NAME
+        .matcher(names)
+        .results()
+        .forEach(name -> slots.add(draft.column(Name.parse(name.group().strip())).slot()));
+    return List.copyOf(slots);
+  }
+
+  /// Applies `ALTER COLUMN ... SET (...)` or `RESET (...)`.
+  static void alterColumn(TableDraft draft, Ddl.SetColumnOptions set) {
+    TimeSeries series = draft.series;
+    int slot = draft.column(set.column()).slot();
+    if (series == null || slot == series.slot()) {
+      throw draft.invalid("takes these options only for the values of a time series");
+    }
+    Set<Integer> key = new TreeSet<>(series.uniqueSlots());
+    Map<Integer, RecordedField> fields = new HashMap<>(series.fields());
+    set.options()
+        .forEach(
+            (option, value) -> {
+              if (!option.equals("deduplicate")) {
+                fields.compute(
+                    slot, (_, old) -> RecordedField.with(old, option, set.reset() ? null : value));
+              } else if (set.reset() || !(Boolean) Casts.convert(value, SqlType.BOOLEAN)) {
+                key.remove(slot);
+              } else if (series.deduplicates()) {
+                key.add(slot);
+              } else {
+                throw draft.invalid("needs the table option deduplicate first");
+              }
+            });
+    draft.series = series.with(List.copyOf(key), fields);
+  }
+
+  /// Forgets a column that is being dropped. It leaves the key, as it would leave a tag set.
+  static void dropColumn(TableDraft draft, int slot) {
+    TimeSeries series = draft.series;
+    if (series != null) {
+      Map<Integer, RecordedField> fields = new HashMap<>(series.fields());
+      fields.remove(slot);
+      draft.series =
+          series.with(series.uniqueSlots().stream().filter(each -> each != slot).toList(), fields);
+    }
   }
 
   private static long seconds(String text) {
@@ -159,6 +234,12 @@ final class SeriesOptions {
           "needs its TIMESERIES column, which must be a timestamp or a bigint of nanoseconds,"
               + " without nulls");
     }
+    if (series != null
+        && series.deduplicates()
+        && draft.distribution != null
+        && !series.uniqueSlots().contains(draft.distribution)) {
+      throw draft.invalid("must list its distribution column in deduplicate");
+    }
     Table old = draft.original;
     // Pins and sync have stored times in the old unit.
     if (series != null
@@ -181,11 +262,11 @@ final class SeriesOptions {
         : " TIMESERIES("
             + Parser.quote(table.columns().get(table.timeColumn()).name())
             + ")"
-            + (series.ttlSeconds() == 0
-                ? ""
-                : " WITH (ttl = '" + series.ttlSeconds() + " seconds')")
-            + (series.maxBytes() == 0
-                ? ""
-                : " WITH (max_size = '" + new ByteSize(series.maxBytes()) + "')");
+            + series.options(table).entrySet().stream()
+                .map(
+                    each ->
+                        " WITH (%s = '%s')"
+                            .formatted(each.getKey(), each.getValue().replace("'", "''")))
+                .collect(Collectors.joining());
   }
 }

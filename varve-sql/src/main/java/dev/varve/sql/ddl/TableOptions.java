@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /// Checks the options of tables and ordered indexes.
 final class TableOptions {
@@ -24,14 +25,17 @@ final class TableOptions {
           "timeseries",
           "ttl",
           "max_size",
+          "size_group",
+          "deduplicate",
           "distribute_by",
           "replicated",
           "slot_index");
 
   /// PostgreSQL's storage parameters, which cannot change a result.
-  private static final String HINTS =
-      "(toast\\.)?(fillfactor|deduplicate_items|parallel_workers|toast_tuple_target"
-          + "|user_catalog_table|log_autovacuum_min_duration|(auto)?vacuum_[a-z_]+)";
+  private static final Pattern HINTS =
+      Pattern.compile(
+          "(toast\\.)?(fillfactor|deduplicate_items|parallel_workers|toast_tuple_target"
+              + "|user_catalog_table|log_autovacuum_min_duration|(auto)?vacuum_[a-z_]+)");
 
   /// TimescaleDB's options. Those of chunks and compression cannot change a result, and a time
   /// series is always compressed.
@@ -44,7 +48,7 @@ final class TableOptions {
   /// Returns the options that have an effect.
   static Map<String, String> withoutHints(Map<String, String> options) {
     Map<String, String> rest = new LinkedHashMap<>(options);
-    rest.keySet().removeIf(name -> name.matches(HINTS));
+    rest.keySet().removeIf(HINTS.asMatchPredicate());
     rest.remove("oids", "false");
     return rest;
   }

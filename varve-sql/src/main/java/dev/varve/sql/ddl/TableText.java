@@ -8,6 +8,7 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.PartitionSql;
+import dev.varve.sql.catalog.RecordedField;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.SqlText;
@@ -63,6 +64,13 @@ public final class TableText {
     }
     added.forEach(
         each -> after.append("\nALTER TABLE " + name(schema, table) + " ADD " + each + ";"));
+    for (Column column : table.columns()) {
+      RecordedField field = RecordedField.of(table, column);
+      if (field != null) {
+        after.append(
+            "\nALTER TABLE " + name(schema, table) + " " + field.action(column.name()) + ";");
+      }
+    }
     PartitionSql partitions = new PartitionSql(SqlText.AS_WRITTEN, TypeContext.DEFAULT);
     Table above = schema.catalog().partitions().parent(table);
     if (above != null) {

@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.RangeType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -264,6 +265,25 @@ public final class FunctionRegistry {
       }
     }
     int best = Overloads.choose(overloads, arguments, !isWord(name));
+    if (best < 0
+        && !arguments.isEmpty()
+        && arguments.getFirst().isArray()
+        && Casts.canCast(arguments.getFirst(), SqlType.JSON)) {
+      // Queries from the time when a recording's arrays were JSON.
+      List<SqlType> asJson = new ArrayList<>(arguments);
+      asJson.set(0, SqlType.JSON);
+      int other = Overloads.choose(overloads, asJson, !isWord(name));
+      if (other >= 0 && overloads.get(other).parameter(0).isJson()) {
+        BoundFunction call = Overloads.bind(name, overloads.get(other), asJson);
+        return new BoundFunction(
+            call.overload(),
+            call.type(),
+            call.parameterTypes(),
+            arguments.stream()
+                .map(type -> type == PseudoType.LITERAL ? SqlType.TEXT : type)
+                .toList());
+      }
+    }
     if (best < 0) {
       throw undefined(name, arguments);
     }

@@ -1,5 +1,7 @@
 package dev.varve.sql.ingest;
 
+import dev.varve.sql.type.ArrayValue;
+import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
@@ -7,14 +9,14 @@ import java.math.BigDecimal;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which column types hold a field's value.
-final class FieldTypes {
+public final class FieldTypes {
   /// A `double precision` holds every integer up to this magnitude.
   private static final long EXACT_MAX = 1L << 53;
 
   private FieldTypes() {}
 
   /// Returns the type of a new column for a value.
-  static SqlType of(Object value) {
+  public static SqlType of(Object value) {
     return switch (value) {
       case Long _ -> SqlType.BIGINT;
       case Double _ -> SqlType.DOUBLE;
@@ -22,7 +24,8 @@ final class FieldTypes {
       case BigDecimal _ -> SqlType.DECIMAL;
       case Boolean _ -> SqlType.BOOLEAN;
       case String _ -> SqlType.TEXT;
-      case byte[] _ -> SqlType.BYTES;
+      case byte[] _, ByteRange _, LongArray _, Template _ -> SqlType.BYTES;
+      case ArrayValue array -> array.type();
       case Json _ -> SqlType.JSON;
       default -> throw new IllegalArgumentException("not a field's value: " + value.getClass());
     };
@@ -30,7 +33,13 @@ final class FieldTypes {
 
   /// Returns the parameter that stores a value in a column, or null if it needs another column.
   static @Nullable Object fit(Object value, SqlType type) {
-    if (type.isInteger()) {
+    if (value instanceof LongArray array) {
+      return type.isJson() ? array.json().get() : fit(array.bytes(), type);
+    } else if (value instanceof ArrayValue array) {
+      return type.isArray() && Casts.canCast(array.type(), type)
+          ? array
+          : fit(Casts.convert(array, SqlType.JSON), type);
+    } else if (type.isInteger()) {
       Long whole = whole(value);
       return whole != null && isInRange(whole, type) ? whole : null;
     } else if (type.isFloat()) {
@@ -52,6 +61,23 @@ final class FieldTypes {
     }
     // The user has declared a type such as uuid or vector, which parses the text.
     return value instanceof Json json ? json.text() : value instanceof String ? value : null;
+  }
+
+  /// Returns whether a column that a value fits gives it back in a form that fills its holes.
+  static boolean isExact(Object value, SqlType type) {
+    return type.equals(of(value)) || (value instanceof ArrayValue && type.equals(SqlType.JSON));
+  }
+
+  /// Returns the name of a value's type, as a part of a column's name.
+  static String kind(Object value) {
+    return kind(of(value));
+  }
+
+  /// Returns the name of a type, as a part of a column's name.
+  public static String kind(SqlType type) {
+    return type.isArray()
+        ? kind(type.element()) + "_array"
+        : type.equals(SqlType.DOUBLE) ? "double" : type.name();
   }
 
   /// Returns a type that holds the value and all values of `type`, or null. Sync can apply each of

@@ -1,24 +1,30 @@
 package dev.varve.sql.ingest;
 
-import static java.util.Objects.requireNonNull;
-import static java.util.function.Predicate.not;
-
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds, creates and extends the tables of one write.
 final class SeriesTables {
+  private static final int CREATED_TOGETHER = 64;
+
   private final Session session;
-  private final long maxSize;
+  private final Origin origin;
+  private final String options;
   private final Consumer<String> listener;
   private final Map<String, Layout> layouts = new HashMap<>();
 
@@ -31,10 +37,11 @@ final class SeriesTables {
   /// The tables that had too few columns left for a reading.
   private final Set<String> full = new HashSet<>();
 
-  SeriesTables(Session session, long maxSize, Consumer<String> listener) {
+  SeriesTables(Session session, Origin origin, String options, Consumer<String> listener) {
     this.listener = listener;
     this.session = session;
-    this.maxSize = maxSize;
+    this.origin = origin;
+    this.options = options;
   }
 
   /// Forgets the columns, which another session may have changed.
@@ -50,7 +57,7 @@ final class SeriesTables {
           Table table = session.schema().findTable(name);
           return table == null || table.timeColumn() < 0
               ? null
-              : new Layout(table, fixed.computeIfAbsent(name, _ -> new HashSet<>()));
+              : new Layout(table, origin, fixed.computeIfAbsent(name, _ -> new HashSet<>()));
         });
   }
 
@@ -70,16 +77,15 @@ final class SeriesTables {
           create(table);
           continue;
         }
-        Map<String, String> changes = changes(layout, reading);
-        if (changes.isEmpty()) {
+        Layout.Row row = place(layout, reading);
+        if (row == null || !row.needsChange()) {
           return;
         }
-        if (layout.width() + changes.keySet().stream().filter(not(layout::has)).count()
-            > SeriesWriter.COLUMNS_MAX) {
+        if (row.width() > Math.max(row.cells.length, SeriesWriter.COLUMNS_MAX)) {
           full.add(table);
           return;
         }
-        extend(table, layout, changes);
+        extend(table, row);
         layouts.remove(table);
       }
     } catch (SqlException e) {
@@ -90,24 +96,89 @@ final class SeriesTables {
     }
   }
 
-  private static Map<String, String> changes(Layout layout, Reading reading) {
+  private static Layout.@Nullable Row place(Layout layout, Reading reading) {
     try {
-      return layout.place(reading).changes();
+      return layout.place(reading);
     } catch (SqlException _) {
-      return Map.of(); // The insert rejects this reading alone.
+      return null; // The insert rejects this reading alone.
     }
+  }
+
+  /// Creates missing tables with the columns of their first readings, many in one commit. [#adapt]
+  /// deals with any that fail.
+  void createMissing(Iterable<Reading> readings) {
+    Map<String, Reading> firsts = new LinkedHashMap<>();
+    Schema schema = session.schema();
+    for (Reading reading : readings) {
+      if (!problems.containsKey(reading.table()) && schema.findTable(reading.table()) == null) {
+        firsts.putIfAbsent(reading.table(), reading);
+      }
+      if (firsts.size() == CREATED_TOGETHER) {
+        createTogether(firsts.values());
+        firsts.clear();
+        schema = session.schema();
+      }
+    }
+    createTogether(firsts.values());
+  }
+
+  private void createTogether(Collection<Reading> firsts) {
+    if (firsts.isEmpty() || !mayCreate(firsts.size())) {
+      return;
+    }
+    boolean deduplicates = deduplicates();
+    Layout empty = Layout.ofNew(origin, deduplicates);
+    List<String> created = new ArrayList<>();
+    try {
+      session.atomically(
+          () -> {
+            for (Reading reading : firsts) {
+              Layout.Row row = empty.place(reading);
+              if (!row.changes.isEmpty() && row.width() <= SeriesWriter.COLUMNS_MAX) {
+                String name = Names.quote(reading.table());
+                define(name, row.added.values(), deduplicates);
+                run("ALTER TABLE " + name + " " + String.join(", ", row.changes));
+                created.add(name);
+              }
+            }
+          });
+      created.forEach(name -> listener.accept("CREATE TABLE " + name));
+    } catch (SqlException e) {
+      if (!Errors.isAboutData(e) && !Errors.isRace(e)) {
+        throw e;
+      }
+    }
+  }
+
+  private boolean mayCreate(int count) {
+    return origin == Origin.IMPORT
+        || session.schema().tables().size() + count <= SeriesWriter.TABLES_MAX;
+  }
+
+  private boolean deduplicates() {
+    return origin == Origin.LINES
+        && session.runStatement(context -> context.transaction().store().storage.hasVersion4());
+  }
+
+  private void define(String name, Collection<String> columns, boolean deduplicates) {
+    run(
+        "CREATE TABLE "
+            + name
+            + " (ts TIMESTAMPTZ"
+            + (columns.isEmpty() ? "" : ", ")
+            + String.join(", ", columns)
+            + ") TIMESERIES(ts)"
+            + (options.isEmpty() ? "" : " WITH (" + options + ")")
+            + (deduplicates ? " WITH (deduplicate = 'ts')" : ""));
   }
 
   private void create(String table) {
     if (session.schema().findTable(table) == null) {
-      if (session.schema().tables().size() >= SeriesWriter.TABLES_MAX) {
+      if (!mayCreate(1)) {
         problems.put(table, "no table is created once there are " + SeriesWriter.TABLES_MAX);
         return;
       }
-      run(
-          "CREATE TABLE IF NOT EXISTS %s (ts TIMESTAMPTZ) TIMESERIES(ts)%s"
-              .formatted(
-                  Names.quote(table), maxSize == 0 ? "" : " WITH (max_size = '" + maxSize + "')"));
+      define("IF NOT EXISTS " + Names.quote(table), List.of(), deduplicates());
       listener.accept("CREATE TABLE " + Names.quote(table));
     }
     if (find(table) == null) {
@@ -115,19 +186,23 @@ final class SeriesTables {
     }
   }
 
-  private void extend(String table, Layout layout, Map<String, String> changes) {
-    List<String> widened = changes.keySet().stream().filter(layout::has).toList();
-    if (!widened.isEmpty()) {
-      try {
-        alter(table, requireNonNull(changes.get(widened.getFirst())));
-      } catch (SqlException e) {
-        if (!Errors.isAboutData(e)) {
-          throw e;
-        }
-        fixed.computeIfAbsent(table, _ -> new HashSet<>()).add(widened.getFirst());
+  private void extend(String table, Layout.Row row) {
+    if (row.widened.isEmpty()) {
+      alter(
+          table,
+          Stream.concat(
+                  row.added.values().stream().map("ADD COLUMN "::concat), row.changes.stream())
+              .collect(Collectors.joining(", ")));
+      return;
+    }
+    String column = row.widened.keySet().iterator().next();
+    try {
+      alter(table, "ALTER COLUMN " + Names.quote(column) + " TYPE " + row.widened.get(column));
+    } catch (SqlException e) {
+      if (!Errors.isAboutData(e)) {
+        throw e;
       }
-    } else {
-      alter(table, String.join(", ", changes.values()));
+      fixed.computeIfAbsent(table, _ -> new HashSet<>()).add(column);
     }
   }
 

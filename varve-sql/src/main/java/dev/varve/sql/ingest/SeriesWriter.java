@@ -35,20 +35,36 @@ public final class SeriesWriter {
   /// The result of a write.
   ///
   /// @param reason why the first of the rejected readings was rejected
-  public record Outcome(long written, long rejected, @Nullable String reason) {}
+  /// @param partial the readings with fields, or a channel, for which their table has no space
+  public record Outcome(
+      long written, long rejected, @Nullable String reason, List<Reading> partial) {
+    /// Creates an outcome in which every field has a column.
+    public Outcome(long written, long rejected, @Nullable String reason) {
+      this(written, rejected, reason, List.of());
+    }
+  }
 
   private final Session session;
-  private final long maxSize;
+  private final Origin origin;
+  private final String options;
   private final Supplier<Cancellation> cancellations;
   private Consumer<String> changes = _ -> {};
+  private boolean allOrNothing;
 
-  /// Creates a writer on a session in auto-commit mode.
+  /// Creates a writer of the line protocol on a session in auto-commit mode.
   ///
   /// @param maxSize the `max_size` of new tables in bytes, or 0 for none
   /// @param cancellations provides the cancellation of each `INSERT`
   public SeriesWriter(Session session, long maxSize, Supplier<Cancellation> cancellations) {
+    this(session, Origin.LINES, maxSize == 0 ? "" : "max_size = '" + maxSize + "'", cancellations);
+  }
+
+  /// Creates a writer whose new tables get `options`, which are SQL text.
+  public SeriesWriter(
+      Session session, Origin origin, String options, Supplier<Cancellation> cancellations) {
     this.session = session;
-    this.maxSize = maxSize;
+    this.origin = origin;
+    this.options = options;
     this.cancellations = cancellations;
   }
 
@@ -58,10 +74,23 @@ public final class SeriesWriter {
     return this;
   }
 
+  /// Makes a write fail as a whole if a reading is rejected, and returns this writer.
+  public SeriesWriter allOrNothing(boolean value) {
+    allOrNothing = value;
+    return this;
+  }
+
   /// Creates a time series unless it exists, and throws if the name cannot be used.
   public void create(String table) {
-    SeriesTables tables = new SeriesTables(session, maxSize, changes);
-    tables.adapt(new Reading(table, Instant.EPOCH, Map.of()));
+    create(new Reading(table, Instant.EPOCH, Map.of()));
+  }
+
+  /// Likewise creates the table and the columns that a reading would need.
+  public void create(Reading reading) {
+    String table = reading.table();
+    SeriesTables tables = new SeriesTables(session, origin, options, changes);
+    tables.createMissing(List.of(reading));
+    tables.adapt(reading);
     String problem = tables.problem(table);
     if (problem != null) {
       throw new SqlException(SqlState.WRONG_OBJECT_TYPE, describe(table, problem));
@@ -73,11 +102,12 @@ public final class SeriesWriter {
   ///
   /// @param readings is iterated again after a schema change or a conflict
   public Outcome write(Iterable<Reading> readings) {
-    SeriesTables tables = new SeriesTables(session, maxSize, changes);
+    SeriesTables tables = new SeriesTables(session, origin, options, changes);
     for (int attempt = 1; ; attempt++) {
       try {
         if (attempt > 1) {
           tables.refresh();
+          tables.createMissing(readings);
           for (Reading reading : readings) {
             tables.adapt(reading);
           }
@@ -101,13 +131,18 @@ public final class SeriesWriter {
     return "table " + Names.quote(table) + ": " + problem;
   }
 
-  /// The rows that share a statement.
-  private record Group(String table, Layout layout, BitSet columns) {}
+  /// The rows that share a statement. They keep their order, on which deduplication depends.
+  private record Group(String table, Layout layout, BitSet columns, List<@Nullable Object[]> rows) {
+    boolean takes(Layout.Row row) {
+      return layout.defaulted.stream().allMatch(i -> columns.get(i) == row.used.get(i));
+    }
+  }
 
   /// One transaction.
   private final class Attempt {
     private final SeriesTables tables;
-    private final Map<Group, List<Object[]>> pending = new LinkedHashMap<>();
+    private final Map<String, Group> pending = new LinkedHashMap<>();
+    private final List<Reading> partial = new ArrayList<>();
     private int pendingValues;
     private long written;
     private long rejected;
@@ -129,8 +164,11 @@ public final class SeriesWriter {
           }
         }
         flush();
+        if (allOrNothing && rejected > 0) {
+          return new Outcome(0, written + rejected, reason);
+        }
         session.commit();
-        return new Outcome(written, rejected, reason);
+        return new Outcome(written, rejected, reason, partial);
       } finally {
         session.rollback();
       }
@@ -145,16 +183,27 @@ public final class SeriesWriter {
         reject(reading.table(), e.reason());
         return true;
       }
-      if (layout == null || row == null || !row.changes().isEmpty()) {
+      if (layout == null || row == null || row.needsChange()) {
         String problem = tables.problem(reading.table());
         if (problem != null) {
           reject(reading.table(), problem);
         }
         return problem != null;
       }
-      Group group = new Group(reading.table(), layout, row.columns());
-      pending.computeIfAbsent(group, _ -> new ArrayList<>()).add(row.values());
-      pendingValues += row.values().length;
+      Group group = pending.get(reading.table());
+      if (group == null || !group.takes(row)) {
+        if (group != null) {
+          insert(group);
+        }
+        group = new Group(reading.table(), layout, new BitSet(), new ArrayList<>());
+        pending.put(reading.table(), group);
+      }
+      group.columns().or(row.used);
+      group.rows().add(row.cells);
+      if (row.partial) {
+        partial.add(reading);
+      }
+      pendingValues += row.cells.length;
       if (pendingValues >= PENDING_VALUES_MAX) {
         flush();
       }
@@ -162,14 +211,26 @@ public final class SeriesWriter {
     }
 
     private void flush() {
-      pending.forEach(this::insert);
+      pending.values().forEach(this::insert);
       pending.clear();
       pendingValues = 0;
     }
 
     /// A failed batch keeps the rows before the one that failed. The rest run one by one, because
     /// each further failure would repeat the work of a batch.
-    private void insert(Group group, List<Object[]> rows) {
+    private void insert(Group group) {
+      int[] columns = group.columns().stream().toArray();
+      List<Object[]> rows = new ArrayList<>();
+      for (@Nullable Object[] cells : group.rows()) {
+        Object[] values = new Object[columns.length];
+        for (int i = 0; i < values.length; i++) {
+          Object cell = cells[columns[i]];
+          if (cell != null) {
+            values[i] = cell;
+          }
+        }
+        rows.add(values);
+      }
       Command command = session.prepare(group.layout().insert(group.columns()));
       Cancellation cancellation = cancellations.get();
       long before = written;

@@ -13,6 +13,7 @@ import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgRelation;
 import dev.varve.sql.catalog.PgRoles;
 import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.catalog.RecordedField;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserCollation;
@@ -76,6 +77,19 @@ final class AttributeRows {
           declared != null ? declared : TypeRows.domainCollation(rows, columns.get(i).type());
       if (declared != null) {
         rows.added.getLast().set("attcollation", UserCollation.oid(declared));
+      }
+      RecordedField field =
+          !index && definition instanceof Table table
+              ? RecordedField.of(table, columns.get(i))
+              : null;
+      if (field != null) {
+        rows.added
+            .getLast()
+            .set(
+                "attoptions",
+                field.options().entrySet().stream()
+                    .map(each -> each.getKey() + "=" + each.getValue())
+                    .toList());
       }
       Acl acl = index ? Acl.EMPTY : relation.entry().grants().of(columns.get(i));
       if (!acl.items().isEmpty()) {

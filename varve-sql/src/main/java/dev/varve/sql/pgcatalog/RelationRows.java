@@ -1,6 +1,5 @@
 package dev.varve.sql.pgcatalog;
 
-import dev.varve.kv.ByteSize;
 import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
@@ -143,12 +142,7 @@ final class RelationRows {
         options.put("continuous", "true");
         options.put("state", rows.schema().qualifiedName(rows.schema().entry(state.id())));
       }
-      if (series.ttlSeconds() != 0) {
-        options.put("ttl", series.ttlSeconds() + " seconds");
-      }
-      if (series.maxBytes() != 0) {
-        options.put("max_size", new ByteSize(series.maxBytes()).toString());
-      }
+      options.putAll(series.options(table));
     }
     options.putAll(table.engineOption());
     if (table.distribution() instanceof Distribution(int column)) {

@@ -20,6 +20,7 @@ import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.bind.RoutineFunctions;
 import dev.varve.sql.plan.typing.Polymorphism;
 import dev.varve.sql.setting.Settings;
+import dev.varve.sql.storage.Nesting;
 import dev.varve.sql.storage.Routines;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.remote.ShardSession;
@@ -230,6 +231,21 @@ public final class RoutineRunner implements Routines {
   }
 
   private @Nullable Object run(
+      StatementContext caller,
+      Entry entry,
+      boolean asOwner,
+      Function<Activation, @Nullable Object> body) {
+    Nesting nesting = caller.transaction().nesting();
+    int outer = nesting.routine;
+    nesting.routine = entry.id();
+    try {
+      return runWithOptions(caller, entry, asOwner, body);
+    } finally {
+      nesting.routine = outer;
+    }
+  }
+
+  private @Nullable Object runWithOptions(
       StatementContext caller,
       Entry entry,
       boolean asOwner,

@@ -1,5 +1,7 @@
 package dev.varve.sql.storage;
 
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.InstalledExtension;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.Names;
@@ -21,6 +23,9 @@ public final class Nesting {
   /// The ids of the tables whose rows a schema change is reading.
   private List<Integer> scanned = Lazy.list();
 
+  /// The id of the innermost running routine, or 0.
+  public int routine;
+
   Nesting(SqlTransaction transaction) {
     this.transaction = transaction;
   }
@@ -28,6 +33,16 @@ public final class Nesting {
   /// Returns whether a routine is running.
   public boolean isActive() {
     return !callers.isEmpty();
+  }
+
+  /// Returns whether the running statement belongs to a function of an extension.
+  public boolean isIn(Schema schema, String extension, String function) {
+    Entry entry = routine == 0 ? null : schema.catalog().find(routine);
+    Entry owner =
+        entry != null && entry.name().equals(function)
+            ? InstalledExtension.owning(schema, routine)
+            : null;
+    return owner != null && owner.name().equals(extension);
   }
 
   /// Returns the statement that the client sent, if it is waiting for a routine.

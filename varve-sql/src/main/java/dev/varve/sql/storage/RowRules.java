@@ -67,6 +67,9 @@ public final class RowRules {
 
   private static final Object[] NO_COLUMNS = {};
 
+  /// A present time in any coarser unit is below this count of nanoseconds.
+  private static final long NANOS_MIN = 100_000_000_000_000_000L;
+
   /// The indexes other than the primary key.
   final IndexKeys[] secondary;
 
@@ -81,6 +84,10 @@ public final class RowRules {
 
   private final Table table;
   private final boolean outdated;
+
+  /// The position of the time if the table has a TTL, or -1.
+  public final int expiringColumn;
+
   private final Column[] columns;
 
   /// Each column's default or generating expression.
@@ -97,6 +104,10 @@ public final class RowRules {
 
   private RowRules(Table table, Schema schema, Compiler compiler, boolean onDataShard) {
     this.table = table;
+    expiringColumn =
+        table.series() != null && table.series().ttlSeconds() > 0 && table.series().rollUp() == null
+            ? table.timeColumn()
+            : -1;
     outdated = table.indexes().stream().anyMatch(Index::isOutdated);
     columns = table.columns().toArray(Column[]::new);
     partitionKeys =
@@ -350,12 +361,36 @@ public final class RowRules {
     if (column.generatedSql() != null) {
       return null;
     }
+    if (ordinal == expiringColumn && given instanceof Long number && purpose != Purpose.REWRITE) {
+      requireUnexpired(column, number, purpose);
+    }
     return convert(
         context,
         given == Column.DEFAULT
             ? defaults[ordinal].evaluate(context, NO_COLUMNS)
             : loaded(context, ordinal, given),
         column);
+  }
+
+  /// Rejects an integer time in the wrong unit, whose row would vanish without an error.
+  private void requireUnexpired(Column column, long number, Purpose purpose) {
+    boolean nanos = column.type().isInteger();
+    long horizon = requireNonNull(table.series()).horizon(System.currentTimeMillis());
+    if (nanos
+        ? purpose == Purpose.INSERT && number < Math.min(NANOS_MIN, 1000 * horizon)
+        : number < horizon) {
+      throw new SqlException(
+              SqlState.DATETIME_FIELD_OVERFLOW,
+              "the TTL of table %s would delete the row at once, because the integer %d in column %s counts %s since 1970"
+                  .formatted(
+                      Names.quote(table.name()),
+                      number,
+                      Names.quote(column.name()),
+                      nanos ? "nanoseconds" : "microseconds"))
+          .withHint(
+              "Convert seconds with "
+                  + (nanos ? "to_nanos(to_timestamp(n))." : "to_timestamp(n)."));
+    }
   }
 
   /// Loads a streamed value that its column cannot store in pieces.

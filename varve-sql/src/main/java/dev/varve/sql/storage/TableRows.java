@@ -103,6 +103,11 @@ public final class TableRows {
     return lastKey;
   }
 
+  /// Notes a row that an insert has merged with.
+  public void lastKey(byte[] key) {
+    lastKey = key;
+  }
+
   public WriteSet writes(Index index) {
     WriteSet known = transaction.findWrites(index.space());
     return known != null ? known : transaction.writes(transaction.state(index.space()));
@@ -157,7 +162,9 @@ public final class TableRows {
 
   /// A synced table numbers its rows without gaps, unless it is a time series.
   public boolean mayAppend() {
-    return transaction.store.gate.isOpen() && (watcher == null || timeColumn >= 0);
+    return transaction.store.gate.isOpen()
+        && (watcher == null || timeColumn >= 0)
+        && (table.series() == null || !table.series().deduplicates());
   }
 
   /// Returns null until the transaction has inserted enough rows for a segment, or is about to.

@@ -188,6 +188,9 @@ final class AlterTableParser {
       in.expect("as");
       return new Ddl.SetExpression(column, tables.parenthesizedExpression(), false);
     }
+    if ((in.at("set") || in.at("reset")) && in.peek(1).is("(")) {
+      return columnOptions(column);
+    }
     return columnHint() ? new Ddl.Hint(column, null) : alterIdentity(column);
   }
 
@@ -214,14 +217,27 @@ final class AlterTableParser {
       in.next();
       return tables.storageHint();
     }
-    if (!(in.at("set") || in.at("reset")) || !in.peek(1).is("(")) {
-      return false;
-    }
+    return false;
+  }
+
+  private static boolean isColumnOption(String name) {
+    return List.of("field", "kind", "deduplicate").contains(name)
+        || name.matches("channel_[0-9a-f]{16}");
+  }
+
+  private Ddl.Change columnOptions(Name column) {
+    boolean reset = in.at("reset");
     in.next();
-    if (!tables.optionList().keySet().stream().allMatch(name -> name.startsWith("n_distinct"))) {
-      throw in.error(SqlState.INVALID_PARAMETER_VALUE, "a column's only option is n_distinct");
+    Map<String, String> options = tables.optionList();
+    options.keySet().removeIf(name -> name.startsWith("n_distinct"));
+    if (!options.keySet().stream().allMatch(AlterTableParser::isColumnOption)) {
+      throw in.error(
+          SqlState.INVALID_PARAMETER_VALUE,
+          "a column's options are n_distinct, and in a time series field, kind and deduplicate");
     }
-    return true;
+    return options.isEmpty()
+        ? new Ddl.Hint(column, null)
+        : new Ddl.SetColumnOptions(column, options, reset);
   }
 
   private Ddl.Change alterIdentity(Name column) {

@@ -359,4 +359,8 @@ public sealed interface Ddl extends Statement {
 
   /// `SET (...)` or a table option of [CreateTable].
   record SetOptions(Map<String, String> options) implements Change {}
+
+  /// `ALTER COLUMN` with `SET (...)` or `RESET (...)`.
+  record SetColumnOptions(Name column, Map<String, String> options, boolean reset)
+      implements Change {}
 }

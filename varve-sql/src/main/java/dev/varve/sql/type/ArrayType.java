@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /// Arrays of one element type, with values of the class [ArrayValue]. The modifiers of an array
@@ -240,6 +241,35 @@ sealed class ArrayType extends DataType permits NumberListType {
             (value, context) ->
                 convert((ArrayValue) value, element.unconstrained(), false, context))
         : null;
+  }
+
+  /// Releases stored the arrays of a recording as JSON, and their queries must keep working.
+  @Override
+  public @Nullable Conversion to(SqlType target) {
+    return target.isJson()
+            && (element.isNumeric()
+                || element.equals(SqlType.BOOLEAN)
+                || element.equals(SqlType.TEXT))
+        ? Conversion.explicit(
+            (value, context) -> Casts.parse(json((ArrayValue) value), target, context))
+        : null;
+  }
+
+  private String json(ArrayValue array) {
+    if (array.dimensions() > 1) {
+      throw new SqlException(
+          SqlState.CANNOT_COERCE, "an array of several dimensions needs to_json");
+    }
+    StringJoiner text = new StringJoiner(",", "[", "]");
+    for (Object each : array.elements()) {
+      text.add(
+          each instanceof Double number && Double.isFinite(number)
+              ? element.equals(SqlType.REAL)
+                  ? Float.toString(number.floatValue())
+                  : number.toString()
+              : Json.of(each).text());
+    }
+    return text.toString();
   }
 
   @Override

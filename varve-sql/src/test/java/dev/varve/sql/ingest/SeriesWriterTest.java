@@ -146,12 +146,14 @@ class SeriesWriterTest {
     List<CompletableFuture<Void>> writers = new ArrayList<>();
     for (int seed = 0; seed < 3; seed++) {
       Random random = new Random(seed);
+      int first = 40 * seed;
       SeriesWriter own = new SeriesWriter(database.session(), 0, Cancellation::never);
       Runnable work =
           () -> {
             for (int i = 0; i < 40; i++) {
               Object value = values.get(random.nextInt(values.size()));
-              Outcome outcome = own.write(List.of(reading("t", i, "f" + random.nextInt(6), value)));
+              Outcome outcome =
+                  own.write(List.of(reading("t", first + i, "f" + random.nextInt(6), value)));
               assertEquals(new Outcome(1, 0, null), outcome);
             }
           };

@@ -7,7 +7,6 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +38,7 @@ public final class McapWriter {
   private final Map<RecordKind, List<byte[]>> summary = new TreeMap<>();
   private final Map<List<Object>, Integer> schemas = new HashMap<>();
   private final Map<Integer, Long> counts = new TreeMap<>();
-  private final ByteArrayOutputStream chunk = new ByteArrayOutputStream();
+  private ByteArrayOutputStream chunk = new ByteArrayOutputStream();
   private final Map<Integer, ByteArrayOutputStream> indexes = new TreeMap<>();
   private final Span fileTimes = new Span();
   private Span chunkTimes = new Span();
@@ -80,7 +79,9 @@ public final class McapWriter {
         indexes.computeIfAbsent(channel, _ -> new ByteArrayOutputStream());
     Wire.U64.write(index, logTime);
     Wire.U64.write(index, chunk.size());
-    chunk.writeBytes(RecordKind.MESSAGE.encode(channel, sequence, logTime, publishTime, data));
+    chunk.writeBytes(
+        RecordKind.MESSAGE.head(data.length, channel, sequence, logTime, publishTime, new byte[0]));
+    chunk.writeBytes(data);
     counts.merge(channel, 1L, Long::sum);
     fileTimes.add(logTime);
     chunkTimes.add(logTime);
@@ -123,18 +124,21 @@ public final class McapWriter {
       return;
     }
     byte[] records = chunk.toByteArray();
+    chunk = new ByteArrayOutputStream();
     byte[] packed = new byte[zstd.compressedSizeMax(records.length)];
-    packed = Arrays.copyOf(packed, zstd.compress(records, 0, records.length, packed, 0));
+    int size = zstd.compress(records, 0, records.length, packed, 0);
     long start = position;
     write(
-        RecordKind.CHUNK.encode(
+        RecordKind.CHUNK.head(
+            size,
             chunkTimes.first,
             chunkTimes.last,
             records.length,
             Wire.crc(ByteBuffer.wrap(records)),
             "zstd",
-            packed.length,
-            packed));
+            size,
+            new byte[0]));
+    write(packed, size);
     long end = position;
     Map<Integer, Long> offsets = new TreeMap<>();
     for (var index : indexes.entrySet()) {
@@ -150,9 +154,9 @@ public final class McapWriter {
         offsets,
         position - end,
         "zstd",
-        packed.length,
+        size,
         records.length);
-    chunk.reset();
+
     indexes.clear();
     chunkTimes = new Span();
     out.flush();
@@ -205,8 +209,12 @@ public final class McapWriter {
   }
 
   private void write(byte[] bytes) throws IOException {
-    out.write(bytes);
-    crc.update(bytes);
-    position += bytes.length;
+    write(bytes, bytes.length);
+  }
+
+  private void write(byte[] bytes, int length) throws IOException {
+    out.write(bytes, 0, length);
+    crc.update(bytes, 0, length);
+    position += length;
   }
 }

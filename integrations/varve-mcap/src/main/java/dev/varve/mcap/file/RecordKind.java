@@ -70,6 +70,11 @@ public enum RecordKind {
 
   /// Encodes a whole record from its field values.
   public byte[] encode(Object... values) {
+    return head(0, values);
+  }
+
+  /// Encodes a record whose last field has `following` more bytes, which the caller writes.
+  byte[] head(int following, Object... values) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.writeBytes(new byte[PREFIX_BYTES]);
     for (int i = 0; i < wires.size(); i++) {
@@ -79,7 +84,7 @@ public enum RecordKind {
     ByteBuffer.wrap(bytes)
         .order(ByteOrder.LITTLE_ENDIAN)
         .put((byte) opcode)
-        .putLong(bytes.length - PREFIX_BYTES);
+        .putLong((long) bytes.length - PREFIX_BYTES + following);
     return bytes;
   }
 }

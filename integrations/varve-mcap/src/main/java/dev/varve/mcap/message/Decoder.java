@@ -2,6 +2,7 @@ package dev.varve.mcap.message;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.sql.ingest.Cutter;
 import java.util.Map;
 
 /// Decodes the messages of one channel.
@@ -16,7 +17,12 @@ public interface Decoder {
   int PATH_LENGTH_MAX = 1000;
 
   /// Returns the fields of a message in their order. Nested objects are flattened.
-  Map<Field, Object> decode(byte[] message) throws DecodeException;
+  default Map<Field, Object> decode(byte[] message) throws DecodeException {
+    return decode(message, new Cutter(message, null));
+  }
+
+  /// Likewise, and cuts each value out of the message.
+  Map<Field, Object> decode(byte[] message, Cutter holes) throws DecodeException;
 
   /// Returns a channel's decoder. If the channel is not supported, each call to it throws the
   /// reason.
@@ -43,9 +49,9 @@ public interface Decoder {
       }
       RosSchema types =
           new RosSchema(schemaName, new String(schema, UTF_8), encoding.equals("ros1"));
-      return message -> new RosMessage(types, message).decode();
+      return (message, holes) -> new RosMessage(types, message, holes).decode();
     } catch (DecodeException e) {
-      return _ -> {
+      return (_, _) -> {
         throw e;
       };
     }

@@ -7,7 +7,13 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
+import dev.varve.sql.ingest.ByteRange;
+import dev.varve.sql.ingest.Cutter;
+import dev.varve.sql.ingest.Form;
+import dev.varve.sql.ingest.LongArray;
+import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.SqlType;
 import java.io.IOException;
@@ -27,14 +33,16 @@ record ProtobufDecoder(Descriptor type) implements Decoder {
   private static final int VALUES_PER_MESSAGE = 10;
 
   @Override
-  public Map<Field, Object> decode(byte[] message) throws DecodeException {
+  public Map<Field, Object> decode(byte[] message, Cutter holes) throws DecodeException {
     Map<Field, Object> fields = new LinkedHashMap<>();
     try {
       if (count(CodedInputStream.newInstance(message), type, 1) > VALUES_MAX) {
         throw new DecodeException("the message has more than " + VALUES_MAX + " values");
       }
-      Message parsed = DynamicMessage.newBuilder(type).mergeFrom(message).buildPartial();
-      flatten(parsed, "", fields, new StringBuilder());
+      CodedInputStream in = UnsafeByteOperations.unsafeWrap(message).newCodedInput();
+      in.enableAliasing(true);
+      Message parsed = DynamicMessage.newBuilder(type).mergeFrom(in).buildPartial();
+      flatten(parsed, "", fields, new StringBuilder(), holes);
     } catch (IOException | RuntimeException e) {
       // A descriptor that breaks the rules may fail only when it is used.
       throw new DecodeException("invalid Protobuf: " + e.getMessage());
@@ -94,7 +102,7 @@ record ProtobufDecoder(Descriptor type) implements Decoder {
 
   /// `json` holds the text of all arrays so far, so that one limit covers the message.
   private static void flatten(
-      Message message, String parent, Map<Field, Object> fields, StringBuilder json)
+      Message message, String parent, Map<Field, Object> fields, StringBuilder json, Cutter holes)
       throws DecodeException {
     for (FieldDescriptor field : present(message)) {
       String path = parent + "/" + field.getName();
@@ -102,15 +110,28 @@ record ProtobufDecoder(Descriptor type) implements Decoder {
       if (fields.size() == FIELDS_MAX || path.length() > PATH_LENGTH_MAX) {
         throw new DecodeException("the message exceeds the limit on fields or name length");
       }
-      if (field.isRepeated()) {
+      holes.field(path);
+      if (value instanceof List<?> list
+          && !isMessage(field)
+          && form(field) != Form.BYTES
+          && list.size() <= LongArray.ELEMENTS_MAX) {
+        ArrayValue array = array(field, list, holes);
+        fields.put(new Field(path, array.type()), array);
+      } else if (field.isRepeated()) {
         int start = json.length();
         append(json, field, value);
         fields.put(new Field(path, SqlType.JSON), new Json(json.substring(start)));
       } else if (value instanceof Message nested) {
-        flatten(nested, path, fields, json);
+        flatten(nested, path, fields, json, holes);
       } else {
-        Object scalar = scalar(field, value);
-        fields.put(new Field(path, sqlType(scalar)), scalar);
+        Object scalar =
+            value instanceof ByteString bytes
+                ? ByteRange.of(bytes.asReadOnlyByteBuffer())
+                : scalar(field, value);
+        fields.put(new Field(path, sqlType(field)), scalar);
+        if (message.hasField(field)) {
+          holes.find(form(field), scalar);
+        }
       }
     }
   }
@@ -129,15 +150,38 @@ record ProtobufDecoder(Descriptor type) implements Decoder {
     };
   }
 
-  private static SqlType sqlType(Object scalar) {
-    return switch (scalar) {
-      case Boolean _ -> SqlType.BOOLEAN;
-      case Long _ -> SqlType.BIGINT;
-      case BigDecimal _ -> SqlType.DECIMAL;
-      case Float _ -> SqlType.REAL;
-      case Double _ -> SqlType.DOUBLE;
-      case String _ -> SqlType.TEXT;
-      default -> SqlType.BYTES;
+  private static ArrayValue array(FieldDescriptor field, List<?> list, Cutter holes) {
+    Object[] elements = new Object[list.size()];
+    for (int i = 0; i < elements.length; i++) {
+      Object element = scalar(field, list.get(i));
+      elements[i] = element instanceof Float single ? (Object) single.doubleValue() : element;
+      holes.find(form(field), element);
+    }
+    return ArrayValue.of(sqlType(field), elements);
+  }
+
+  private static Form form(FieldDescriptor field) {
+    return switch (field.getType()) {
+      case FLOAT -> Form.FLOAT32;
+      case DOUBLE -> Form.FLOAT64;
+      case FIXED32, SFIXED32 -> Form.INT32;
+      case FIXED64, SFIXED64 -> Form.INT64;
+      case STRING -> Form.UTF8;
+      case BYTES -> Form.BYTES;
+      case ENUM, SINT32, SINT64 -> Form.SKIP;
+      default -> Form.VARINT;
+    };
+  }
+
+  private static SqlType sqlType(FieldDescriptor field) {
+    return switch (field.getType()) {
+      case BOOL -> SqlType.BOOLEAN;
+      case UINT64, FIXED64 -> SqlType.DECIMAL;
+      case FLOAT -> SqlType.REAL;
+      case DOUBLE -> SqlType.DOUBLE;
+      case STRING, ENUM -> SqlType.TEXT;
+      case BYTES -> SqlType.BYTES;
+      default -> SqlType.BIGINT;
     };
   }
 

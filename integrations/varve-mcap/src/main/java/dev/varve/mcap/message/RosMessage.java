@@ -3,6 +3,12 @@ package dev.varve.mcap.message;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.mcap.message.RosSchema.Member;
+import dev.varve.sql.ingest.ByteRange;
+import dev.varve.sql.ingest.Cutter;
+import dev.varve.sql.ingest.FieldTypes;
+import dev.varve.sql.ingest.Form;
+import dev.varve.sql.ingest.LongArray;
+import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.SqlType;
 import java.math.BigDecimal;
@@ -11,6 +17,7 @@ import java.nio.ByteOrder;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Decodes one ROS message. ROS 2 uses plain CDR in either byte order. ROS 1 has the same layout in
 /// little-endian order, without a header, padding or string terminators.
@@ -20,6 +27,7 @@ final class RosMessage {
 
   private final RosSchema schema;
   private final ByteBuffer in;
+  private final Cutter holes;
   private final Map<Field, Object> fields = new LinkedHashMap<>();
 
   /// The text of all arrays so far, so that one limit covers the message.
@@ -28,7 +36,15 @@ final class RosMessage {
   /// An empty type takes no bytes in ROS 1, so the message's size does not bound their number.
   private int emptyLeft = Decoder.FIELDS_MAX;
 
-  RosMessage(RosSchema schema, byte[] message) throws DecodeException {
+  /// Reads a part of a message again, without cutting it.
+  private RosMessage(RosSchema schema, ByteBuffer in) {
+    this.schema = schema;
+    this.in = in;
+    holes = new Cutter(in.array(), null);
+  }
+
+  RosMessage(RosSchema schema, byte[] message, Cutter holes) throws DecodeException {
+    this.holes = holes;
     this.schema = schema;
     if (schema.ros1) {
       in = ByteBuffer.wrap(message).order(ByteOrder.LITTLE_ENDIAN);
@@ -37,6 +53,9 @@ final class RosMessage {
     }
     if (message.length < HEADER_BYTES || message[0] != 0 || (message[1] & ~1) != 0) {
       throw new DecodeException("the message is not plain CDR");
+    }
+    if (message[1] == 0) {
+      holes.bigEndian();
     }
     in =
         ByteBuffer.wrap(message)
@@ -67,6 +86,7 @@ final class RosMessage {
       } else if (member.type().contains("/")) {
         flatten(member.type(), path, depth + 1);
       } else {
+        holes.field(path);
         fields.put(new Field(path, sqlType(member.type())), primitive(member.type()));
       }
     }
@@ -91,12 +111,42 @@ final class RosMessage {
   }
 
   private void array(Member member, String path, int depth) throws DecodeException {
-    if (member.type().equals("uint8")) {
-      fields.put(new Field(path, SqlType.BYTES), bytes(member.count()));
+    holes.field(path);
+    String type = member.type();
+    ByteBuffer start = in.duplicate().order(in.order());
+    int count = count(member.count());
+    int width = form(type).width;
+    Object value;
+    if (type.equals("uint8")) {
+      value = bytes(count);
+    } else if (count <= LongArray.ELEMENTS_MAX && !type.contains("/")) {
+      Object[] elements = new Object[count];
+      for (int i = 0; i < count; i++) {
+        Object element = primitive(type);
+        elements[i] = element instanceof Float single ? (Object) single.doubleValue() : element;
+      }
+      value = ArrayValue.of(sqlType(type), elements);
+    } else if (width > 0) {
+      var _ = aligned(width);
+      value = new LongArray(bytes((long) count * width), () -> again(start, member));
     } else {
-      int start = json.length();
-      appendArray(member, depth);
-      fields.put(new Field(path, SqlType.JSON), new Json(json.substring(start)));
+      in.position(start.position());
+      value = asJson(member, depth);
+    }
+    fields.put(new Field(path, FieldTypes.of(value)), value);
+  }
+
+  private Json asJson(Member member, int depth) throws DecodeException {
+    int start = json.length();
+    appendArray(member, depth);
+    return new Json(json.substring(start));
+  }
+
+  private @Nullable Json again(ByteBuffer start, Member member) {
+    try {
+      return new RosMessage(schema, start.duplicate().order(start.order())).asJson(member, 1);
+    } catch (DecodeException _) {
+      return null;
     }
   }
 
@@ -155,6 +205,37 @@ final class RosMessage {
   }
 
   private Object primitive(String type) throws DecodeException {
+    if (type.equals("string")) {
+      int size = count(RosSchema.SEQUENCE);
+      int length = Math.max(0, size - (schema.ros1 ? 0 : 1));
+      String text = new String(in.array(), offset(), length, UTF_8);
+      holes.cut(offset(), length, Form.UTF8, text);
+      in.position(in.position() + size);
+      return text;
+    }
+    Object value = number(type);
+    Form form = form(type);
+    holes.cut(offset() - form.width, form.width, form, value);
+    return value;
+  }
+
+  private int offset() {
+    return in.arrayOffset() + in.position();
+  }
+
+  private static Form form(String type) {
+    return switch (type) {
+      case "bool", "int8", "uint8" -> Form.INT8;
+      case "int16", "uint16" -> Form.INT16;
+      case "int32", "uint32" -> Form.INT32;
+      case "int64", "uint64" -> Form.INT64;
+      case "float32" -> Form.FLOAT32;
+      case "float64" -> Form.FLOAT64;
+      default -> Form.UTF8;
+    };
+  }
+
+  private Object number(String type) throws DecodeException {
     return switch (type) {
       case "bool" -> aligned(1).get() != 0;
       case "int8" -> (long) aligned(1).get();
@@ -167,18 +248,17 @@ final class RosMessage {
       case "uint64" -> new BigDecimal(Long.toUnsignedString(aligned(8).getLong()));
       case "float32" -> aligned(4).getFloat();
       case "float64" -> aligned(8).getDouble();
-      case "string" -> {
-        byte[] terminated = bytes(RosSchema.SEQUENCE);
-        yield new String(
-            terminated, 0, Math.max(0, terminated.length - (schema.ros1 ? 0 : 1)), UTF_8);
-      }
+
       default -> throw new DecodeException("the type " + type + " is not supported");
     };
   }
 
-  private byte[] bytes(int declared) throws DecodeException {
-    byte[] bytes = new byte[count(declared)];
-    in.get(bytes);
+  private Object bytes(long length) throws DecodeException {
+    int size = (int) Math.min(length, Integer.MAX_VALUE);
+    require(size);
+    Object bytes = ByteRange.of(in.slice(in.position(), size));
+    holes.cut(offset(), size, Form.BYTES, bytes);
+    in.position(in.position() + size);
     return bytes;
   }
 

@@ -1,6 +1,7 @@
 package dev.varve.mcap.message;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -12,9 +13,14 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.TextFormat;
+import dev.varve.sql.ingest.Channel;
+import dev.varve.sql.ingest.Cutter;
+import dev.varve.sql.ingest.Reading;
+import dev.varve.sql.ingest.Template;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -77,13 +83,29 @@ class DecoderTest {
 
   @Test
   void protobuf_has_defaults_except_where_a_field_can_be_absent() throws Exception {
-    assertEquals("/mode=IDLE /count=0 /ranges=[] /tags={}", text(decoder.decode(new byte[0])));
+    assertEquals("/mode=IDLE /count=0 /ranges={} /tags={}", text(decoder.decode(new byte[0])));
     assertEquals(
-        "/at/seconds=5 /at/nanos=0 /mode=RUN /count=18446744073709551615 /ranges=[0.1,\"NaN\"]"
-            + " /next/mode=IDLE /next/count=0 /next/ranges=[] /next/tags={}"
+        "/at/seconds=5 /at/nanos=0 /mode=RUN /count=18446744073709551615 /ranges={0.1,NaN}"
+            + " /next/mode=IDLE /next/count=0 /next/ranges={} /next/tags={}"
             + " /tags={\"4000000000\":\"aGk=\"}",
         text(decoder.decode(encode(STATE))));
-    assertEquals("/mode=9 /count=0 /ranges=[] /tags={}", text(decoder.decode(new byte[] {16, 9})));
+    assertEquals("/mode=9 /count=0 /ranges={} /tags={}", text(decoder.decode(new byte[] {16, 9})));
+  }
+
+  @Test
+  void protobuf_is_rebuilt_from_its_fields() throws Exception {
+    byte[] message = encode(STATE + " ranges: 1.5".repeat(500));
+    Cutter holes = new Cutter(message, new Channel("t", "", "", "", "", Map.of()).stored());
+    Map<String, Object> fields = new HashMap<>();
+    decoder.decode(message, holes).forEach((field, value) -> fields.put(field.path(), value));
+    holes.addTo(fields);
+    byte[] template = ((Template) fields.get(Reading.MESSAGE)).with(Map.of());
+    assertTrue(template.length < 100);
+    assertArrayEquals(
+        message,
+        Template.rebuild(
+            template,
+            fields.keySet().stream().collect(Collectors.toMap(Template::hash, fields::get))));
   }
 
   @Test

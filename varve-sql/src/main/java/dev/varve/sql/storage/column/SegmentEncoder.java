@@ -266,6 +266,9 @@ public final class SegmentEncoder {
   /// The store's own compression decodes faster, but does not help a table's size limit or its log.
   private boolean deflates(SqlType type) {
     TimeSeries series = source.table.series();
+    if (series != null && !series.fields().isEmpty()) {
+      return type.kind() != SqlType.Kind.VECTOR;
+    }
     return (type.kind() == SqlType.Kind.TEXT || type.kind() == SqlType.Kind.JSON)
         && (rows <= FEW_ROWS || (series != null && series.hasRetention()));
   }

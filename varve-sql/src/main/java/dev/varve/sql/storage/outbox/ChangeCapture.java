@@ -138,7 +138,10 @@ final class ChangeCapture implements RowWatcher {
 
   @Override
   public void removing(StatementContext context, Node old, boolean moves) {
-    if (transaction.purpose() == SqlTransaction.Purpose.EVICT) {
+    // Databases keep the body with which drop_chunks was installed, and that is a plain DELETE.
+    if (transaction.purpose() == SqlTransaction.Purpose.EVICT
+        || (isSeries
+            && transaction.nesting().isIn(context.schema(), "timescaledb", "drop_chunks"))) {
       evicted(context, old);
     } else {
       if (moves && synced.hasFirstTime(table, old.key)) {

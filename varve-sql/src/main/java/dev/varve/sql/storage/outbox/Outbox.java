@@ -42,7 +42,9 @@ public final class Outbox implements AutoCloseable {
     STORE,
     DELETE,
     /// Deletes a row of a time series only if it has this time, because it may have moved.
-    DELETE_AT
+    DELETE_AT,
+    /// Lists a row as rejected, because it is too large. It needs the same columns as a deletion.
+    SET_ASIDE
   }
 
   /// A row to store or to remove. A deletion needs only the [RowIdentity#columns].
@@ -174,6 +176,11 @@ public final class Outbox implements AutoCloseable {
     return table(store.schema());
   }
 
+  /// Returns the name of the table's schema.
+  public String schemaName() {
+    return store.schema().schemaName(table());
+  }
+
   /// Returns whether the name now means another table, or [#successor] has failed. A table that was
   /// renamed stays until its old name is taken.
   public boolean isReplaced() {
@@ -204,6 +211,22 @@ public final class Outbox implements AutoCloseable {
   /// Returns whether the table has pinned ranges.
   public boolean hasPins() {
     return !Pins.committed(store, id).isEmpty();
+  }
+
+  /// Returns the pinned ranges in microseconds.
+  public List<PinAccess.Range> pins() {
+    Table table = store.schema().findTable(id);
+    int unit = table != null && table.series() != null && table.timeType().isInteger() ? 1000 : 1;
+    return Pins.committed(store, id).stream()
+        .map(
+            pin ->
+                new PinAccess.Range(Math.floorDiv(pin.from(), unit), Math.floorDiv(pin.to(), unit)))
+        .toList();
+  }
+
+  /// Returns the age beyond which the base has every change.
+  public Duration lag() {
+    return age(completeNanos);
   }
 
   /// Returns whether the base is known to have all that was committed before a [System#nanoTime].

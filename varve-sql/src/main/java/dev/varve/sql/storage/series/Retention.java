@@ -67,6 +67,7 @@ final class Retention {
   private final Map<Space, ExpiryClock> announced = new HashMap<>();
   private final Map<Space, List<PinAccess.Range>> spared = new HashMap<>();
   private final Set<Space> overPinned = new HashSet<>();
+  private Map<Space, Long> shares = Map.of();
   private @Nullable ScheduledExecutorService timer;
   private String lastFailure = "";
   private volatile boolean closed;
@@ -91,6 +92,9 @@ final class Retention {
   }
 
   private void enforceAll(boolean onTimer) {
+    if (!prepare()) {
+      return;
+    }
     for (Table table : store.schema().catalog().timeSeries()) {
       if (table.series() != null && table.series().hasRetention()) {
         enforce(table, onTimer);
@@ -99,6 +103,33 @@ final class Retention {
         }
       }
     }
+  }
+
+  /// Returns false if nothing may be deleted.
+  private synchronized boolean prepare() {
+    if (closed || store.isReadOnly()) {
+      return false;
+    }
+    for (Map<Space, ?> each : List.<Map<Space, ?>>of(orders, sizesSeen, announced, spared)) {
+      each.keySet().removeIf(space -> store.find(space) == null);
+    }
+    try {
+      shares = SizeGroups.limits(store);
+    } catch (RuntimeException _) {
+      // Each table's own check reads the same entries, and reports the error.
+      shares = Map.of();
+    }
+    return true;
+  }
+
+  /// Returns whether a table needs no transaction, as most of a recording's do.
+  private boolean isWithinSize(Table table, SeriesView latest) {
+    TimeSeries series = requireNonNull(table.series());
+    return series.ttlSeconds() == 0
+        && series.rollUp() == null
+        && !orders.containsKey(table.space())
+        && !shares.containsKey(table.space())
+        && latest.size() <= series.maxBytes();
   }
 
   /// Scans a growing table shortly before it reaches its limit, or just after, so that no commit
@@ -146,17 +177,15 @@ final class Retention {
       return;
     }
     startTimer();
-    orders.keySet().removeIf(space -> store.find(space) == null);
-    sizesSeen.keySet().removeIf(space -> store.find(space) == null);
-    announced.keySet().removeIf(space -> store.find(space) == null);
-    spared.keySet().removeIf(space -> store.find(space) == null);
     try {
       long horizon =
           SeriesTimes.fromMicros(
               RollUps.of(store).coarsen(table, checkedHorizon(table)), table.timeType());
       SeriesView latest =
           new SeriesView(store.columns, table.space(), store.latest(table.space()), false);
-      for (boolean more = true; more && !closed; more = more && letCommitsPass(onTimer)) {
+      for (boolean more = !isWithinSize(table, latest);
+          more && !closed;
+          more = more && letCommitsPass(onTimer)) {
         try (SqlTransaction transaction =
             store.begin(Isolation.READ_COMMITTED, false, new Interrupts())) {
           transaction.waits = false;
@@ -226,6 +255,10 @@ final class Retention {
 
   /// Returns the size limit, raised by what pinned rows take beyond their share.
   private long limit(Table table, SeriesView view, List<PinAccess.Range> pins) {
+    Long share = shares.get(table.space());
+    if (share != null) {
+      return share;
+    }
     long maxBytes = requireNonNull(table.series()).maxBytes();
     long excess =
         maxBytes > 0 && view.size() > maxBytes ? Pins.bytes(view, pins) - Pins.share(maxBytes) : 0;

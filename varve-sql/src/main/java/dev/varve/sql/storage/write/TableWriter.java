@@ -8,6 +8,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Publication;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.storage.IndexKeys;
 import dev.varve.sql.storage.LiveState;
@@ -26,6 +27,7 @@ import dev.varve.sql.syntax.RoutineCommand.Timing;
 import dev.varve.sql.txn.RowCounts;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.txn.WriteSet.Node;
+import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.Arrays;
@@ -54,6 +56,7 @@ public final class TableWriter implements StatementWriter {
   boolean routed;
 
   private @Nullable DisplacedRows displaced;
+  private final @Nullable Duplicates duplicates;
   private final @Nullable ForeignKeys foreignKeys;
   private final @Nullable Triggers triggers;
 
@@ -91,6 +94,9 @@ public final class TableWriter implements StatementWriter {
         table.isPartitioned() ? new PartitionWriter(context, rows, requireNonNull(triggers)) : null;
     remote = RemoteRows.of(context, table);
     recorder = ChangeRecorder.of(context, table);
+    TimeSeries series = table.series();
+    duplicates =
+        series != null && series.deduplicates() ? new Duplicates(context, rows, series) : null;
   }
 
   /// In PostgreSQL triggers enforce foreign keys, so what turns all triggers off does that too.
@@ -330,8 +336,36 @@ public final class TableWriter implements StatementWriter {
     return givesNumber;
   }
 
+  /// Gives a row of a time series the values of a new one with its time and key, except for nulls.
+  private void merge(Node node, @Nullable Object[] row) {
+    if (context.schema().entry(table.id()).flags().contains(Entry.Flag.ROW_SECURITY)) {
+      throw new SqlException(
+          SqlState.UNIQUE_VIOLATION,
+          "table "
+              + Names.quote(table.name())
+              + " has a row of this time and key, and rows under row security are not merged");
+    }
+    Object[] old = requireNonNull(read(node));
+    @Nullable Object[] merged = new Object[row.length];
+    Arrays.setAll(merged, i -> row[i] != null ? row[i] : old[i]);
+    if (!Arrays.deepEquals(old, merged)) {
+      var _ = change(node, old, merged);
+    }
+    rows.lastKey(node.key);
+    report(row);
+  }
+
   private void add(@Nullable Object[] row, boolean givesNumber) {
-    rows.add(context, rows.key(row, null), row, false);
+    Node same = duplicates == null ? null : duplicates.find(row);
+    if (same != null) {
+      merge(same, row);
+      return;
+    }
+    byte[] key = rows.key(row, null);
+    rows.add(context, key, row, false);
+    if (duplicates != null) {
+      duplicates.added(key, row);
+    }
     if (displaced != null && displaced.blocks(row)) {
       displaced.publishDeletions();
     }

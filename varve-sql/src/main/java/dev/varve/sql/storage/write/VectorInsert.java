@@ -1,5 +1,7 @@
 package dev.varve.sql.storage.write;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.LiveState;
@@ -15,6 +17,7 @@ import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.Dictionary;
+import dev.varve.sql.type.SeriesTimes;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.util.Arrays;
@@ -120,6 +123,9 @@ public final class VectorInsert {
     } catch (SqlException _) {
       return false;
     }
+    if (count > 0 && startsExpired(columns)) {
+      return false;
+    }
     if (ZoneLags.apply(table)) {
       context.transaction().session().zoneLags.note(table, context.zone());
     }
@@ -134,6 +140,14 @@ public final class VectorInsert {
     }
     new LiveState(context).count(rows, RowCounts.Kind.INSERTED, appended ? count : 0);
     return appended;
+  }
+
+  /// Such a time may have been an integer, which [RowRules] rejects. Appended times are in order.
+  private boolean startsExpired(ColumnVector[] columns) {
+    int time = rows.rules.expiringColumn;
+    return time >= 0
+        && SeriesTimes.toMicros(columns[time].longs[0], table.timeType())
+            < requireNonNull(table.series()).horizon(System.currentTimeMillis());
   }
 
   private void raiseSequences(ColumnVector[] columns, int count) {

@@ -3,9 +3,14 @@ package dev.varve.mcap;
 import dev.varve.mcap.file.McapRecord;
 import dev.varve.mcap.message.Decoder;
 import dev.varve.mcap.message.Field;
+import dev.varve.sql.ingest.ByteRange;
+import dev.varve.sql.ingest.FieldTypes;
+import dev.varve.sql.ingest.LongArray;
+import dev.varve.sql.type.ArrayValue;
+import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.StreamedBytes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -15,28 +20,23 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The table of one topic. It gains a column for each new field.
-final class TopicTable {
-  static final String KEY = "ts, log_time, file_id, ordinal";
-  static final String PAYLOAD = "channel_id, sequence, publish_time, raw";
+/// The table of a topic that release 0.3.0 or earlier has imported: a row table with JSON arrays.
+/// It gains a column for each new field.
+final class ReleasedTopicTable {
+  private static final String KEY = "ts, log_time, file_id, ordinal";
+  private static final String PAYLOAD = "channel_id, sequence, publish_time, raw";
 
-  final String name;
+  private final String name;
   private final Sql sql;
   private final String topic;
   private final Map<Field, String> columns = new LinkedHashMap<>();
   private String insert;
 
-  TopicTable(Sql sql, String topic, String name) {
+  ReleasedTopicTable(Sql sql, String topic, String name) {
     this.sql = sql;
     this.topic = topic;
     this.name = name;
-    sql.update(
-        """
-        CREATE TABLE IF NOT EXISTS %s (ts TIMESTAMPTZ, log_time BIGINT, file_id BIGINT,
-          ordinal BIGINT, channel_id BIGINT NOT NULL, sequence BIGINT NOT NULL,
-          publish_time BIGINT NOT NULL, raw BYTEA NOT NULL, PRIMARY KEY (%s)) WITH (engine = lsm)
-        """
-            .formatted(Names.quote(name), KEY));
+
     var table = sql.session().schema().table(name);
     for (Sql.Row row :
         sql.rows("SELECT column_name, path FROM mcap_columns WHERE topic = ?", topic)) {
@@ -51,13 +51,8 @@ final class TopicTable {
     insert = insertStatement();
   }
 
-  /// Returns the `ts` of a log time.
-  static Instant timestamp(long nanos) {
-    return Instant.EPOCH.plusNanos(nanos).truncatedTo(ChronoUnit.MICROS);
-  }
-
   /// Adds the missing columns, and returns false if the limit leaves some out.
-  boolean addColumns(Set<Field> fields) {
+  private boolean addColumns(Set<Field> fields) {
     for (Field field : fields) {
       if (!columns.containsKey(field)) {
         if (columns.size() >= Decoder.FIELDS_MAX) {
@@ -87,14 +82,29 @@ final class TopicTable {
         .formatted(Names.quote(name), KEY, PAYLOAD, decoded, ", ?".repeat(columns.size()), KEY);
   }
 
-  /// Returns 1, or 0 if an earlier import added this message.
-  long insert(
-      long fileId, long ordinal, long channelId, McapRecord message, Map<Field, Object> fields) {
+  /// Returns whether every field has a column.
+  boolean insert(
+      long fileId, long ordinal, long channelId, McapRecord message, Map<Field, Object> decoded) {
+    Map<Field, Object> fields = new LinkedHashMap<>();
+    decoded.forEach(
+        (field, value) -> {
+          Object stored =
+              switch (value) {
+                case ArrayValue array -> Casts.convert(array, SqlType.JSON);
+                case LongArray array -> array.json().get();
+                case ByteRange bytes -> StreamedBytes.whole(bytes);
+                default -> value;
+              };
+          if (stored != null) {
+            fields.put(new Field(field.path(), FieldTypes.of(stored)), stored);
+          }
+        });
+    boolean fits = addColumns(fields.keySet());
     long time = message.number("log_time");
     List<@Nullable Object> values = new ArrayList<>();
     Collections.addAll(
         values,
-        timestamp(time),
+        Clip.timestamp(time),
         time,
         fileId,
         ordinal,
@@ -103,6 +113,7 @@ final class TopicTable {
         message.get("publish_time"),
         message.get("data"));
     columns.keySet().forEach(field -> values.add(fields.get(field)));
-    return sql.update(insert, values.toArray());
+    sql.update(insert, values.toArray());
+    return fits && fields.size() == decoded.size();
   }
 }

@@ -1,0 +1,147 @@
+package dev.varve.cli.record;
+
+import static java.util.Objects.requireNonNull;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// Takes large payloads out of the stream before the MQTT client reads it, and leaves a token in
+/// their place.
+///
+/// The client would hold several copies of such a payload. If it declared a maximum size instead,
+/// the broker would discard a larger message without telling it, and the loss could not be counted.
+///
+/// @threads the event loop's
+final class LargePayloads {
+  static final int BYTES_MIN = 256 << 10;
+  private static final int PUBLISH = 3;
+  private static final int TOKEN_BYTES = 16;
+
+  /// A payload, without its bytes if it is over the limit.
+  @SuppressWarnings("ArrayRecordComponent")
+  record Payload(int size, byte @Nullable [] bytes) {}
+
+  private final boolean mqtt5;
+  private final int limit;
+  private final Map<UUID, Payload> taken = new HashMap<>();
+
+  LargePayloads(boolean mqtt5, int limit) {
+    this.mqtt5 = mqtt5;
+    this.limit = limit;
+  }
+
+  /// Returns the payload that the client has delivered, or for which that is the token.
+  Payload resolve(ByteBuffer delivered) {
+    int size = delivered.remaining();
+    int at = delivered.position();
+    Payload large =
+        size == TOKEN_BYTES
+            ? taken.remove(new UUID(delivered.getLong(at), delivered.getLong(at + Long.BYTES)))
+            : null;
+    if (large != null) {
+      return large;
+    }
+    byte[] bytes = new byte[size];
+    delivered.get(at, bytes);
+    return new Payload(size, size > limit ? null : bytes);
+  }
+
+  /// Returns the handler for a new connection.
+  ByteToMessageDecoder handler() {
+    taken.clear();
+    return new Handler();
+  }
+
+  private final class Handler extends ByteToMessageDecoder {
+    /// The bytes of the current packet that have yet to come.
+    private int left;
+
+    /// A large packet's first byte and variable header.
+    private byte @Nullable [] header;
+
+    private @Nullable Payload payload;
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+      if (left == 0 && !start(in)) {
+        return;
+      }
+      int length = Math.min(left, in.readableBytes());
+      Payload large = payload;
+      if (large == null) {
+        out.add(in.readRetainedSlice(length));
+      } else if (large.bytes == null) {
+        in.skipBytes(length);
+      } else {
+        in.readBytes(large.bytes, large.size - left, length);
+      }
+      left -= length;
+      if (large != null && left == 0) {
+        out.add(replacement(context, requireNonNull(header), large));
+        payload = null;
+      }
+    }
+
+    /// Returns false if the packet's headers are incomplete.
+    private boolean start(ByteBuf in) {
+      ByteBuf packet = in.slice();
+      int first = packet.readUnsignedByte();
+      int size = number(packet);
+      int fixed = packet.readerIndex();
+      boolean large = first >> 4 == PUBLISH && size >= BYTES_MIN;
+      if (size < 0 || (large && packet.readableBytes() < BYTES_MIN)) {
+        return false;
+      }
+      if (!large) {
+        left = fixed + size;
+        return true;
+      }
+      packet.skipBytes(packet.readUnsignedShort() + ((first & 6) == 0 ? 0 : Short.BYTES));
+      int named = packet.readerIndex() - fixed;
+      int properties = mqtt5 ? number(packet) : 0;
+      int skipped = packet.readerIndex() - fixed + properties;
+      // The recorder reads no properties, so a length of 0 takes their place.
+      header = new byte[1 + named + (mqtt5 ? 1 : 0)];
+      header[0] = (byte) first;
+      packet.getBytes(fixed, header, 1, named);
+      boolean kept = skipped <= BYTES_MIN && size - skipped <= limit;
+      left = kept ? size - skipped : size;
+      in.skipBytes(fixed + size - left);
+      payload = new Payload(left, kept ? new byte[left] : null);
+      return true;
+    }
+
+    private ByteBuf replacement(ChannelHandlerContext context, byte[] start, Payload large) {
+      UUID token = UUID.randomUUID();
+      taken.put(token, large);
+      ByteBuf packet = context.alloc().buffer().writeByte(start[0]);
+      for (int rest = start.length - 1 + TOKEN_BYTES; rest > 0; rest >>= 7) {
+        packet.writeByte(rest > 0x7f ? rest | 0x80 : rest);
+      }
+      return packet
+          .writeBytes(start, 1, start.length - 1)
+          .writeLong(token.getMostSignificantBits())
+          .writeLong(token.getLeastSignificantBits());
+    }
+
+    /// Reads a number of up to four bytes, or returns -1 if it is incomplete.
+    private static int number(ByteBuf in) {
+      int value = 0;
+      for (int shift = 0; in.isReadable(); shift += 7) {
+        byte next = in.readByte();
+        value |= (next & 0x7f) << shift;
+        if (next >= 0 || shift == 21) {
+          return value;
+        }
+      }
+      return -1;
+    }
+  }
+}

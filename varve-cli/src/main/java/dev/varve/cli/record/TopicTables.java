@@ -1,0 +1,134 @@
+package dev.varve.cli.record;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.RecordedField;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.ingest.Origin;
+import dev.varve.sql.ingest.Reading;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses the table of each topic, and applies the recording's cap to it.
+///
+/// @threads one at a time
+final class TopicTables {
+  private static final long DEFAULT_MAX_SIZE = 1L << 30;
+  private static final int CACHED_MAX = 4096;
+
+  private final Session session;
+  private final Subscription subscription;
+  private final Map<String, String> names = new HashMap<>();
+  private final Set<String> capped = new HashSet<>();
+
+  TopicTables(Session session, Subscription subscription) {
+    this.session = session;
+    this.subscription = subscription;
+  }
+
+  /// Returns the options of new tables, as SQL.
+  String options() {
+    long size = requireNonNullElse(subscription.maxSize(), DEFAULT_MAX_SIZE);
+    return "max_size = '"
+        + (size == 0 ? "none" : size)
+        + "', size_group = "
+        + requireNonNullElse(group(), "none");
+  }
+
+  private @Nullable String group() {
+    return subscription.sharedSize() ? "recording" : null;
+  }
+
+  /// Returns the tables whose names are known before any message has arrived.
+  List<String> known() {
+    return subscription.table() != null
+        ? List.of(subscription.table())
+        : new Topics(subscription.topics()).literals().stream().map(this::of).toList();
+  }
+
+  String of(String topic) {
+    if (names.size() == CACHED_MAX) {
+      names.clear();
+    }
+    return subscription.table() != null
+        ? subscription.table()
+        : topic.length() > 1000 ? choose(topic) : names.computeIfAbsent(topic, this::choose);
+  }
+
+  /// Release 0.3.0 has imported topics into row tables, which take only the messages of files.
+  private String choose(String topic) {
+    String name = Origin.RECORDER.name(topic);
+    Table table = session.schema().findTable(name);
+    return table != null
+            && table.series() == null
+            && table.columnIndex("file_id") >= 0
+            && table.columnIndex("channel_id") >= 0
+        ? name + "_live"
+        : name;
+  }
+
+  /// Gives the cap to all tables that share it, including those whose topics are silent now.
+  void capGroup() {
+    for (Table table : session.schema().tables()) {
+      if (group() != null
+          && table.series() != null
+          && Objects.equals(group(), table.series().sizeGroup())) {
+        cap(table.name());
+      }
+    }
+  }
+
+  /// Applies a cap that the user has given to an existing time series, once.
+  void cap(String name) {
+    Long size = subscription.maxSize();
+    Table table = size == null || capped.contains(name) ? null : session.schema().findTable(name);
+    if (size != null && table != null && table.series() != null) {
+      if (table.series().maxBytes() != size
+          || !Objects.equals(table.series().sizeGroup(), group())) {
+        session.execute("ALTER TABLE " + Names.quote(name) + " SET (" + options() + ")").close();
+      }
+      capped.add(name);
+    }
+  }
+
+  /// Returns the last payload of a topic that was stored as bytes, or null.
+  byte @Nullable [] lastPayload(String topic) {
+    Table table = session.schema().findTable(of(topic));
+    if (table == null || table.series() == null) {
+      return null;
+    }
+    String query =
+        "SELECT %s FROM %s WHERE %s = ? ORDER BY %s DESC LIMIT 1"
+            .formatted(
+                column(table, Reading.RAW),
+                Names.quote(table.name()),
+                column(table, Reading.TOPIC),
+                Names.quote(table.columns().get(table.timeColumn()).name()));
+    try (SqlResult rows = session.execute(query, topic)) {
+      @Nullable Object[] row = rows.next();
+      return row != null && row[0] instanceof byte[] payload ? payload : null;
+    } catch (SqlException _) {
+      return null; // The table has no such columns yet.
+    }
+  }
+
+  private static String column(Table table, String path) {
+    for (Column column : table.columns()) {
+      RecordedField field = RecordedField.of(table, column);
+      if (field != null && field.path().equals(path)) {
+        return Names.quote(column.name());
+      }
+    }
+    return path;
+  }
+}

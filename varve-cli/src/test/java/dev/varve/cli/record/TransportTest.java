@@ -1,0 +1,93 @@
+package dev.varve.cli.record;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.io.IOException;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Each message reaches the inbox once, or is counted.
+final class TransportTest {
+  private final Random random = new Random(1);
+
+  private String levels(String... choices) {
+    return IntStream.rangeClosed(0, random.nextInt(3))
+        .mapToObj(_ -> choices[random.nextInt(choices.length)])
+        .collect(Collectors.joining("/"));
+  }
+
+  @Test
+  void exactly_one_subscription_matches_each_wanted_topic() {
+    for (int round = 0; round < 300; round++) {
+      Topics topics =
+          new Topics(
+              Stream.generate(() -> levels("a", "b", "+") + (random.nextInt(4) == 0 ? "/#" : ""))
+                  .limit(4)
+                  .toList());
+      for (String topic :
+          Stream.generate(() -> levels("a", "b", "c"))
+              .limit(10)
+              .filter(topics::matchesExactly)
+              .toList()) {
+        assertEquals(
+            1,
+            topics.disjoint().stream()
+                .filter(each -> new Topics(List.of(each)).matchesExactly(topic))
+                .count(),
+            topics + topic);
+      }
+    }
+    assertEquals(List.of("#", "$SYS/#"), new Topics(List.of("a/+", "#", "$SYS/#")).disjoint());
+  }
+
+  @Test
+  void fragments_are_joined_in_any_order_and_a_lost_message_counts_once() throws IOException {
+    Tally tally = new Tally();
+    Fragments fragments = new Fragments(1000, tally);
+    assertNull(fragments.add("a", 1, 2, "é"));
+    for (int i = 0; i < 4; i++) {
+      assertNull(fragments.add("large", i, 4, "x".repeat(500)));
+    }
+    assertNull(fragments.add("unfinished", 0, 2, "x"));
+    assertEquals("café", fragments.add("a", 0, 2, "caf").takeText());
+    fragments.close();
+    assertEquals(new Recorder.Counts(2, 0, 0, 2), tally.counts());
+  }
+
+  @Test
+  void large_payloads_become_tokens_however_the_stream_is_split() {
+    LargePayloads large = new LargePayloads(true, 400_000);
+    EmbeddedChannel channel = new EmbeddedChannel(large.handler());
+    for (int size : new int[] {16, 300_000, 0, 400_001, 400_000, 5}) {
+      byte[] payload = new byte[size];
+      random.nextBytes(payload);
+      ByteBuf packet = Unpooled.buffer().writeByte(0x32);
+      for (int rest = size + 6; rest > 0; rest >>= 7) {
+        packet.writeByte(rest > 127 ? rest | 128 : rest);
+      }
+      packet.writeBytes(new byte[] {0, 1, 't', 0, 7, 0}).writeBytes(payload);
+      while (packet.isReadable()) {
+        channel.writeInbound(
+            packet.readRetainedSlice(
+                Math.min(packet.readableBytes(), 1 + random.nextInt(1 + packet.readerIndex()))));
+      }
+      ByteBuf passed = Unpooled.buffer();
+      for (ByteBuf part; (part = channel.readInbound()) != null; part.release()) {
+        passed.writeBytes(part);
+      }
+      assertEquals(passed.readableBytes() - 2, passed.getByte(1));
+      assertEquals(7, passed.getShort(5));
+      assertArrayEquals(
+          size > 400_000 ? null : payload, large.resolve(passed.skipBytes(8).nioBuffer()).bytes());
+    }
+  }
+}

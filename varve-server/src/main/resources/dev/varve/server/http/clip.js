@@ -1,0 +1,26 @@
+// Downloads the recorded messages of a selected range of time as MCAP.
+import { randomId, request, toBytes } from "./api.js";
+import { save } from "./download.js";
+import { database } from "./session.js";
+
+/** The clip has all topics. If the rows name devices, it has only those. */
+export async function downloadClip({ from, to }, columns, rows) {
+  const device = columns.findIndex(({ name }) => name === "device");
+  const devices = device < 0 ? [] : [...new Set(rows.map((row) => row[device]))].filter((name) => typeof name === "string");
+  const [start, end] = [Math.floor(1000 * from), Math.floor(1000 * to) + 1].map((millis) => new Date(millis).toISOString());
+  const options = [`--start=${start}`, `--end=${end}`, ...devices.map((name) => `--device=${name}`)];
+  const id = randomId();
+  await request("upload", { id, name: "clip.mcap", size: 0 });
+  try {
+    const { messages, notes } = await request("upload/mcap", { id, database, options });
+    if (messages === 0) throw new Error(notes[0] ?? "No message was recorded in this range.");
+    const parts = [];
+    for (let offset = 0, piece; (piece = atob(await request("upload/read", { id, offset }))); offset += piece.length) {
+      parts.push(new Blob([toBytes(piece)]));
+    }
+    save(parts, "clip.mcap");
+    if (notes.length) throw new Error(notes.join("\n"));
+  } finally {
+    await request("upload/close", { id });
+  }
+}
