@@ -101,7 +101,10 @@ install_programs() {
   export PATH=$tools/bin:$PATH VARVE_PG_BIN=$tools/postgresql/bin NODE_PATH=$tools/node_modules
 }
 
-check_packages() { .ci/packages; }
+check_packages() {
+  install_programs
+  .ci/packages
+}
 
 check_release() {
   step "source jars, Javadoc and SBOMs"

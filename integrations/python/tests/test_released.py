@@ -32,7 +32,7 @@ def interface() -> dict[str, list[str]]:
             found[name] = []
         elif inspect.isclass(value):
             bases = (base for base in value.__mro__ if base.__module__ == "psycopg")
-            found[name] = [f"base=psycopg.{next(bases).__name__}"]
+            found[name] = [f"base=psycopg.{base.__name__}" for base in bases][:1]
             for member, method in inspect.getmembers(value, inspect.isfunction):
                 if not member.startswith("_") and method.__module__.startswith("varve"):
                     found[f"{name}.{member}"] = parameters(method)

@@ -27,6 +27,7 @@ from psycopg import (
 
 from ._connection import Connection, connect
 from ._cursor import Cursor
+from ._dataset import Dataset
 
 apilevel = "2.0"
 paramstyle = "pyformat"
@@ -44,6 +45,7 @@ __all__ = [
     "Cursor",
     "DataError",
     "DatabaseError",
+    "Dataset",
     "Date",
     "DateFromTicks",
     "Error",

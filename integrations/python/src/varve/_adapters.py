@@ -72,11 +72,16 @@ class _BinaryBytesLoader(Loader):
         return _tensors.decode(data)
 
 
-ADAPTERS = AdaptersMap(psycopg.adapters)
-ADAPTERS.register_dumper(np.ndarray, _ArrayDumper)
-# The dumper that is registered last serves the placeholder %s.
-ADAPTERS.register_dumper(np.ndarray, _BinaryArrayDumper)
-ADAPTERS.register_loader(_VECTOR_OID, _VectorLoader)
-ADAPTERS.register_loader(_VECTOR_OID, _BinaryVectorLoader)
-ADAPTERS.register_loader("bytea", _BytesLoader)
-ADAPTERS.register_loader("bytea", _BinaryBytesLoader)
+def register(adapters: AdaptersMap) -> AdaptersMap:
+    """Add the adapters to a map, and return it."""
+    adapters.register_dumper(np.ndarray, _ArrayDumper)
+    # The dumper that is registered last serves the placeholder %s.
+    adapters.register_dumper(np.ndarray, _BinaryArrayDumper)
+    adapters.register_loader(_VECTOR_OID, _VectorLoader)
+    adapters.register_loader(_VECTOR_OID, _BinaryVectorLoader)
+    adapters.register_loader("bytea", _BytesLoader)
+    adapters.register_loader("bytea", _BinaryBytesLoader)
+    return adapters
+
+
+ADAPTERS = register(AdaptersMap(psycopg.adapters))

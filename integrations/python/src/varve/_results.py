@@ -50,6 +50,11 @@ def to_pandas(table: pa.Table) -> DataFrame:
     return pd.DataFrame(dict(enumerate(series))).set_axis(table.column_names, axis=1)
 
 
+def simplified(table: pa.Table) -> pa.Table:
+    """Return a table with the types that the other results have."""
+    return pa.table(_columns(table), table.column_names)
+
+
 def _columns(table: pa.Table) -> list[pa.ChunkedArray]:
     return [_simplified(*pair) for pair in zip(table.schema, table.columns, strict=True)]
 

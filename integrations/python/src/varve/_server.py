@@ -120,8 +120,10 @@ def _await_stop(directory: Path, address: Address) -> bool:
     return True
 
 
-def _launcher() -> str:
-    home = os.environ.get("VARVE_HOME")
+def launcher() -> str:
+    """Return the command of ``VARVE_HOME``, or else that of the wheel or on the path."""
+    bundled = Path(__file__).with_name("_home")
+    home = os.environ.get("VARVE_HOME") or (str(bundled) if bundled.is_dir() else None)
     command = shutil.which("varve", path=os.pathsep.join([f"{home}/bin", home]) if home else None)
     if command is None:
         raise OperationalError(
@@ -135,7 +137,7 @@ def _start(directory: Path, arguments: Sequence[str]) -> Address:
     # In a session of its own, the server outlives a Ctrl-C that ends one of its clients.
     with tempfile.TemporaryFile() as output:
         process = subprocess.Popen(
-            [_launcher(), *arguments],
+            [launcher(), *arguments],
             stdin=subprocess.DEVNULL,
             stdout=output,
             stderr=output,

@@ -100,12 +100,21 @@ record_server() {
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching
 }
 
+record_small() {
+  record DeviceTraining "$1" "@$conf/small.args" -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching
+}
+
 # A server's training takes CPU time, so it waits until the server has run for a while.
 train() {
   trap '' HUP
   priority=nice
   if [ "$kind" = aot ]; then
     record StartupTraining "$attempt/varve.aot" -XX:+UseSerialGC -XX:TieredStopAtLevel=1
+    return
+  elif [ "$kind" = small ]; then
+    # The start that follows a kill needs it, however soon that comes.
+    sleep 3
+    record_small "$attempt/varve.aot"
     return
   fi
   waited=0
@@ -116,10 +125,10 @@ train() {
   record_server "$attempt/varve.aot"
 }
 
-# Sets $aot if a start-up cache of $kind exists for these jars, this JDK and this machine. Otherwise
-# starts building one in the background. A failed attempt is repeated after an hour.
-find_cache() {
-  if [ -O "$base" ] && [ -w "$base" ]; then
+# Sets $attempt to the place of the start-up cache of $kind for these jars, this JDK and this machine.
+# An installation whose `cache` is a file keeps none itself.
+locate_cache() {
+  if [ -O "$base" ] && [ -w "$base" ] && [ ! -f "$base/cache" ]; then
     caches=$base/cache
   else
     [ -n "${XDG_CACHE_HOME:-${HOME:-}}" ] || return
@@ -127,10 +136,21 @@ find_cache() {
   fi
   id=$({ uname -nm && TZ=UTC LC_ALL=C ls -niL "$jdk/lib/modules" "$jar" "$base"/lib/*.jar; } | cksum)
   attempt=$caches/$kind-${id%% *}
+}
+
+# Sets $aot if that cache exists. Otherwise starts building it in the background. A failed attempt is
+# repeated after an hour.
+find_cache() {
+  locate_cache || return
   if [ "$attempt/varve.aot" -nt "$jar" ]; then
     aot=-XX:AOTCache=$attempt/varve.aot
     return
   fi
+  # Training while a server runs could exhaust the memory.
+  case $kind in
+    server) ! memory_below 1536 || return ;;
+    small) ! memory_below 896 || return ;;
+  esac
   mkdir -p "$caches" || return
   find "$caches/$kind"-* -prune -mmin +60 -exec rm -rf {} +
   if mkdir "$attempt"; then
@@ -232,7 +252,8 @@ launch() {
   # Only the optimizing compiler uses the processor's AES instructions.
   case "$tuning $*" in -XX:TieredStop*' --key-'[fp]*) tuning=-XX:-UsePerfData ;; esac
   case ${small:+small}:$subcommand in
-    small:serve) gc= tuning= wants_cache=off ;;
+    # A cache that is not relocated is read only as far as it is used.
+    small:serve) gc= tuning='-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0' kind=small ;;
     # A node's budget follows its heap, and replication would copy a large value again.
     small:cluster)
       gc= tuning='--sun-misc-unsafe-memory-access=allow -Xmx128m -Dvarve.largeValue=0' wants_cache=off
@@ -253,16 +274,19 @@ launch() {
   esac
   if [ "${VARVE_AOT:-}:$subcommand" = install:serve ]; then
     priority=
-    mkdir -p "$base/cache" && record_server "$base/cache/server.aot" >&2
+    if [ -f "$base/cache" ]; then
+      locate_cache && mkdir -p "$attempt" && "record_$kind" "$attempt/varve.aot" >&2
+    else
+      mkdir -p "$base/cache" && record_small "$base/cache/small.aot" >&2 &&
+        { [ $kind = small ] || record_server "$base/cache/server.aot" >&2; }
+    fi
     exit
   fi
   case $wants_cache:$subcommand in
     off:* | *:bench | *:load | *:quickstart) ;;
     *)
-      if [ $kind = server ] && [ "$base/cache/server.aot" -nt "$jar" ]; then
-        aot=-XX:AOTCache=$base/cache/server.aot
-      elif [ $kind = server ] && memory_below 1536; then
-        : # Training beside the server could exhaust the memory.
+      if [ "$base/cache/$kind.aot" -nt "$jar" ]; then
+        aot=-XX:AOTCache=$base/cache/$kind.aot
       elif [ "$wants_cache" != installed ]; then
         find_cache 2> /dev/null
       fi

@@ -2,27 +2,17 @@ package dev.varve.cli;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.varve.cli.console.Interruption;
-import dev.varve.cli.console.Streams;
 import dev.varve.cli.console.TemporaryDirectory;
 import java.io.BufferedInputStream;
-import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.PipedInputStream;
-import java.io.PipedOutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.UUID;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Serves a temporary store to clients of its own while the JVM records its ahead-of-time cache.
 /// The cache then holds the profiles of the server's methods, so they are compiled at once.
@@ -74,55 +64,19 @@ final class ServerTraining {
     this.password = password;
   }
 
-  static void main() throws IOException, InterruptedException {
+  static void main() throws IOException {
     train(PASSES, 16_000);
     Main.main(new String[] {"version"});
   }
 
   /// Sends about `requests` of each frequent command in each pass. Throws if any request fails.
-  static void train(int passes, int requests) throws IOException, InterruptedException {
-    String password = UUID.randomUUID().toString();
+  static void train(int passes, int requests) throws IOException {
     try (TemporaryDirectory store = TemporaryDirectory.make("varve-training");
-        PipedInputStream announced = new PipedInputStream()) {
-      PipedOutputStream out = new PipedOutputStream(announced);
-      Interruption stop = new Interruption();
-      Thread server = Thread.ofPlatform().start(() -> serve(store, password, out, stop));
-      try {
-        String line = new BufferedReader(new InputStreamReader(announced, ISO_8859_1)).readLine();
-        Matcher port = Pattern.compile("\"port\":(\\d+)").matcher(String.valueOf(line));
-        if (!port.find()) {
-          throw new IOException("the server did not start");
-        }
-        ServerTraining training = new ServerTraining(Integer.parseInt(port.group(1)), password);
-        for (int pass = 0; pass < passes; pass++) {
-          training.runPass(requests);
-        }
-      } finally {
-        stop.ask();
-        server.join();
+        TrainingServer server = new TrainingServer(store.path())) {
+      ServerTraining training = new ServerTraining(server.port("port"), server.password);
+      for (int pass = 0; pass < passes; pass++) {
+        training.runPass(requests);
       }
-    }
-  }
-
-  private static void serve(
-      TemporaryDirectory store, String password, PipedOutputStream out, Interruption stop) {
-    Map<String, String> environment =
-        Map.of("VARVE_PASSWORD", password, "VARVE_PORT", "0", "VARVE_HTTP_PORT", "0");
-    try (out) {
-      Streams streams =
-          new Streams(
-              InputStream.nullInputStream(),
-              out,
-              System.err,
-              false,
-              false,
-              false,
-              Streams.WIDTH,
-              environment);
-      var _ =
-          Main.run(List.of("-q", "-d", store.path().toString(), "serve", "--json"), streams, stop);
-    } catch (IOException e) {
-      // Only closing the pipe can fail, and its reader has finished.
     }
   }
 

@@ -11,4 +11,10 @@ class ServerTrainingTest {
   void every_request_of_the_training_succeeds() {
     assertDoesNotThrow(() -> ServerTraining.train(1, 1));
   }
+
+  @Test
+  @Tag("slow")
+  void every_statement_of_a_device_succeeds() {
+    assertDoesNotThrow(DeviceTraining::train);
+  }
 }

@@ -18,6 +18,7 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -93,7 +94,7 @@ final class ImportedRows {
       Map<String, Object> fields =
           ownFields(
               id, 0, new McapRecord(RecordKind.MESSAGE, List.of(0L, 0L, 0L, 0L, new byte[0])));
-      Cutter.addWhole(new byte[0], source.channel, fields);
+      Cutter.addWhole(ByteBuffer.allocate(0), source.channel, fields);
       writer.create(new Reading(target.table, Instant.EPOCH, fields));
     }
     return source;
@@ -127,13 +128,9 @@ final class ImportedRows {
         values.set(values.size() - 1, Compressed.message(recorded.bytes("data")));
         message = new McapRecord(RecordKind.MESSAGE, values);
       }
-      Cutter holes = new Cutter(message.bytes("data"), compact ? source.channel : null);
-      add(
-          source,
-          ordinal,
-          message,
-          source.decoder.decode(message.bytes("data"), holes),
-          compact ? holes : null);
+      Cutter holes =
+          new Cutter(ByteBuffer.wrap(message.bytes("data")), compact ? source.channel : null);
+      add(source, ordinal, message, source.decoder.decode(holes), compact ? holes : null);
     } catch (DecodeException | IOException e) {
       source.target.undecoded(String.valueOf(e.getMessage()));
       add(source, ordinal, message, Map.of(), null);
@@ -184,7 +181,7 @@ final class ImportedRows {
                     ? Objects.requireNonNullElse(array.json().get(), value)
                     : value));
     if (holes == null) {
-      Cutter.addWhole(message.bytes("data"), source.channel, fields);
+      Cutter.addWhole(ByteBuffer.wrap(message.bytes("data")), source.channel, fields);
     } else {
       holes.addTo(fields);
     }

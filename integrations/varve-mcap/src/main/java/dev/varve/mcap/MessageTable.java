@@ -76,6 +76,7 @@ final class MessageTable {
 
   private final List<String> paths = new ArrayList<>();
   private final int[] hashes;
+  private final Map<String, Integer> ownHashes = new HashMap<>();
 
   private MessageTable(Sql sql, Table table) {
     this.sql = sql;
@@ -270,7 +271,7 @@ final class MessageTable {
     }
     long tick = SeriesTimes.ticks(requireNonNull(row[0]));
     long logTime = number(values, Reading.LOG_TIME, nanos(tick));
-    Object stored = values.get(Template.hash(released ? Reading.RAW : Reading.MESSAGE));
+    Object stored = values.get(hash(released ? Reading.RAW : Reading.MESSAGE));
     byte[] bytes =
         stored instanceof byte[] || stored instanceof StreamedBytes
             ? StreamedBytes.whole(stored)
@@ -279,7 +280,7 @@ final class MessageTable {
         channels.get(released ? number(values, "channel_id", 0) : Template.channelOf(bytes));
     if (channel != null
         && channel.topic().isEmpty()
-        && values.get(Template.hash(Reading.TOPIC)) instanceof String topic) {
+        && values.get(hash(Reading.TOPIC)) instanceof String topic) {
       channel = channel.withTopic(topic);
     }
     return new Message(
@@ -294,7 +295,11 @@ final class MessageTable {
         released ? bytes : Template.rebuild(bytes, values));
   }
 
-  private static long number(Map<Integer, Object> values, String path, long absent) {
-    return values.get(Template.hash(path)) instanceof Number number ? number.longValue() : absent;
+  private int hash(String path) {
+    return ownHashes.computeIfAbsent(path, Template::hash);
+  }
+
+  private long number(Map<Integer, Object> values, String path, long absent) {
+    return values.get(hash(path)) instanceof Number number ? number.longValue() : absent;
   }
 }

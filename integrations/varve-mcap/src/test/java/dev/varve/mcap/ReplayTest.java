@@ -194,11 +194,11 @@ class ReplayTest {
             .collect(
                 Collectors.joining("", "CREATE TABLE t (at BIGINT, x REAL", ") TIMESERIES(at)")));
     byte[] message = "{\"x\":0.123456789012,\"more\":\"y\"}".getBytes(UTF_8);
-    Cutter holes = new Cutter(message, new Channel("/t", "json", "", "", "", Map.of()).stored());
+    Cutter holes =
+        new Cutter(
+            ByteBuffer.wrap(message), new Channel("/t", "json", "", "", "", Map.of()).stored());
     Map<String, Object> fields = new LinkedHashMap<>();
-    new JsonDecoder(true)
-        .decode(message, holes)
-        .forEach((field, value) -> fields.put(field.path(), value));
+    new JsonDecoder(true).decode(holes).forEach((field, value) -> fields.put(field.path(), value));
     holes.addTo(fields);
     try (Session session = database.session()) {
       assertEquals(

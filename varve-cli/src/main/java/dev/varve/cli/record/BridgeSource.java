@@ -64,6 +64,7 @@ final class BridgeSource implements Source {
       }
     } finally {
       socket.abort();
+      frames.close();
     }
   }
 
@@ -85,8 +86,15 @@ final class BridgeSource implements Source {
         case null -> {
           continue;
         }
-        case Received(Frame frame, boolean isText) when isText -> bridge.text(frame);
-        case Received(Frame frame, boolean _) -> bridge.binary(frame);
+        case Received(Frame frame, boolean isText) -> {
+          try (frame) {
+            if (isText) {
+              bridge.text(frame);
+            } else {
+              bridge.binary(frame);
+            }
+          }
+        }
         default -> throw new IOException((Throwable) event);
       }
       frames.heardAt = System.nanoTime();
@@ -112,7 +120,8 @@ final class BridgeSource implements Source {
     final BlockingQueue<Object> events = new LinkedBlockingQueue<>();
 
     volatile long heardAt = System.nanoTime();
-    private Frame parts = new Frame(inbox.messageBytesMax);
+    private boolean closed;
+    private Frame parts = inbox.newFrame();
 
     @Override
     public @Nullable CompletionStage<?> onText(WebSocket socket, CharSequence text, boolean last) {
@@ -126,14 +135,35 @@ final class BridgeSource implements Source {
       return null;
     }
 
-    private void add(WebSocket socket, ByteBuffer part, boolean last, boolean isText) {
+    /// Counts the messages that the end of the connection has cut off or left unread.
+    synchronized void close() {
+      closed = true;
+      events.add(new Received(parts, false));
+      for (Object event : events) {
+        if (event instanceof Received(Frame frame, boolean _) && frame.size() > 0) {
+          frame.close();
+          tally.refused("the connection ended during a message");
+        }
+      }
+    }
+
+    private synchronized void add(WebSocket socket, ByteBuffer part, boolean last, boolean isText) {
       heardAt = System.nanoTime();
-      Frame frame = parts.add(part);
+      if (closed) {
+        return;
+      }
+      Frame frame;
+      try {
+        frame = parts.add(part);
+      } catch (IOException e) {
+        events.add(e);
+        return;
+      }
       if (!last) {
         socket.request(1);
         return;
       }
-      parts = new Frame(inbox.messageBytesMax);
+      parts = inbox.newFrame();
       if (frame.fits()) {
         events.add(new Received(frame, isText));
       } else {

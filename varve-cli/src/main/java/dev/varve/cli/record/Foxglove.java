@@ -51,7 +51,7 @@ final class Foxglove implements Bridge {
   @Override
   public void text(Frame frame) throws IOException, InterruptedException {
     try {
-      Json message = Json.verbatim(frame.takeText());
+      Json message = Json.verbatim(frame.text());
       switch (Members.text(message, "op")) {
         case "advertise" -> {
           for (Json channel : Members.list(message, "channels")) {
@@ -153,7 +153,7 @@ final class Foxglove implements Bridge {
       return;
     }
     Instant time = Instant.EPOCH.plusNanos(header.getLong(5));
-    byte[] payload = whole.take(HEADER_BYTES, whole.size());
-    inbox.put(new Message(channel.topic(), time, payload, channel.feed(), null));
+    ByteBuffer payload = whole.view(HEADER_BYTES, whole.size());
+    inbox.put(new Message(channel.topic(), time, payload, whole.detach(), channel.feed(), null));
   }
 }

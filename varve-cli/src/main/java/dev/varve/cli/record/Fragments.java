@@ -2,6 +2,7 @@ package dev.varve.cli.record;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.Iterator;
@@ -30,12 +31,14 @@ final class Fragments {
     }
   }
 
+  private final Inbox inbox;
   private final int bytesMax;
   private final Tally tally;
   private final LinkedHashMap<String, Split> open = new LinkedHashMap<>();
 
-  Fragments(int bytesMax, Tally tally) {
-    this.bytesMax = bytesMax;
+  Fragments(Inbox inbox, Tally tally) {
+    this.inbox = inbox;
+    bytesMax = inbox.messageBytesMax;
     this.tally = tally;
   }
 
@@ -67,9 +70,14 @@ final class Fragments {
       return null;
     }
     open.remove(id);
-    Frame whole = new Frame(bytesMax);
-    while (!split.parts.isEmpty()) {
-      whole.add(ByteBuffer.wrap(split.parts.pollFirstEntry().getValue()));
+    Frame whole = inbox.newFrame();
+    try {
+      for (byte[] part : split.parts.values()) {
+        whole.add(ByteBuffer.wrap(part));
+      }
+    } catch (IOException e) {
+      whole.close();
+      drop(split, String.valueOf(e.getMessage()));
     }
     return split.dropped ? null : whole;
   }

@@ -1,11 +1,13 @@
 package dev.varve.cli.record;
 
+import dev.varve.kv.SpillFile;
 import dev.varve.sql.storage.LargeValues;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// The messages between a source and the writer, bounded by their size. A full inbox blocks the
 /// source, which then stops reading from its socket.
@@ -25,6 +27,7 @@ final class Inbox {
 
   private final long capacity;
   private final long batchBytes;
+  private final Supplier<SpillFile> files;
   private final Tally tally;
   private final Deque<Message> messages = new ArrayDeque<>();
   private long bytes;
@@ -32,11 +35,9 @@ final class Inbox {
   private boolean stalled;
   private boolean closed;
 
-  /// Whether a message that exceeds the capacity is waiting or being written.
-  private boolean overfull;
-
   /// A transaction needs about four times a value's size of the store's memory budget.
-  Inbox(long heapBytes, long budgetBytes, Tally tally) {
+  Inbox(long heapBytes, long budgetBytes, Supplier<SpillFile> files, Tally tally) {
+    this.files = files;
     this.tally = tally;
     rowBytesMax = (int) Math.min(32 << 20, Math.min(heapBytes / 32, budgetBytes / 6));
     // Sync must be able to hold the largest value. Its message has a header too.
@@ -51,12 +52,17 @@ final class Inbox {
     batchBytes = capacity / 4;
   }
 
+  Frame newFrame() {
+    return new Frame(messageBytesMax, rowBytesMax, files);
+  }
+
   /// Waits for space. While the writer is stalled, it drops a message that its source would not
   /// keep either.
   synchronized void put(Message message) throws InterruptedException {
     awaitSpace(message);
     if (!closed && bytes >= capacity) {
       tally.refused("the store takes no writes, and the queue is full");
+      message.release.run();
       return;
     }
     if (closed && message.acknowledgement == null) {
@@ -69,11 +75,6 @@ final class Inbox {
       urgent |= message.acknowledgement != null;
       if (!wasDue && isDue()) {
         notifyAll();
-      }
-      // Receiving the next large message meanwhile would double the memory.
-      overfull = message.size() > capacity;
-      while (overfull && !closed && !stalled) {
-        wait();
       }
     }
   }
@@ -102,10 +103,7 @@ final class Inbox {
 
   /// Returns the next batch, which is empty if nothing has arrived for a while.
   synchronized List<Message> take() throws InterruptedException {
-    if (overfull && messages.isEmpty()) {
-      overfull = false;
-      notifyAll();
-    }
+
     if (!isDue()) {
       TimeUnit.NANOSECONDS.timedWait(this, LINGER_NANOS);
     }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -24,37 +25,29 @@ final class LargePayloads {
   private static final int PUBLISH = 3;
   private static final int TOKEN_BYTES = 16;
 
-  /// A payload, without its bytes if it is over the limit.
-  @SuppressWarnings("ArrayRecordComponent")
-  record Payload(int size, byte @Nullable [] bytes) {}
-
   private final boolean mqtt5;
-  private final int limit;
-  private final Map<UUID, Payload> taken = new HashMap<>();
+  private final Inbox inbox;
+  private final Map<UUID, Frame> taken = new HashMap<>();
 
-  LargePayloads(boolean mqtt5, int limit) {
+  LargePayloads(boolean mqtt5, Inbox inbox) {
     this.mqtt5 = mqtt5;
-    this.limit = limit;
+    this.inbox = inbox;
   }
 
   /// Returns the payload that the client has delivered, or for which that is the token.
-  Payload resolve(ByteBuffer delivered) {
+  Frame resolve(ByteBuffer delivered) throws IOException {
     int size = delivered.remaining();
     int at = delivered.position();
-    Payload large =
+    Frame large =
         size == TOKEN_BYTES
             ? taken.remove(new UUID(delivered.getLong(at), delivered.getLong(at + Long.BYTES)))
             : null;
-    if (large != null) {
-      return large;
-    }
-    byte[] bytes = new byte[size];
-    delivered.get(at, bytes);
-    return new Payload(size, size > limit ? null : bytes);
+    return large != null ? large : inbox.newFrame().add(delivered);
   }
 
   /// Returns the handler for a new connection.
   ByteToMessageDecoder handler() {
+    taken.values().forEach(Frame::close);
     taken.clear();
     return new Handler();
   }
@@ -66,21 +59,34 @@ final class LargePayloads {
     /// A large packet's first byte and variable header.
     private byte @Nullable [] header;
 
-    private @Nullable Payload payload;
+    private @Nullable Frame payload;
+
+    /// How many of the bytes to come are properties.
+    private int properties;
 
     @Override
-    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+    protected void handlerRemoved0(ChannelHandlerContext context) {
+      if (payload != null) {
+        payload.close();
+      }
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
+        throws IOException {
       if (left == 0 && !start(in)) {
         return;
       }
-      int length = Math.min(left, in.readableBytes());
-      Payload large = payload;
+      int length = Math.min(properties > 0 ? properties : left, in.readableBytes());
+      Frame large = payload;
       if (large == null) {
         out.add(in.readRetainedSlice(length));
-      } else if (large.bytes == null) {
+      } else if (properties > 0) {
         in.skipBytes(length);
+        properties -= length;
       } else {
-        in.readBytes(large.bytes, large.size - left, length);
+        // A failure ends the connection, and the broker sends the message again.
+        large.add(in.readSlice(length).nioBuffer());
       }
       left -= length;
       if (large != null && left == 0) {
@@ -105,20 +111,19 @@ final class LargePayloads {
       }
       packet.skipBytes(packet.readUnsignedShort() + ((first & 6) == 0 ? 0 : Short.BYTES));
       int named = packet.readerIndex() - fixed;
-      int properties = mqtt5 ? number(packet) : 0;
-      int skipped = packet.readerIndex() - fixed + properties;
+      int declared = mqtt5 ? number(packet) : 0;
       // The recorder reads no properties, so a length of 0 takes their place.
       header = new byte[1 + named + (mqtt5 ? 1 : 0)];
       header[0] = (byte) first;
       packet.getBytes(fixed, header, 1, named);
-      boolean kept = skipped <= BYTES_MIN && size - skipped <= limit;
-      left = kept ? size - skipped : size;
-      in.skipBytes(fixed + size - left);
-      payload = new Payload(left, kept ? new byte[left] : null);
+      left = fixed + size - packet.readerIndex();
+      properties = Math.min(declared, left);
+      in.skipBytes(packet.readerIndex());
+      payload = inbox.newFrame();
       return true;
     }
 
-    private ByteBuf replacement(ChannelHandlerContext context, byte[] start, Payload large) {
+    private ByteBuf replacement(ChannelHandlerContext context, byte[] start, Frame large) {
       UUID token = UUID.randomUUID();
       taken.put(token, large);
       ByteBuf packet = context.alloc().buffer().writeByte(start[0]);

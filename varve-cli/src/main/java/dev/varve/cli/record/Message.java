@@ -1,5 +1,6 @@
 package dev.varve.cli.record;
 
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,10 @@ final class Message {
 
   final String topic;
   final Instant time;
-  final byte[] payload;
+  final ByteBuffer payload;
+
+  /// Runs when the payload is no longer needed.
+  final Runnable release;
 
   final Feed feed;
 
@@ -19,10 +23,16 @@ final class Message {
   final @Nullable Runnable acknowledgement;
 
   Message(
-      String topic, Instant time, byte[] payload, Feed feed, @Nullable Runnable acknowledgement) {
+      String topic,
+      Instant time,
+      ByteBuffer payload,
+      Runnable release,
+      Feed feed,
+      @Nullable Runnable acknowledgement) {
     this.topic = topic;
     this.time = time;
     this.payload = payload;
+    this.release = release;
     this.feed = feed;
     this.acknowledgement = acknowledgement;
   }
@@ -33,6 +43,6 @@ final class Message {
   }
 
   long size() {
-    return (long) payload.length + topic.length() + OVERHEAD_BYTES;
+    return (long) payload.limit() + topic.length() + OVERHEAD_BYTES;
   }
 }

@@ -92,7 +92,7 @@ final class MqttSource implements Source {
     name = given != null ? given : requireNonNull(session).open();
     this.subscription = subscription;
     this.inbox = inbox;
-    large = new LargePayloads(subscription.mqtt5(), inbox.messageBytesMax);
+    large = new LargePayloads(subscription.mqtt5(), inbox);
     topics = new Topics(subscription.topics());
     latched = new Topics(subscription.latched());
     filters = topics.disjoint();
@@ -231,12 +231,18 @@ final class MqttSource implements Source {
   /// Runs on the event loop, and blocks it while the inbox is full. The client's own queue would be
   /// bounded only by a number of messages, and would drop some without a count.
   private void accept(
-      MqttTopic topic, Optional<ByteBuffer> payload, MqttQos qos, Runnable acknowledgement) {
-    LargePayloads.Payload content = large.resolve(payload.orElseGet(() -> ByteBuffer.allocate(0)));
-    byte[] bytes = content.bytes();
+      MqttTopic topic, Optional<ByteBuffer> payload, MqttQos qos, Runnable acknowledgement)
+      throws IOException {
+    try (Frame content = large.resolve(payload.orElseGet(() -> ByteBuffer.allocate(0)))) {
+      accept(topic, content, qos, acknowledgement);
+    }
+  }
+
+  private void accept(MqttTopic topic, Frame content, MqttQos qos, Runnable acknowledgement)
+      throws IOException {
     String named = topic.toString();
     boolean wanted = !widened || topics.matchesExactly(named);
-    if (bytes == null || !wanted) {
+    if (!content.fits() || !wanted) {
       if (wanted) {
         inbox.skip(content.size());
       }
@@ -254,7 +260,12 @@ final class MqttSource implements Source {
     try {
       inbox.put(
           new Message(
-              named, Message.now(), bytes, feed, once ? null : loop.counted(acknowledgement)));
+              named,
+              Message.now(),
+              content.view(0, content.size()),
+              content.detach(),
+              feed,
+              once ? null : loop.counted(acknowledgement)));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

@@ -6,14 +6,17 @@ import dev.varve.mcap.message.DecodeException;
 import dev.varve.mcap.message.Decoder;
 import dev.varve.mcap.message.Field;
 import dev.varve.mcap.message.JsonDecoder;
+import dev.varve.sql.ingest.ByteRange;
 import dev.varve.sql.ingest.Channel;
 import dev.varve.sql.ingest.Cutter;
 import dev.varve.sql.ingest.Origin;
 import dev.varve.sql.ingest.Reading;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Json;
+import dev.varve.sql.type.StreamedBytes;
 import dev.varve.sql.type.Values;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -103,15 +106,15 @@ final class Readings {
 
   /// Adds the fields and the template, or returns why that is impossible.
   private @Nullable String decode(Decoder decoder, Message message, Map<String, Object> fields) {
-    byte[] payload = message.payload;
+    ByteBuffer payload = message.payload;
     boolean isJson = decoder instanceof JsonDecoder;
-    if (isJson && payload.length > rowBytesMax) {
+    if (isJson && payload.limit() > rowBytesMax) {
       return tooLarge();
     }
     Cutter holes = new Cutter(payload, message.feed.channel());
     Map<Field, Object> decoded;
     try {
-      decoded = decoder.decode(payload, holes);
+      decoded = decoder.decode(holes);
     } catch (DecodeException e) {
       return isJson
           ? decodeOther(message, fields, String.valueOf(e.getMessage()))
@@ -141,7 +144,7 @@ final class Readings {
   /// Reads a payload that is not JSON. It stays in `raw` too.
   private @Nullable String decodeOther(
       Message message, Map<String, Object> fields, String problem) {
-    byte[] payload = message.payload;
+    byte[] payload = StreamedBytes.whole(ByteRange.of(message.payload));
     Decoder node = sparkplug.decoder(message.topic);
     String whole = node == null ? new String(payload, UTF_8) : "";
     if (node == null && !Arrays.equals(whole.getBytes(UTF_8), payload)) {
@@ -162,7 +165,7 @@ final class Readings {
       fields.put("", text);
       channel = message.feed.encodedAs("text");
     }
-    Cutter.addWhole(payload, channel, fields);
+    Cutter.addWhole(message.payload, channel, fields);
     return null;
   }
 

@@ -65,7 +65,12 @@ public final class Recorder implements AutoCloseable {
   /// @param directory the store's, or null if it is in memory
   public Recorder(Store store, @Nullable Path directory, Subscription subscription) {
     this.subscription = subscription;
-    inbox = new Inbox(Runtime.getRuntime().maxMemory(), store.options().memory().bytes(), tally);
+    inbox =
+        new Inbox(
+            Runtime.getRuntime().maxMemory(),
+            store.options().memory().bytes(),
+            store::createSpillFile,
+            tally);
 
     database = Database.on(store);
     try {
@@ -184,6 +189,7 @@ public final class Recorder implements AutoCloseable {
       List<Message> batch = inbox.take();
       if (!batch.isEmpty()) {
         store(batch, batch.stream().map(each -> readings.of(tables.of(each.topic), each)).toList());
+        batch.forEach(each -> each.release.run());
         sparkplug.trim();
       }
       tally.report();

@@ -4,6 +4,7 @@ import dev.varve.sql.ingest.Channel;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.SqlException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,7 @@ final class Rosbridge implements Bridge {
   Rosbridge(Subscription subscription, Sender sender, Inbox inbox, Tally tally) {
     this.subscription = subscription;
     topics = new Topics(subscription.topics());
-    fragments = new Fragments(inbox.messageBytesMax, tally);
+    fragments = new Fragments(inbox, tally);
     this.sender = sender;
     this.inbox = inbox;
     this.tally = tally;
@@ -85,7 +86,9 @@ final class Rosbridge implements Bridge {
   public void text(Frame frame) throws IOException, InterruptedException {
     try {
       for (Frame next = frame; next != null; ) {
-        next = handle(next);
+        try (Frame current = next) {
+          next = handle(current);
+        }
       }
     } catch (SqlException | JacksonException | NumberFormatException e) {
       tally.refused("the bridge sent a malformed frame: " + e.getMessage());
@@ -115,7 +118,7 @@ final class Rosbridge implements Bridge {
     }
     UnaryOperator<String> member = name -> members.getOrDefault(name, "");
     switch (member.apply("op")) {
-      case "publish" -> publish(member.apply("topic"), frame.take(from, to));
+      case "publish" -> publish(member.apply("topic"), frame, frame.view(from, to));
       case "fragment" -> {
         return fragments.add(
             member.apply("id"),
@@ -123,7 +126,7 @@ final class Rosbridge implements Bridge {
             Integer.parseInt(member.apply("total")),
             member.apply("data"));
       }
-      case "service_response" -> listed(Json.verbatim(frame.takeText()));
+      case "service_response" -> listed(Json.verbatim(frame.text()));
       case "status" -> warnOnce("the bridge reports: " + member.apply("msg"));
       default -> tally.refused("the bridge sent an operation that was not requested");
     }
@@ -134,14 +137,14 @@ final class Rosbridge implements Bridge {
     return Feed.of(subscription, new Channel(topic, "json", "", "", "", Map.of()), Feed.JSON);
   }
 
-  private void publish(String topic, byte[] content) throws InterruptedException {
-    if (content.length == 0 || !topics.matches(topic)) {
+  private void publish(String topic, Frame frame, ByteBuffer content) throws InterruptedException {
+    if (!content.hasRemaining() || !topics.matches(topic)) {
       tally.refused("the bridge sent a message without content, or of another topic");
       return;
     }
     Feed feed =
         active.size() < TOPICS_MAX ? active.computeIfAbsent(topic, this::feed) : feed(topic);
-    inbox.put(new Message(topic, Message.now(), content, feed, null));
+    inbox.put(new Message(topic, Message.now(), content, frame.detach(), feed, null));
   }
 
   private void listed(Json response) throws IOException, InterruptedException {

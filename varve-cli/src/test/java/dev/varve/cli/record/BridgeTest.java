@@ -289,7 +289,7 @@ final class BridgeTest {
     Readings readings = new Readings("t", 1 << 20, new SparkplugNodes(_ -> null), tally);
     int decoded = 0;
     for (int round = 0; round < 1000; round++) {
-      Inbox inbox = new Inbox(1L << 30, 1L << 30, tally);
+      Inbox inbox = new Inbox(1L << 30, 1L << 30, Assertions::fail, tally);
       Subscription all =
           new Subscription(
               URI.create("ws://127.0.0.1"),
@@ -313,10 +313,12 @@ final class BridgeTest {
               : new Rosbridge(all, _ -> {}, inbox, tally);
       for (String frame : frames) {
         bridge.text(
-            new Frame(1 << 20)
+            inbox
+                .newFrame()
                 .add(ByteBuffer.wrap(mutate(frame.replace('\'', '"').getBytes(UTF_8), random))));
         bridge.binary(
-            new Frame(1 << 20)
+            inbox
+                .newFrame()
                 .add(ByteBuffer.wrap(mutate(vector(1 + random.nextInt(4), 1), random))));
       }
       inbox.close();

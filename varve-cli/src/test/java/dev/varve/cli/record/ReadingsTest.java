@@ -12,6 +12,7 @@ import dev.varve.sql.ingest.SeriesWriter;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.storage.Cancellation;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -32,7 +34,8 @@ final class ReadingsTest {
 
   private static Message message(String json, Runnable acknowledgement) {
     byte[] payload = json.replace('\'', '"').getBytes(ISO_8859_1);
-    return new Message("1/Arm", Instant.EPOCH, payload, FEED, acknowledgement);
+    return new Message(
+        "1/Arm", Instant.EPOCH, ByteBuffer.wrap(payload), () -> {}, FEED, acknowledgement);
   }
 
   private Reading read(String timeField, String json) {
@@ -69,7 +72,7 @@ final class ReadingsTest {
         List.of("", "\1\2", "{'a':1} 2", "'\u00ff'", "{'a':1e999}", "{'a':" + "[".repeat(9999));
     for (String payload : payloads) {
       assertArrayEquals(
-          message(payload, null).payload, (byte[]) read(null, payload).fields().get("raw"));
+          message(payload, null).payload.array(), (byte[]) read(null, payload).fields().get("raw"));
     }
     assertEquals(payloads.size(), tally.counts().undecoded());
   }
@@ -102,7 +105,7 @@ final class ReadingsTest {
   @Test
   @Timeout(120)
   void a_full_inbox_holds_the_source_back_and_drops_only_while_stalled() throws Exception {
-    Inbox inbox = new Inbox(32 * 1024, 1 << 20, tally);
+    Inbox inbox = new Inbox(32 * 1024, 1 << 20, Assertions::fail, tally);
     inbox.stall(true);
     inbox.put(message("x".repeat(1024), null));
     inbox.put(message("dropped", null));
@@ -120,9 +123,9 @@ final class ReadingsTest {
       assertTrue(source.isAlive());
       Thread.sleep(1);
     }
-    assertEquals(1024, inbox.take().getFirst().payload.length);
+    assertEquals(1024, inbox.take().getFirst().payload.limit());
     source.join();
-    assertEquals(4, inbox.take().getFirst().payload.length);
+    assertEquals(4, inbox.take().getFirst().payload.limit());
     assertEquals(1, tally.counts().dropped());
   }
 
@@ -168,7 +171,15 @@ final class ReadingsTest {
     assertEquals(
         "/T=-2 /On=false /alias 3=1.5",
         decoded(
-            readings.of("t", new Message("spBv1.0/g/DDATA/n/d", Instant.EPOCH, data, FEED, null))));
+            readings.of(
+                "t",
+                new Message(
+                    "spBv1.0/g/DDATA/n/d",
+                    Instant.EPOCH,
+                    ByteBuffer.wrap(data),
+                    () -> {},
+                    FEED,
+                    null))));
     Random random = new Random(1);
     for (int round = 0; round < 3000; round++) {
       byte[] payload =
@@ -184,7 +195,8 @@ final class ReadingsTest {
                   new Message(
                       round % 3 == 0 ? "t" : "spBv1.0/g/NDATA/n",
                       Instant.EPOCH,
-                      payload,
+                      ByteBuffer.wrap(payload),
+                      () -> {},
                       FEED,
                       null))
               .fields()

@@ -1,22 +1,26 @@
 package dev.varve.cli.record;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.varve.Varve;
+import dev.varve.kv.Store;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// Each message reaches the inbox once, or is counted.
 final class TransportTest {
+  @AutoClose private final Store store = Varve.inMemory();
   private final Random random = new Random(1);
 
   private String levels(String... choices) {
@@ -52,20 +56,23 @@ final class TransportTest {
   @Test
   void fragments_are_joined_in_any_order_and_a_lost_message_counts_once() throws IOException {
     Tally tally = new Tally();
-    Fragments fragments = new Fragments(1000, tally);
+    Fragments fragments =
+        new Fragments(new Inbox(8000, 1 << 20, store::createSpillFile, tally), tally);
     assertNull(fragments.add("a", 1, 2, "é"));
     for (int i = 0; i < 4; i++) {
       assertNull(fragments.add("large", i, 4, "x".repeat(500)));
     }
     assertNull(fragments.add("unfinished", 0, 2, "x"));
-    assertEquals("café", fragments.add("a", 0, 2, "caf").takeText());
+    assertEquals("café", fragments.add("a", 0, 2, "caf").text());
     fragments.close();
     assertEquals(new Recorder.Counts(2, 0, 0, 2), tally.counts());
   }
 
   @Test
-  void large_payloads_become_tokens_however_the_stream_is_split() {
-    LargePayloads large = new LargePayloads(true, 400_000);
+  void large_payloads_become_tokens_however_the_stream_is_split() throws IOException {
+    LargePayloads large =
+        new LargePayloads(
+            true, new Inbox(8 * 400_000, 1 << 30, store::createSpillFile, new Tally()));
     EmbeddedChannel channel = new EmbeddedChannel(large.handler());
     for (int size : new int[] {16, 300_000, 0, 400_001, 400_000, 5}) {
       byte[] payload = new byte[size];
@@ -86,8 +93,11 @@ final class TransportTest {
       }
       assertEquals(passed.readableBytes() - 2, passed.getByte(1));
       assertEquals(7, passed.getShort(5));
-      assertArrayEquals(
-          size > 400_000 ? null : payload, large.resolve(passed.skipBytes(8).nioBuffer()).bytes());
+      try (Frame frame = large.resolve(passed.skipBytes(8).nioBuffer())) {
+        assertEquals(
+            size > 400_000 ? null : ByteBuffer.wrap(payload),
+            frame.fits() ? frame.view(0, frame.size()) : null);
+      }
     }
   }
 }

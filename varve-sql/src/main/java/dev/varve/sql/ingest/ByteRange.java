@@ -1,6 +1,7 @@
 package dev.varve.sql.ingest;
 
 import dev.varve.sql.type.StreamedBytes;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 
 /// A part of a message, which is stored without a copy of it as a whole.
@@ -28,6 +29,10 @@ public final class ByteRange extends StreamedBytes {
   protected byte[] read(int from, int count) {
     byte[] part = new byte[count];
     bytes.get(from, part);
+    if (bytes.isDirect() && MemorySegment.ofBuffer(bytes).isMapped()) {
+      // The pages of a large message would otherwise stay resident until all of it is stored.
+      MemorySegment.ofBuffer(bytes).asSlice(from, count).unload();
+    }
     return part;
   }
 }

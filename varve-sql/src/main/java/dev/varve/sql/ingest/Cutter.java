@@ -3,6 +3,7 @@ package dev.varve.sql.ingest;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.type.Json;
+import dev.varve.sql.type.StreamedBytes;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Map;
@@ -17,7 +18,7 @@ public final class Cutter {
   /// How far ahead [#find] looks.
   private static final int SEARCH_BYTES = 4096;
 
-  private final byte[] message;
+  private final ByteBuffer message;
   private final Channel.@Nullable Stored channel;
   private final Template.Writer out;
   private final Set<Integer> fields = new HashSet<>();
@@ -39,10 +40,20 @@ public final class Cutter {
   /// Starts a template.
   ///
   /// @param channel null if none is needed
-  public Cutter(byte[] message, Channel.@Nullable Stored channel) {
+  public Cutter(ByteBuffer message, Channel.@Nullable Stored channel) {
     this.message = message;
     this.channel = channel;
     out = new Template.Writer(channel == null ? 0 : channel.id());
+  }
+
+  /// Returns the message.
+  public ByteBuffer message() {
+    return message.slice();
+  }
+
+  /// Returns a copy of the message.
+  public byte[] bytes() {
+    return StreamedBytes.whole(ByteRange.of(message));
   }
 
   /// Declares that the message's numbers are big-endian.
@@ -64,10 +75,20 @@ public final class Cutter {
     if (channel == null) {
       return;
     }
-    if (spells(from, length, form, value, 0)) {
+    if (form == Form.BYTES || spells(from, length, form, value, 0)) {
       hole(from, length, form, length);
     } else {
       hole(from, 0, Form.SKIP, 0);
+    }
+  }
+
+  /// Cuts a float that was read at this place. Only a NaN can have other bits than its column
+  /// keeps.
+  public void cutFloat(int from, Form form, double value) {
+    if (Double.isNaN(value)) {
+      cut(from, form.width, form, value);
+    } else if (channel != null) {
+      hole(from, form.width, form, form.width);
     }
   }
 
@@ -78,11 +99,11 @@ public final class Cutter {
     }
     int scale = 0;
     for (int i = 0; value instanceof Number && i < length; i++) {
-      byte next = message[from + i];
+      byte next = message.get(from + i);
       if (next > '9') {
         return;
       }
-      scale = next == '.' && message[from + length - 1] == '0' ? length - i - 1 : scale;
+      scale = next == '.' && message.get(from + length - 1) == '0' ? length - i - 1 : scale;
     }
     Form form = value instanceof Number ? Form.DIGITS : Form.JSON;
     if (spells(from, length, form, value, scale)) {
@@ -102,10 +123,10 @@ public final class Cutter {
     // Few bytes would also match too far ahead, and hide the values before that.
     int last =
         Math.min(
-            message.length - length,
+            message.limit() - length,
             position + (length < Integer.BYTES ? Long.BYTES : SEARCH_BYTES));
-    for (int from = position; from <= last && comparedBytes < 64L * message.length; from++) {
-      int equal = spelled.mismatch(ByteBuffer.wrap(message, from, length));
+    for (int from = position; from <= last && comparedBytes < 64L * message.limit(); from++) {
+      int equal = spelled.mismatch(message.slice(from, length));
       if (equal < 0) {
         hole(from, length, form, length);
         return;
@@ -117,11 +138,11 @@ public final class Cutter {
 
   private boolean spells(int from, int length, Form form, Object value, int scale) {
     if (form.width == 0) {
-      return form.encode(value, scale).equals(ByteBuffer.wrap(message, from, length));
+      return form.encode(value, scale).equals(message.slice(from, length));
     }
     long bits = form.bits(value);
     for (int i = 0; i < length; i++) {
-      if (message[from + i] != form.byteOf(bits, i, order != 0)) {
+      if (message.get(from + i) != form.byteOf(bits, i, order != 0)) {
         return false;
       }
     }
@@ -146,7 +167,9 @@ public final class Cutter {
     if (flags != 0) {
       out.hole(flags, holeField, argument);
     }
-    out.literal(message, position, end - position);
+    byte[] literal = new byte[end - position];
+    message.get(position, literal);
+    out.literal(literal);
   }
 
   /// Adds the template to a message's fields, and its bytes as well if the fields cannot replace
@@ -157,13 +180,14 @@ public final class Cutter {
       addWhole(message, known, values);
       return;
     }
-    writeUpTo(message.length);
+    writeUpTo(message.limit());
     values.put(Reading.MESSAGE, new Template(known, out.toByteArray()));
   }
 
   /// Adds a message as a whole to its fields.
-  public static void addWhole(byte[] message, Channel.Stored channel, Map<String, Object> values) {
-    values.put(Reading.RAW, ByteRange.of(ByteBuffer.wrap(message)));
+  public static void addWhole(
+      ByteBuffer message, Channel.Stored channel, Map<String, Object> values) {
+    values.put(Reading.RAW, ByteRange.of(message));
     values.put(Reading.MESSAGE, Template.whole(channel));
   }
 

@@ -52,9 +52,9 @@ public final class Template {
       write(rest);
     }
 
-    void literal(byte[] source, int from, int length) {
-      number(length);
-      write(source, from, length);
+    void literal(byte[] part) {
+      number(part.length);
+      writeBytes(part);
     }
 
     void hole(int flags, int field, int argument) {
@@ -105,13 +105,11 @@ public final class Template {
     Holes holes = new Holes(bytes);
     while (holes.next()) {
       if (!holes.fill(values)) {
-        byte[] literal = holes.take();
-        out.literal(literal, 0, literal.length);
+        out.literal(holes.take());
         out.hole(holes.flags, holes.field, holes.argument);
       }
     }
-    byte[] rest = holes.take();
-    out.literal(rest, 0, rest.length);
+    out.literal(holes.take());
     return out.toByteArray();
   }
 
@@ -147,6 +145,7 @@ public final class Template {
 
     private final ByteBuffer in;
     private final ByteArrayOutputStream recent = new ByteArrayOutputStream();
+    private final byte[] word = new byte[Long.BYTES];
 
     /// The bytes before `recent`. A long value is copied only once, into the whole message.
     private final List<ByteBuffer> parts = new ArrayList<>();
@@ -203,8 +202,9 @@ public final class Template {
       for (int done = 0; done < argument; done += form.width) {
         long bits = form.bits(element());
         for (int i = 0; i < form.width; i++) {
-          recent.write(form.byteOf(bits, i, (flags & BIG_ENDIAN) != 0));
+          word[i] = form.byteOf(bits, i, (flags & BIG_ENDIAN) != 0);
         }
+        recent.write(word, 0, form.width);
       }
       return true;
     }

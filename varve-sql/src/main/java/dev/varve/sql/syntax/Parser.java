@@ -147,9 +147,12 @@ public final class Parser {
 
   /// Returns a name as SQL text, in double quotes if it needs them.
   public static String quote(String name) {
-    return name.matches("[a-z_][a-z0-9_]*") && !isReserved(name)
-        ? name
-        : '"' + name.replace("\"", "\"\"") + '"';
+    boolean plain = !name.isEmpty();
+    for (int i = 0; plain && i < name.length(); i++) {
+      char c = name.charAt(i);
+      plain = (c >= 'a' && c <= 'z') || c == '_' || (i > 0 && c >= '0' && c <= '9');
+    }
+    return plain && !isReserved(name) ? name : '"' + name.replace("\"", "\"\"") + '"';
   }
 
   private <T> T finish(T result) {

@@ -1,5 +1,6 @@
 package dev.varve.sql.type;
 
+import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -76,6 +77,27 @@ public final class ArrayValue implements Datum {
   public static ArrayValue of(
       SqlType elementType, Collection<? extends @Nullable Object> elements) {
     return of(elementType, elements.toArray());
+  }
+
+  /// Creates an array of `real` or `double precision` without an object for each element. It takes
+  /// over `values`.
+  public static ArrayValue ofFloats(SqlType elementType, double[] values) {
+    List<@Nullable Object> boxed =
+        new AbstractList<>() {
+          @Override
+          public Object get(int index) {
+            return values[index];
+          }
+
+          @Override
+          public int size() {
+            return values.length;
+          }
+        };
+    ArrayValue array =
+        new ArrayValue(elementType.array(), new int[] {values.length}, ONE, boxed, null);
+    array.memoryBytes = 64 + values.length * (4 + Values.memoryBytes(0.0));
+    return array;
   }
 
   /// Returns the number of elements for these lengths, or throws if it exceeds the limits.

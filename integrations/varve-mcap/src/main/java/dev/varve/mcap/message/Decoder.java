@@ -3,6 +3,7 @@ package dev.varve.mcap.message;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.sql.ingest.Cutter;
+import java.nio.ByteBuffer;
 import java.util.Map;
 
 /// Decodes the messages of one channel.
@@ -18,11 +19,11 @@ public interface Decoder {
 
   /// Returns the fields of a message in their order. Nested objects are flattened.
   default Map<Field, Object> decode(byte[] message) throws DecodeException {
-    return decode(message, new Cutter(message, null));
+    return decode(new Cutter(ByteBuffer.wrap(message), null));
   }
 
-  /// Likewise, and cuts each value out of the message.
-  Map<Field, Object> decode(byte[] message, Cutter holes) throws DecodeException;
+  /// Likewise decodes a cutter's message, and cuts each value out of it.
+  Map<Field, Object> decode(Cutter holes) throws DecodeException;
 
   /// Returns a channel's decoder. If the channel is not supported, each call to it throws the
   /// reason.
@@ -49,9 +50,9 @@ public interface Decoder {
       }
       RosSchema types =
           new RosSchema(schemaName, new String(schema, UTF_8), encoding.equals("ros1"));
-      return (message, holes) -> new RosMessage(types, message, holes).decode();
+      return holes -> new RosMessage(types, holes).decode();
     } catch (DecodeException e) {
-      return (_, _) -> {
+      return _ -> {
         throw e;
       };
     }

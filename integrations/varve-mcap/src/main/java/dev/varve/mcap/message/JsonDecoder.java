@@ -42,7 +42,8 @@ public final class JsonDecoder implements Decoder {
   }
 
   @Override
-  public Map<Field, Object> decode(byte[] message, Cutter holes) throws DecodeException {
+  public Map<Field, Object> decode(Cutter holes) throws DecodeException {
+    byte[] message = holes.bytes();
     Map<Field, Object> fields = new LinkedHashMap<>();
     try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), message)) {
       if (parser.nextToken() == null) {

@@ -33,13 +33,13 @@ record ProtobufDecoder(Descriptor type) implements Decoder {
   private static final int VALUES_PER_MESSAGE = 10;
 
   @Override
-  public Map<Field, Object> decode(byte[] message, Cutter holes) throws DecodeException {
+  public Map<Field, Object> decode(Cutter holes) throws DecodeException {
     Map<Field, Object> fields = new LinkedHashMap<>();
     try {
-      if (count(CodedInputStream.newInstance(message), type, 1) > VALUES_MAX) {
+      if (count(CodedInputStream.newInstance(holes.message()), type, 1) > VALUES_MAX) {
         throw new DecodeException("the message has more than " + VALUES_MAX + " values");
       }
-      CodedInputStream in = UnsafeByteOperations.unsafeWrap(message).newCodedInput();
+      CodedInputStream in = UnsafeByteOperations.unsafeWrap(holes.message()).newCodedInput();
       in.enableAliasing(true);
       Message parsed = DynamicMessage.newBuilder(type).mergeFrom(in).buildPartial();
       flatten(parsed, "", fields, new StringBuilder(), holes);

@@ -40,28 +40,29 @@ final class RosMessage {
   private RosMessage(RosSchema schema, ByteBuffer in) {
     this.schema = schema;
     this.in = in;
-    holes = new Cutter(in.array(), null);
+    holes = new Cutter(in, null);
   }
 
-  RosMessage(RosSchema schema, byte[] message, Cutter holes) throws DecodeException {
+  RosMessage(RosSchema schema, Cutter holes) throws DecodeException {
+    ByteBuffer message = holes.message();
     this.holes = holes;
     this.schema = schema;
     if (schema.ros1) {
-      in = ByteBuffer.wrap(message).order(ByteOrder.LITTLE_ENDIAN);
-      emptyLeft += message.length;
+      in = message.order(ByteOrder.LITTLE_ENDIAN);
+      emptyLeft += message.limit();
       return;
     }
-    if (message.length < HEADER_BYTES || message[0] != 0 || (message[1] & ~1) != 0) {
+    if (message.limit() < HEADER_BYTES || message.get(0) != 0 || (message.get(1) & ~1) != 0) {
       throw new DecodeException("the message is not plain CDR");
     }
-    if (message[1] == 0) {
+    if (message.get(1) == 0) {
       holes.bigEndian();
     }
     in =
-        ByteBuffer.wrap(message)
+        message
             .position(HEADER_BYTES)
             .slice()
-            .order(message[1] == 0 ? ByteOrder.BIG_ENDIAN : ByteOrder.LITTLE_ENDIAN);
+            .order(message.get(1) == 0 ? ByteOrder.BIG_ENDIAN : ByteOrder.LITTLE_ENDIAN);
   }
 
   Map<Field, Object> decode() throws DecodeException {
@@ -119,11 +120,15 @@ final class RosMessage {
     Object value;
     if (type.equals("uint8")) {
       value = bytes(count);
+    } else if (count > 0
+        && count <= LongArray.ELEMENTS_MAX
+        && width > 0
+        && type.startsWith("float")) {
+      value = ArrayValue.ofFloats(sqlType(type), floats(form(type), count));
     } else if (count <= LongArray.ELEMENTS_MAX && !type.contains("/")) {
       Object[] elements = new Object[count];
       for (int i = 0; i < count; i++) {
-        Object element = primitive(type);
-        elements[i] = element instanceof Float single ? (Object) single.doubleValue() : element;
+        elements[i] = primitive(type);
       }
       value = ArrayValue.of(sqlType(type), elements);
     } else if (width > 0) {
@@ -134,6 +139,18 @@ final class RosMessage {
       value = asJson(member, depth);
     }
     fields.put(new Field(path, FieldTypes.of(value)), value);
+  }
+
+  private double[] floats(Form form, int count) throws DecodeException {
+    var _ = aligned(form.width);
+    require(count * form.width);
+    double[] values = new double[count];
+    for (int i = 0; i < count; i++) {
+      int at = offset();
+      values[i] = form == Form.FLOAT32 ? in.getFloat() : in.getDouble();
+      holes.cutFloat(at, form, values[i]);
+    }
+    return values;
   }
 
   private Json asJson(Member member, int depth) throws DecodeException {
@@ -208,7 +225,9 @@ final class RosMessage {
     if (type.equals("string")) {
       int size = count(RosSchema.SEQUENCE);
       int length = Math.max(0, size - (schema.ros1 ? 0 : 1));
-      String text = new String(in.array(), offset(), length, UTF_8);
+      byte[] bytes = new byte[length];
+      in.get(in.position(), bytes);
+      String text = new String(bytes, UTF_8);
       holes.cut(offset(), length, Form.UTF8, text);
       in.position(in.position() + size);
       return text;
@@ -220,7 +239,7 @@ final class RosMessage {
   }
 
   private int offset() {
-    return in.arrayOffset() + in.position();
+    return (schema.ros1 ? 0 : HEADER_BYTES) + in.position();
   }
 
   private static Form form(String type) {

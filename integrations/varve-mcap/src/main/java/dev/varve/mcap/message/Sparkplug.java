@@ -43,10 +43,10 @@ public final class Sparkplug implements Decoder {
   }
 
   @Override
-  public Map<Field, Object> decode(byte[] message, Cutter holes) throws DecodeException {
+  public Map<Field, Object> decode(Cutter holes) throws DecodeException {
     Map<Field, Object> fields = new LinkedHashMap<>();
     try {
-      UnknownFieldSet payload = UnknownFieldSet.parseFrom(message);
+      UnknownFieldSet payload = UnknownFieldSet.parseFrom(holes.bytes());
       put(fields, "timestamp", number(payload, TIMESTAMP));
       put(fields, "seq", number(payload, SEQUENCE));
       addMetrics(payload, "", fields, 1);

@@ -18,6 +18,7 @@ import dev.varve.sql.ingest.Cutter;
 import dev.varve.sql.ingest.Reading;
 import dev.varve.sql.ingest.Template;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -95,9 +96,10 @@ class DecoderTest {
   @Test
   void protobuf_is_rebuilt_from_its_fields() throws Exception {
     byte[] message = encode(STATE + " ranges: 1.5".repeat(500));
-    Cutter holes = new Cutter(message, new Channel("t", "", "", "", "", Map.of()).stored());
+    Cutter holes =
+        new Cutter(ByteBuffer.wrap(message), new Channel("t", "", "", "", "", Map.of()).stored());
     Map<String, Object> fields = new HashMap<>();
-    decoder.decode(message, holes).forEach((field, value) -> fields.put(field.path(), value));
+    decoder.decode(holes).forEach((field, value) -> fields.put(field.path(), value));
     holes.addTo(fields);
     byte[] template = ((Template) fields.get(Reading.MESSAGE)).with(Map.of());
     assertTrue(template.length < 100);

@@ -39,6 +39,9 @@ public final class SegmentEncoder {
   /// A segment of up to this many rows keeps longer chunks in its header, to save entries.
   private static final int FEW_ROWS = 512;
 
+  /// Arrays of floats need the longer search.
+  private static final int RECORDING_LEVEL = 5;
+
   private static final int INLINE_BYTES = 512;
   private static final int INLINE_BYTES_OF_FEW = 4096;
   private static final int HEADER_BYTES = 32 << 10;
@@ -263,10 +266,15 @@ public final class SegmentEncoder {
     }
   }
 
+  private boolean isRecording() {
+    TimeSeries series = source.table.series();
+    return series != null && !series.fields().isEmpty();
+  }
+
   /// The store's own compression decodes faster, but does not help a table's size limit or its log.
   private boolean deflates(SqlType type) {
     TimeSeries series = source.table.series();
-    if (series != null && !series.fields().isEmpty()) {
+    if (isRecording()) {
       return type.kind() != SqlType.Kind.VECTOR;
     }
     return (type.kind() == SqlType.Kind.TEXT || type.kind() == SqlType.Kind.JSON)
@@ -275,7 +283,7 @@ public final class SegmentEncoder {
 
   /// Compresses the chunk from `start` on, and replaces its length at `head`, if it shrinks.
   private void deflate(int head, int start) {
-    try (Deflater deflater = new Deflater(Deflater.BEST_SPEED)) {
+    try (Deflater deflater = new Deflater(isRecording() ? RECORDING_LEVEL : Deflater.BEST_SPEED)) {
       deflater.setInput(chunk.bytes, start, chunk.size - start);
       deflater.finish();
       byte[] packed = new byte[chunk.size - start - 1];

@@ -1,0 +1,29 @@
+"""Lets SQLAlchemy, and so pandas and Polars, open a directory as ``varve:///DIR``."""
+
+from typing import Any
+
+from sqlalchemy import URL
+from sqlalchemy.dialects.postgresql.psycopg import PGDialect_psycopg
+
+from . import _adapters
+from ._connection import connect
+
+
+class Dialect(PGDialect_psycopg):
+    """PostgreSQL's dialect on a connection of ``varve.connect``."""
+
+    supports_statement_cache = True
+
+    def create_connect_args(self, url: URL) -> tuple[list[str], dict[str, Any]]:
+        """Take the directory from the path, and the arguments of ``connect`` from the query."""
+        if url.host:
+            raise ValueError("expected varve:///DIR; a server has postgresql+psycopg://HOST")
+        parent: Any = super()
+        options: dict[str, Any] = parent.create_connect_args(url)[1]
+        options["small"] = options.get("small", "").lower() in ("1", "true")
+        _adapters.register(options["context"])
+        return [url.database or ""], options | {"dbname": url.query.get("dbname", "varve")}
+
+    def connect(self, *arguments: Any, **options: Any) -> Any:
+        """Join or start the directory's server."""
+        return connect(*arguments, **options)
