@@ -11,8 +11,8 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The row of `varve_sync.positions_v1`, `sources_v1`, `writers_v1` or `notes_v1` for one device
-/// and table, as one statement reads it.
+/// The row that a table of `varve_sync`, by default `positions_v1`, has for one device and table,
+/// as one statement reads it.
 final class DevicePosition {
   private final StatementContext context;
   private final Table table;

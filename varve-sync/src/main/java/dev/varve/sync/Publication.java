@@ -205,15 +205,13 @@ record Publication(Address address, String condition, String meaning) {
     return new Binder(context.schema(), functions, List.of(SqlType.TEXT), reader).within(context);
   }
 
-  /// Returns a number that differs whenever the device's rows may differ.
-  long stamp(StatementContext context, FunctionRegistry functions, ChangeStamps stamps) {
+  /// Returns the tables on which the device's rows depend, or none if they may depend on more.
+  List<Table> sources(StatementContext context, FunctionRegistry functions) {
     Binder binder = binder(context, functions);
     binder.applyPolicies(context);
     Command bound = binder.bind(Parser.parse(query(context.schema())).statement());
     List<Table> tables = new ArrayList<>(List.of(table(address, context.schema())));
-    return !binder.callsRoutines() && readsOnlyTables(bound.source(), tables)
-        ? stamps.of(context, tables, condition)
-        : ChangeStamps.UNKNOWN;
+    return !binder.callsRoutines() && readsOnlyTables(bound.source(), tables) ? tables : List.of();
   }
 
   /// Collects the tables of a plan. Returns false if it may depend on more, such as the time.
@@ -236,12 +234,18 @@ record Publication(Address address, String condition, String meaning) {
 
   /// Records how far the device has got.
   void report(Statements statements, long lagMillis, long rejected) {
-    statements.administer(
-        "UPDATE varve_sync.publications SET rejected = %s, last_contact = now(), complete_at = now() - interval '%s milliseconds' WHERE device = %s AND table_name = %s"
-            .formatted(
-                rejected,
-                lagMillis,
-                Statements.literal(address.device),
-                Statements.literal(address.name())));
+    var _ =
+        statements.runAs(
+            null,
+            context -> {
+              DevicePosition row =
+                  new DevicePosition(context, address.device, address.name(), TABLE);
+              if (row.exists()) {
+                row.set("rejected", rejected);
+                row.set("complete_at", context.now().minusMillis(lagMillis));
+                row.save();
+              }
+              return row;
+            });
   }
 }

@@ -1,5 +1,7 @@
 package dev.varve.sync;
 
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.SqlException;
@@ -8,7 +10,9 @@ import dev.varve.sync.RowFormat.RowKey;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Answers a device's requests for a published table. The base keeps no state between them.
@@ -22,6 +26,7 @@ final class Publisher {
   private static final int SCANNED_ROWS_MAX = 20_000;
 
   private static final long SCANNED_BYTES_MAX = 32 << 20;
+  private static final int ANALYSES_MAX = 1024;
 
   /// The classes of errors whose messages cannot quote a row.
   private static final Set<String> SHOWN = Set.of("08", "25", "40", "53", "54", "55", "57", "58");
@@ -30,6 +35,17 @@ final class Publisher {
   ///
   /// @param sum the sum of their hashes
   record Range(@Nullable RowKey through, long count, long sum) {}
+
+  /// A publication apart from its device.
+  private record Selection(String table, String condition, String meaning) {}
+
+  /// What a selection reads under one schema.
+  private record Analysis(long layout, List<Table> sources) {}
+
+  private record Analyses(Schema schema, Map<Selection, Analysis> known) {}
+
+  /// Idle devices ask for a stamp in each interval, so a condition is bound once for each schema.
+  private volatile @Nullable Analyses analyses;
 
   private final FunctionRegistry functions;
   private final ChangeStamps stamps = new ChangeStamps();
@@ -48,6 +64,17 @@ final class Publisher {
       body.requireEnd();
       return Messages.seal(message.kind(), new Bytes.Out());
     }
+    if (message.kind() == Messages.STAMP) {
+      body.requireEnd();
+      Analysis analysis = analysis(statements, publication);
+      if (analysis.layout == layout) {
+        long stamp =
+            analysis.sources.isEmpty()
+                ? ChangeStamps.UNKNOWN
+                : stamps.of(caller, analysis.sources, publication.condition());
+        return Messages.seal(message.kind(), new Bytes.Out().number(0).number(stamp));
+      }
+    }
     return publication.asOwner(
         statements,
         context -> {
@@ -57,11 +84,9 @@ final class Publisher {
           Bytes.In in = new Bytes.In(body.buffer().duplicate());
           Layout current = rows.format().layout;
           Bytes.Out out = new Bytes.Out();
-          if (current.id() != layout) {
+          if (current.id() != layout || message.kind() == Messages.STAMP) {
             current.write(out.number(1));
-          } else if (message.kind() == Messages.STAMP) {
-            in.requireEnd();
-            out.number(0).number(publication.stamp(context, functions, stamps));
+
           } else if (message.kind() == Messages.SURVEY) {
             new Survey(rows, in).answer(out.number(0));
           } else {
@@ -69,6 +94,32 @@ final class Publisher {
           }
           return Messages.seal(message.kind(), out);
         });
+  }
+
+  @SuppressWarnings("ReferenceEquality") // An unchanged schema keeps its instance.
+  private Analysis analysis(Statements statements, Publication publication) {
+    Schema schema = statements.caller().view().schema;
+    Analyses current = analyses;
+    if (current == null || current.schema != schema || current.known.size() >= ANALYSES_MAX) {
+      current = new Analyses(schema, new ConcurrentHashMap<>());
+      analyses = current;
+    }
+    Selection selection =
+        new Selection(publication.address().name(), publication.condition(), publication.meaning());
+    Analysis analysis = current.known.get(selection);
+    if (analysis == null) {
+      analysis =
+          publication.asOwner(
+              statements,
+              context -> {
+                publication.requireSameMeaning(context, functions);
+                return new Analysis(
+                    publication.rows(context, functions).format().layout.id(),
+                    publication.sources(context, functions));
+              });
+      current.known.put(selection, analysis);
+    }
+    return analysis;
   }
 
   /// Hides the errors of the condition, because they can quote the rows of other devices.

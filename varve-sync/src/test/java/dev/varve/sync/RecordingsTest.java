@@ -306,7 +306,7 @@ class RecordingsTest {
       bytes.put(
           random.nextInt(bytes.limit()), (byte) random.nextInt(random.nextBoolean() ? 4 : 256));
       Bytes.Out body = new Bytes.Out();
-      body.write(bytes.array(), 0, bytes.limit());
+      body.write(bytes.array(), bytes.arrayOffset(), bytes.limit());
       try {
         var _ = base.receive("NONE", Messages.seal(opened.version(), opened.kind(), body));
       } catch (SQLException e) {

@@ -41,18 +41,20 @@ import org.junit.jupiter.api.io.TempDir;
 class ReplayTest {
   private static final long SECOND = 1_000_000_000;
   private static final String DEFINITION =
-      "bool b\n"
-          + "uint64 u\n"
-          + "float32[] r\n"
-          + "string[2] s\n"
-          + "P[] p\n"
-          + "uint8[] d\n"
-          + "int8[] g\n"
-          + "===\n"
-          + "MSG: a/P\n"
-          + "int16 n\n"
-          + "float64[2] x\n"
-          + "string s";
+"""
+bool b
+uint64 u
+float32[] r
+string[2] s
+P[] p
+uint8[] d
+int8[] g
+===
+MSG: a/P
+int16 n
+float64[2] x
+string s\
+""";
 
   @AutoClose private final Database database = Database.inMemory();
   private final Random random = new Random(Samples.seed());

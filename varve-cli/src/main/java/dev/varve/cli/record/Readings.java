@@ -25,6 +25,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.ResolverStyle;
+import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
 import java.time.temporal.TemporalAccessor;
 import java.util.Arrays;
@@ -97,7 +98,7 @@ final class Readings {
       }
     }
     if (!time.equals(message.time)
-        || time.getNano() % 1000 != 0
+        || time.get(ChronoField.NANO_OF_SECOND) % 1000 != 0
         || (decoder != null && !(decoder instanceof JsonDecoder))) {
       fields.put(Reading.LOG_TIME, ChronoUnit.NANOS.between(Instant.EPOCH, message.time));
     }

@@ -1,11 +1,12 @@
 // Downloads the recorded messages of a selected range of time as MCAP.
 import { randomId, request, toBytes } from "./api.js";
 import { save } from "./download.js";
-import { database } from "./session.js";
+import { database, query } from "./session.js";
 
-/** The clip has all topics. If the rows name devices, it has only those. */
+/** The clip has all topics. If the rows name a base's devices, it has only those. */
 export async function downloadClip({ from, to }, columns, rows) {
-  const device = columns.findIndex(({ name }) => name === "device");
+  const isBase = (await query("SELECT 1 FROM pg_catalog.pg_namespace WHERE nspname = 'varve_sync'")).length > 0;
+  const device = columns.findIndex(({ name }) => isBase && name === "device");
   const devices = device < 0 ? [] : [...new Set(rows.map((row) => row[device]))].filter((name) => typeof name === "string");
   const [start, end] = [Math.floor(1000 * from), Math.floor(1000 * to) + 1].map((millis) => new Date(millis).toISOString());
   const options = [`--start=${start}`, `--end=${end}`, ...devices.map((name) => `--device=${name}`)];

@@ -13,6 +13,7 @@ import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.math.BigDecimal;
 import java.time.Instant;
+import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -132,7 +133,10 @@ final class Layout {
     Instant time = reading.time();
     boolean hasNanos = table.timeType().isInteger();
     boolean splits =
-        origin == Origin.LINES && series.deduplicates() && !hasNanos && time.getNano() % 1000 != 0;
+        origin == Origin.LINES
+            && series.deduplicates()
+            && !hasNanos
+            && time.get(ChronoField.NANO_OF_SECOND) % 1000 != 0;
     row.used.set(table.timeColumn());
     row.cells[table.timeColumn()] =
         Values.of(
@@ -153,7 +157,7 @@ final class Layout {
               }
             });
     if (splits) {
-      var _ = place(row, Reading.NANOS, time.getNano() % 1000L, true);
+      var _ = place(row, Reading.NANOS, time.get(ChronoField.NANO_OF_SECOND) % 1000L, true);
     }
     if (reading.fields().get(Reading.MESSAGE) instanceof Template template) {
       placeTemplate(row, template);
