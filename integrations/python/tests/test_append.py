@@ -19,7 +19,7 @@ EXACT: list[tuple[str, Any, str]] = [
     ("text", np.array(["ü".encode()]), "ü"),
     ("varchar(3)", [b"ab"], "ab"),
     ("timestamp", np.array(["2026-05-04T09:15:00.250"], "M8[50ms]"), "2026-05-04 09:15:00.25"),
-    ("timestamp", [np.datetime64("2026-05-04T09:15", "5m")], "2026-05-04 09:15:00"),
+    ("timestamp", [np.datetime64("2026-05-04T09:15", ("m", 5))], "2026-05-04 09:15:00"),
     ("interval", np.array([3], "m8[10s]"), "00:00:30"),
     ("timestamp", [MORNING.date(), MORNING], "2026-05-04 09:15:00"),
     ("bigint", [None, pd.Timestamp(NANOS, tz="UTC")], str(NANOS)),

@@ -40,7 +40,9 @@ class Connection(psycopg.Connection[Any]):
     #: The database's address for SQLAlchemy, as ``DataFrame.to_sql`` needs it.
     url: str
 
-    def append(self, table: str | tuple[str, str], data: object, *, round: bool | None = None) -> int:
+    def append(
+        self, table: str | tuple[str, str], data: object, *, round: bool | None = None
+    ) -> int:
         """Insert all rows or none in the current transaction, and return their number.
 
         ``table`` is an exact name, or a schema and a name, and is created if it is missing.
@@ -52,7 +54,9 @@ class Connection(psycopg.Connection[Any]):
         target = sql.Identifier(*([table] if isinstance(table, str) else table)).as_string(self)
         types = _tables.column_types(self, target)
         if round is None:
-            round = bool(types) and isinstance(data, pa.Table | pa.RecordBatch | pa.RecordBatchReader)
+            round = bool(types) and isinstance(
+                data, pa.Table | pa.RecordBatch | pa.RecordBatchReader
+            )
         reader, named = _inputs.to_batches(data, types)
         names = reader.schema.names
         batches: Iterable[pa.RecordBatch] = reader

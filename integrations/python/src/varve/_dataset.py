@@ -74,7 +74,7 @@ class Dataset:
         label = f"{first}.{group[0]}::text" if group else "''"
         self._read_keys(
             f"SELECT DISTINCT {nanos}, {label} FROM {first}{self._rest}"
- f" AND {label} IS NOT NULL ORDER BY 1, 2"
+            f" AND {label} IS NOT NULL ORDER BY 1, 2"
         )
         columns = [
             f"{self._quoted(table, column)} AS {self._quoted(f'{table}.{column}')}"
@@ -124,12 +124,12 @@ class Dataset:
         )
         samples = ", ".join(
             f"({i}, '{texts[i]}'::{self._time_type}, "
- f"{sql.quote(self._labels[self._groups[chosen[i]]], self._connection)})"
+            f"{sql.quote(self._labels[self._groups[chosen[i]]], self._connection)})"
             for i in np.argsort(times)
         )
         batch = self._connection.numpy(
             f"SELECT {self._select} "
- f"FROM (VALUES {samples}) _sample (_number, _time, _label) {self._rest}"
+            f"FROM (VALUES {samples}) _sample (_number, _time, _label) {self._rest}"
         )
         numbers = batch.pop("_number")
         order = np.argsort(numbers, kind="stable")

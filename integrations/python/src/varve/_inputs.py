@@ -167,7 +167,7 @@ def _objects(cells: list[Any]) -> pa.Array | pa.ChunkedArray:
     """pyarrow would convert all values to the type of the first, without a check."""
     classes = set(map(type, cells)) - {type(None)}
     numbers = {
-        each for each in classes if issubclass(each, Number) and each not in (bool, np.timedelta64)
+        each for each in classes - {bool, np.timedelta64} if issubclass(each, Number)
     }
     if numbers and numbers != classes:
         raise TypeError("it mixes numbers with other values")

@@ -252,8 +252,14 @@ launch() {
   # Only the optimizing compiler uses the processor's AES instructions.
   case "$tuning $*" in -XX:TieredStop*' --key-'[fp]*) tuning=-XX:-UsePerfData ;; esac
   case ${small:+small}:$subcommand in
-    # A cache that is not relocated is read only as far as it is used.
-    small:serve) gc= tuning='-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0' kind=small ;;
+    # A cache that is not relocated is read only as far as it is used. Compiling loops sooner and
+    # other code later saves a fifth of the time to the first query on one core.
+    small:serve)
+      gc= kind=small
+      tuning='-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -XX:-AOTReplayTraining
+        -XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=200
+        -XX:Tier3CompileThreshold=4000 -XX:Tier3BackEdgeThreshold=8000'
+      ;;
     # A node's budget follows its heap, and replication would copy a large value again.
     small:cluster)
       gc= tuning='--sun-misc-unsafe-memory-access=allow -Xmx128m -Dvarve.largeValue=0' wants_cache=off

@@ -35,6 +35,7 @@ final class PgDumpTest {
   private static final String PROBE =
       """
       SHOW CREATE TABLE readings;
+      SHOW CREATE TABLE recorded;
       SELECT * FROM "Lab".owners, totals, newest, found, calls;
       BEGIN;
       INSERT INTO counted (note) VALUES ('next') RETURNING id;

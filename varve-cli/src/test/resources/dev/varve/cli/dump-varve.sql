@@ -9,3 +9,7 @@ CREATE TABLE readings ("When" timestamp, robot int, charge real) TIMESERIES("Whe
 INSERT INTO readings VALUES ('2024-01-01', 1, 0.5), ('2024-01-02', 1, 0.25);
 CREATE VIEW newest AS SELECT * FROM readings LATEST BY robot;
 CREATE VIEW found (key) AS SELECT id FROM counted WHERE MATCH(note) AGAINST ('door');
+
+CREATE TABLE recorded (ts TIMESTAMPTZ, "a, b" TEXT, v FLOAT) TIMESERIES(ts)
+  WITH (deduplicate = '"a, b"', max_size = '8MiB', size_group = 'all topics');
+ALTER TABLE recorded ALTER v SET (field = '/it''s); \echo x', kind = 'double'), ALTER "a, b" SET (field = '');

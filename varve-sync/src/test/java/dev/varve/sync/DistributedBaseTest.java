@@ -122,4 +122,20 @@ class DistributedBaseTest {
       shards.move(2000, 11_000, 3);
     }
   }
+
+  @Test
+  void a_distributed_series_deduplicates_after_its_rows_have_moved() {
+    String insert =
+        "INSERT INTO d SELECT to_timestamp(n / 20), n %% 20, %d FROM generate_series(0, 99) n";
+    base.run(
+        "CREATE TABLE d (ts timestamptz, k int, v int) TIMESERIES (ts) WITH (deduplicate = 'k')",
+        insert.formatted(1),
+        "ALTER TABLE d DISTRIBUTE BY (k)",
+        insert.formatted(2));
+    shards.move(0, 9000, 3);
+    base.run(
+        insert.formatted(3),
+        "INSERT INTO d VALUES (to_timestamp(0), 1, 7), (to_timestamp(0), 1, 4)");
+    assertEquals(base.rows("SELECT 100, 301"), base.rows("SELECT count(*), sum(v) FROM d"));
+  }
 }

@@ -196,7 +196,7 @@ final class Peer {
     return reply;
   }
 
-  private static <T> T join(CompletableFuture<T> future) {
+  static <T> T join(CompletableFuture<T> future) {
     try {
       return future.orTimeout(COMMAND_SECONDS, TimeUnit.SECONDS).join();
     } catch (CompletionException e) {

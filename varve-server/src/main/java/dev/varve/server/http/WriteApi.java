@@ -170,6 +170,11 @@ final class WriteApi {
       String user = parameter(request, "u");
       authorization = basic((user.isEmpty() ? User.DEFAULT : user) + ":" + password);
     }
+    // Writers of version 1 send this login if they are given none.
+    if (authorization.equals(basic("root:root"))
+        && Peer.join(Identity.find(service, "root")).isEmpty()) {
+      authorization = "";
+    }
     HttpHeaders headers = new DefaultHttpHeaders().set("Authorization", authorization);
     if (request.path().equals("/query")) {
       // A page of another site can make a browser send a GET without an Origin header.

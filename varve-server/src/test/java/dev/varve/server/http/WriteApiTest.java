@@ -89,7 +89,10 @@ class WriteApiTest {
     TestClient users = varve.connect();
     users.call("acl setuser w on >a:b +sql", "acl setuser r on >r +sql", "acl setuser k on >k");
     admin.sql("s", "GRANT INSERT ON m TO w, k");
+    assertEquals(204, status(post(anonymous.withPassword("root:root"), "/write", "open f=1")));
+    assertEquals(401, status(post(anonymous, "/write?u=other&p=root", "open f=1")));
     users.call("acl setuser default >secret");
+    assertEquals(401, status(post(anonymous, "/write?u=root&p=root", "open f=1")));
     ApiClient token = new ApiClient(anonymous.port(), "Token w:a:b");
     ApiClient owner = new ApiClient(anonymous.port(), "Token secret");
     assertEquals(401, status(post(anonymous, "/write", "m f=1")));

@@ -4,9 +4,9 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The field of a message that a column of a time series stores. It is kept as options of the
@@ -79,11 +79,20 @@ public record RecordedField(String path, String kind, Map<String, String> channe
     return options;
   }
 
+  /// Returns the options as SQL. `pg_dump` copies them from `attoptions` without quoting them.
+  public List<String> assignments() {
+    return options().entrySet().stream()
+        .map(each -> each.getKey() + "='" + each.getValue().replace("'", "''") + "'")
+        .toList();
+  }
+
   /// Returns the action of `ALTER TABLE` that gives a column these options.
   public String action(String column) {
-    return options().entrySet().stream()
-        .map(each -> each.getKey() + " = '" + each.getValue().replace("'", "''") + "'")
-        .collect(Collectors.joining(", ", "ALTER COLUMN " + Names.quote(column) + " SET (", ")"));
+    return "ALTER COLUMN "
+        + Names.quote(column)
+        + " SET ("
+        + String.join(", ", assignments())
+        + ")";
   }
 
   void write(TaggedRecord.Writer out) {

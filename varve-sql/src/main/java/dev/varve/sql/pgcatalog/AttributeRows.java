@@ -83,13 +83,7 @@ final class AttributeRows {
               ? RecordedField.of(table, columns.get(i))
               : null;
       if (field != null) {
-        rows.added
-            .getLast()
-            .set(
-                "attoptions",
-                field.options().entrySet().stream()
-                    .map(each -> each.getKey() + "=" + each.getValue())
-                    .toList());
+        rows.added.getLast().set("attoptions", field.assignments());
       }
       Acl acl = index ? Acl.EMPTY : relation.entry().grants().of(columns.get(i));
       if (!acl.items().isEmpty()) {

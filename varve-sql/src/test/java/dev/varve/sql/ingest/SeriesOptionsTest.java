@@ -112,7 +112,7 @@ class SeriesOptionsTest {
     rows("INSERT INTO t SELECT g / 4, g % 2, g FROM generate_series(0, 2999) g");
     assertEquals("[[1500, 2]]", rows("SELECT count(*), min(w) FROM t"));
     assertEquals(
-        "[[w, {field=/it's,kind=bigint}]]",
+        "[[w, {field='/it''s',kind='bigint'}]]",
         rows("SELECT attname::text, attoptions FROM pg_attribute WHERE attoptions IS NOT NULL"));
     rows("ALTER TABLE t ENABLE ROW LEVEL SECURITY");
     assertEquals("23505", error("INSERT INTO t VALUES (0, 0, 9)"));
