@@ -68,8 +68,7 @@ public record RecordedField(String path, String kind, Map<String, String> channe
         <= CHANNEL_CHARS_MAX;
   }
 
-  /// Returns the column's options.
-  public Map<String, String> options() {
+  private Map<String, String> options() {
     Map<String, String> options = new LinkedHashMap<>();
     options.put("field", path);
     if (!kind.isEmpty()) {

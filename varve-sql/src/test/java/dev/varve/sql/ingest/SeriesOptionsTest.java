@@ -155,6 +155,11 @@ class SeriesOptionsTest {
 
   @Test
   void a_shared_cap_takes_from_the_largest_tables_and_spares_pins() {
+    // The table of another owner neither raises the cap nor counts against it.
+    rows("CREATE USER other");
+    rows("CREATE TABLE theirs (ts TIMESTAMPTZ) TIMESERIES(ts)");
+    rows("ALTER TABLE theirs OWNER TO other");
+    rows("ALTER TABLE theirs SET (max_size = '1GiB', size_group = g)");
     SeriesWriter writer =
         new SeriesWriter(
             session, Origin.RECORDER, "max_size = '2MiB', size_group = g", Cancellation::never);

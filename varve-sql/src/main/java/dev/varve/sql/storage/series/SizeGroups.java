@@ -3,6 +3,7 @@ package dev.varve.sql.storage.series;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.ReadView;
@@ -13,11 +14,13 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Divides a `max_size` among the tables of a `size_group`. The largest tables shrink to a common
 /// level, so a camera does not evict a map that was published once. No clock is involved.
 final class SizeGroups {
-  private record Group(int schema, String name) {}
+  /// One user's table must not make those of another shrink.
+  private record Group(int schema, @Nullable String owner, String name) {}
 
   private record Member(Space space, long pinned, long unpinned) {}
 
@@ -30,10 +33,10 @@ final class SizeGroups {
     for (Table table : catalog.timeSeries()) {
       String name = requireNonNull(table.series()).sizeGroup();
       if (name != null) {
+        Entry entry = requireNonNull(catalog.find(table.id()));
         groups
             .computeIfAbsent(
-                new Group(requireNonNull(catalog.find(table.id())).namespace(), name),
-                _ -> new ArrayList<>())
+                new Group(entry.namespace(), entry.grants().owner(), name), _ -> new ArrayList<>())
             .add(table);
       }
     }
