@@ -166,9 +166,7 @@ def _plain(value: object) -> object:
 def _objects(cells: list[Any]) -> pa.Array | pa.ChunkedArray:
     """pyarrow would convert all values to the type of the first, without a check."""
     classes = set(map(type, cells)) - {type(None)}
-    numbers = {
-        each for each in classes - {bool, np.timedelta64} if issubclass(each, Number)
-    }
+    numbers = {each for each in classes - {bool, np.timedelta64} if issubclass(each, Number)}
     if numbers and numbers != classes:
         raise TypeError("it mixes numbers with other values")
     if classes in ({np.datetime64}, {np.timedelta64}):
