@@ -50,7 +50,12 @@ class WorkersTest(DatabaseTest):
                 },
             )
             self.db.append(
-                "u", {"ts": times[::4] - 1, "device": [device] * 25, "scan": np.c_[n, n][::4]}
+                "u",
+                {
+                    "ts": times[::4] - np.timedelta64(1, "us"),
+                    "device": [device] * 25,
+                    "scan": np.c_[n, n][::4],
+                },
             )
         data = varve.Dataset(
             self.db,

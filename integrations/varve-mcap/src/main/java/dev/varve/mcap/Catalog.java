@@ -45,17 +45,20 @@ final class Catalog {
     checkFormat(sql);
     repeated =
         sql.update(
-                "INSERT INTO mcap_files (name, format, sha256) VALUES (?, ?, ?) ON CONFLICT DO"
+                "INSERT INTO mcap_files (name, format, sha256) VALUES (?, 1, ?) ON CONFLICT DO"
                     + " NOTHING",
                 name,
-                FORMAT,
                 sha256)
             == 0;
     fileId = sql.rows("SELECT id FROM mcap_files WHERE sha256 = ?", sha256).getFirst().number(0);
   }
 
-  static void checkFormat(Sql sql) {
+  /// Raises the file's format before it uses a time series.
+  void useSeries() {
+    sql.update("UPDATE mcap_files SET format = ? WHERE id = ? AND format = 1", FORMAT, fileId);
+  }
 
+  static void checkFormat(Sql sql) {
     if (!sql.rows("SELECT id FROM mcap_files WHERE format > ?", FORMAT).isEmpty()) {
       throw new UsageException("a newer version of Varve imported these recordings; upgrade");
     }

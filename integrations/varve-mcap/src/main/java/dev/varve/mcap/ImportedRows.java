@@ -91,6 +91,7 @@ final class ImportedRows {
     Source source =
         new Source(id, channel.stored(), channel.encoding().equals("cdr"), decoder, target);
     if (target.released == null) {
+      catalog.useSeries();
       Map<String, Object> fields =
           ownFields(
               id, 0, new McapRecord(RecordKind.MESSAGE, List.of(0L, 0L, 0L, 0L, new byte[0])));
