@@ -1,6 +1,5 @@
 package dev.varve.cli.sql;
 
-import dev.varve.server.sql.SqlCalls;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Description;
@@ -11,6 +10,7 @@ import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.wire.SqlCalls;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package dev.varve.cli.sql;
 
+import dev.varve.server.arrow.ArrowWriter;
 import dev.varve.server.client.RemoteFiles;
 import dev.varve.server.client.RemoteSql;
-import dev.varve.server.pg.CopyStreams;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Database;
@@ -11,6 +11,7 @@ import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.type.TypeContext;
+import dev.varve.sql.wire.CopyStreams;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -56,12 +57,13 @@ public interface SqlTarget extends AutoCloseable {
 
     @Override
     public long copy(String sql, @Nullable InputStream in, OutputStream out) throws IOException {
-      return CopyStreams.run(
-          new LocalCalls(session),
-          sql,
-          in == null ? InputStream.nullInputStream() : in,
-          out,
-          Runtime.getRuntime().maxMemory() / 16);
+      return new CopyStreams(ArrowWriter.FORMAT)
+          .run(
+              new LocalCalls(session),
+              sql,
+              in == null ? InputStream.nullInputStream() : in,
+              out,
+              Runtime.getRuntime().maxMemory() / 16);
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.txn.CopyProgress;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.TypeContext;
+import dev.varve.sql.wire.ArrowFormat;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -31,6 +32,10 @@ public final class ArrowWriter {
 
   /// An estimate of a writer's buffers, for the caller to charge.
   public static final int MEMORY_BYTES = 2 * BATCH_BYTES;
+
+  /// The format `arrow` of `COPY`.
+  public static final ArrowFormat FORMAT =
+      new ArrowFormat(ArrowReader::new, ArrowWriter::write, MEMORY_BYTES);
 
   private static final byte[] PADDING = new byte[8];
 

@@ -9,6 +9,11 @@ import dev.varve.server.sql.SqlService;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.wire.Backend;
+import dev.varve.sql.wire.ClientInput;
+import dev.varve.sql.wire.Forwarding;
+import dev.varve.sql.wire.MessageReader;
+import dev.varve.sql.wire.MessageWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// The leader gets the session's state and a deputy's open transaction, and repeats the messages
 /// that created its statements and portals without answering them. It then runs the message that
 /// failed here.
-final class Handover {
+final class Handover implements Forwarding {
   /// A tunnel to the leader, and the messages with which its input starts.
   record Moved(Tunnel tunnel, List<byte[]> messages) {}
 
@@ -36,8 +41,8 @@ final class Handover {
   private final MessageWriter out;
   private final Map<String, byte[]> parses = new HashMap<>();
 
-  /// Whether this is a replication connection.
-  boolean replicates;
+  /// Where the session has gone, if it has moved.
+  @Nullable Moved moved;
 
   /// The current message, unless the session is on the leader.
   private byte @Nullable [] message;
@@ -54,8 +59,8 @@ final class Handover {
     this.out = out;
   }
 
-  /// Notes a message before any of its fields is read.
-  void received(char type) {
+  @Override
+  public void received(char type) {
     message = null;
     if (client.mayMove()) {
       int length = in.remaining();
@@ -64,25 +69,27 @@ final class Handover {
     }
   }
 
-  /// Notes that a statement at this offset of a Query message is about to run.
-  void startStatement(int offset) {
+  @Override
+  public void startStatement(int offset) {
     done = offset;
     outputStart = out.position();
   }
 
-  void parsed(String name) {
+  @Override
+  public void parsed(String name) {
     if (message != null) {
       parses.put(name, message);
     }
   }
 
-  void forget(String name) {
+  @Override
+  public void forget(String name) {
     parses.remove(name);
   }
 
-  /// Returns the messages that create the portal of the current Bind message. It may outlive its
-  /// statement, so they parse and close that too.
-  List<byte[]> bound(String statement) {
+  /// A portal may outlive its statement, so the messages parse and close that too.
+  @Override
+  public List<byte[]> bound(String statement) {
     byte[] parse = parses.get(statement);
     if (parse == null || message == null) {
       return List.of();
@@ -96,22 +103,21 @@ final class Handover {
     return List.of(parse, message, message('C', close, 0, close.length));
   }
 
-  /// Returns null unless the error calls for the leader, and the leader accepts the session.
-  ///
-  /// @param text that of the current Query message
-  @Nullable Moved attempt(SqlException error, String text, NamedObjects names) throws IOException {
+  @Override
+  public boolean attempt(SqlException error, String text, Backend backend) throws IOException {
     byte[] failed = message;
     if (failed == null || !client.needsLeader(error) || !out.rewind(outputStart)) {
-      return null;
+      return false;
     }
-    return move(names, failed[0] == 'Q' && done > 0 ? rest(text) : failed);
+    return move(backend, failed[0] == 'Q' && done > 0 ? rest(text) : failed);
   }
 
   /// Waits for the next message. If a deputy's transaction idles with locks, moves it to the leader
   /// instead, where an operator can find and end it.
-  @Nullable Moved awaitClient(InterruptibleInput input, NamedObjects names) throws IOException {
+  @Override
+  public boolean awaitClient(ClientInput input, Backend backend) throws IOException {
     if (!client.isDeputy() || !client.deputy().holdsLocks()) {
-      return null;
+      return false;
     }
     long since = System.nanoTime();
     input.checkWith(
@@ -122,37 +128,35 @@ final class Handover {
         });
     try {
       var _ = in.peek();
-      return null;
+      return false;
     } catch (SqlException idle) {
-      return client.needsLeader(idle) ? move(names, new byte[0]) : null;
+      return client.needsLeader(idle) && move(backend, new byte[0]);
     } finally {
       input.checkWith(null);
     }
   }
 
-  private @Nullable Moved move(NamedObjects names, byte[] next) throws IOException {
+  private boolean move(Backend backend, byte[] next) throws IOException {
     SessionState state = client.state();
     if (state == null) {
-      return null;
+      return false;
     }
     out.flush();
-    List<byte[]> messages = new ArrayList<>();
-    names.portals().forEach(portal -> messages.addAll(portal.messages));
+    List<byte[]> messages = new ArrayList<>(backend.portalMessages());
     messages.addAll(parses.values());
-    Packet opening = state.write(new Packet()).integer(messages.size()).flag(replicates);
-    opening
-        .bytes(client.transactionToMove())
-        .list(List.copyOf(names.bySignature().keySet()), opening::text);
+    Packet opening = state.write(new Packet()).integer(messages.size()).flag(backend.replicates());
+    opening.bytes(client.transactionToMove()).list(backend.signatures(), opening::text);
     Tunnel tunnel = service.forward(Tunnels.Kind.POSTGRESQL, opening.toBytes());
     if (tunnel == null) {
-      return null;
+      return false;
     }
     if (client.isDeputy()) {
       client.deputy().moved();
     }
     messages.add(next);
     messages.add(in.unread());
-    return new Moved(tunnel, messages);
+    moved = new Moved(tunnel, messages);
+    return true;
   }
 
   /// Blanks replace the statements that have run, so that errors keep their positions.
@@ -169,5 +173,24 @@ final class Handover {
         .putInt(4 + length)
         .put(body, offset, length)
         .array();
+  }
+
+  /// Continues a session that has moved here, from the rest of its tunnel's opening.
+  void restore(Packet.Reader opening, Backend backend) throws IOException {
+    int messages = opening.integer();
+    // A node of release 0.2.0 sends nothing more.
+    boolean replicates = opening.hasMore() && opening.flag();
+    byte[] transaction = opening.hasMore() ? opening.bytes() : new byte[0];
+    if (transaction.length > 0) {
+      client.deputy().resume(transaction);
+    }
+    backend.repeat(messages, transaction.length > 0);
+    if (opening.hasMore()) {
+      backend.compareWith(opening.list(opening::text));
+    }
+    if (replicates) {
+      backend.replicate();
+      client.movesTransactions(false);
+    }
   }
 }

@@ -1,5 +1,6 @@
 package dev.varve.server.pg;
 
+import dev.varve.sql.wire.ClientInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -12,15 +13,15 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/// A client's input, for which a statement can stop waiting without closing the connection.
+/// A socket's input, for which a statement can stop waiting without closing the connection.
 ///
 /// Not every kind of socket survives a read timeout. While a check is set, a worker therefore does
 /// the reads that may block. If the check throws, the next read gets the worker's bytes.
 ///
 /// @threads the connection's
 @NullMarked
-final class InterruptibleInput extends InputStream {
-  private static final int CHECK_MILLIS = 20;
+final class InterruptibleInput extends ClientInput {
+
   private static final int READ_BYTES = 32 << 10;
 
   private final InputStream source;
@@ -36,15 +37,9 @@ final class InterruptibleInput extends InputStream {
     this.workers = workers;
   }
 
-  /// Sets what runs repeatedly during a read, and may end it with an exception.
-  void checkWith(@Nullable Runnable value) {
-    check = value;
-  }
-
   @Override
-  public int read() throws IOException {
-    byte[] one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+  public void checkWith(@Nullable Runnable value) {
+    check = value;
   }
 
   @Override

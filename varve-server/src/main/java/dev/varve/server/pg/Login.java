@@ -11,60 +11,25 @@ import dev.varve.server.config.ServerConfig;
 import dev.varve.server.session.ExternalSession;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.ScramVerifier;
-import dev.varve.sql.setting.LoginOptions;
-import dev.varve.sql.setting.Settings;
 import dev.varve.sql.type.Names;
-import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import dev.varve.sql.type.Zone;
+import dev.varve.sql.wire.FatalException;
+import dev.varve.sql.wire.MessageReader;
+import dev.varve.sql.wire.MessageWriter;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The parameters of a startup message, and the authentication that follows it.
-final class Login {
-  private static final int VERSION = 3;
-  private static final int MINOR_MAX = 2;
-
-  private final MessageReader in;
-  private final MessageWriter out;
-  private final int minor;
-  private final Map<String, String> parameters = new LinkedHashMap<>();
-
-  /// Reads the rest of a startup message, and tells a newer client which version it gets.
-  Login(int version, MessageReader in, MessageWriter out) throws FatalException {
-    this.in = in;
-    this.out = out;
-    if (version >>> 16 != VERSION) {
-      throw new FatalException(
-          SqlState.FEATURE_NOT_SUPPORTED, "this port speaks version 3 of the PostgreSQL protocol");
-    }
-    for (String name = in.string(); !name.isEmpty(); name = in.string()) {
-      parameters.put(name, in.string());
-    }
-    List<String> extensions =
-        parameters.keySet().stream().filter(name -> name.startsWith("_pq_.")).toList();
-    minor = Math.min(version & 0xFFFF, MINOR_MAX);
-    if (minor != (version & 0xFFFF) || !extensions.isEmpty()) {
-      out.begin('v').int32(VERSION << 16 | minor).int32(extensions.size());
-      extensions.forEach(out::string);
-      extensions.forEach(parameters::remove);
-      out.end();
-    }
-  }
-
-  /// Returns the length of the secret for cancel requests, which version 3.2 has extended.
-  int cancelKeyBytes() {
-    return minor < 2 ? 4 : 32;
-  }
+/// The authentication that follows a startup message.
+///
+/// @param given the name of the user
+record Login(String given, MessageReader in, MessageWriter out) {
 
   /// Returns once the client has proved who it is.
   void authenticate(ExternalSession session, ServerConfig config, byte @Nullable [] certificateHash)
       throws IOException {
-    String given = parameters.getOrDefault("user", "");
+
     String name = new String(given.getBytes(UTF_8), ISO_8859_1);
     User user = session.findUser(name);
     Role role = user == null ? session.findRole(given) : null;
@@ -129,44 +94,6 @@ final class Login {
     out.flush();
     if (in.next() != 'p') {
       throw new FatalException(SqlState.PROTOCOL_VIOLATION, "expected a SCRAM response");
-    }
-  }
-
-  /// Returns the name of the database, which by default is the user's.
-  String database() {
-    return parameters.getOrDefault("database", parameters.getOrDefault("user", ""));
-  }
-
-  /// Returns whether the client asks for a replication connection.
-  boolean replicates() {
-    return "database".equalsIgnoreCase(parameters.get("replication"));
-  }
-
-  /// Applies the remaining parameters.
-  void configure(Settings settings) {
-    parameters.forEach(
-        (name, value) -> {
-          switch (name) {
-            case "user", "database" -> {}
-            case "replication" -> {
-              if (!value.matches("(?i)false|off|no|0|database")) {
-                throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
-                    "physical replication is not supported; use replication=database");
-              }
-            }
-            case "options" -> LoginOptions.apply(value, settings);
-            case "TimeZone", "timezone" -> offerZone(value, settings);
-            default -> settings.start(name, value);
-          }
-        });
-  }
-
-  /// Drivers send their own zone and then follow the one that the server reports, so a zone that
-  /// this JDK does not know is no reason to reject them.
-  private static void offerZone(String name, Settings settings) {
-    if (Zone.ofSetting(name) != null) {
-      settings.offerZone(name);
     }
   }
 }

@@ -13,22 +13,23 @@ import dev.varve.server.session.ExternalSession;
 import dev.varve.server.session.Service;
 import dev.varve.server.sql.SessionState;
 import dev.varve.server.sql.SqlClient;
-import dev.varve.sql.session.Failures;
-import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.wire.Backend;
+import dev.varve.sql.wire.FatalException;
+import dev.varve.sql.wire.MessageReader;
+import dev.varve.sql.wire.MessageWriter;
+import dev.varve.sql.wire.Startup;
+import dev.varve.sql.wire.Timeouts;
 import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -45,13 +46,8 @@ import org.jspecify.annotations.Nullable;
 /// @threads [#run] on its own thread; the rest is safe and does not block
 final class PgConnection {
   private static final System.Logger LOG = System.getLogger(PgConnection.class.getName());
-  private static final int CANCEL_REQUEST = 80_877_102;
-  private static final int TLS_REQUEST = 80_877_103;
-  private static final int GSS_REQUEST = 80_877_104;
-  private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final long WORKING = Long.MIN_VALUE;
 
-  private static final SecureRandom RANDOM = new SecureRandom();
+  private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /// The process id and the secret that a cancel request must present.
   private volatile byte @Nullable [] key;
@@ -74,14 +70,7 @@ final class PgConnection {
   private volatile @Nullable SqlException farewell;
   private volatile long stoppedAt;
 
-  /// Since when the thread has been waiting for a request. A statement that waits for its client,
-  /// to send data or to read rows, is working.
-  private volatile long waitingSince = WORKING;
-
-  /// The session's limit on that wait, and whether a transaction is open.
-  private volatile long waitTimeoutMillis;
-
-  private volatile boolean inTransaction;
+  private final Timeouts timeouts = new Timeouts();
 
   PgConnection(
       Service service, Socket socket, @Nullable SSLSocketFactory tls, Consumer<byte[]> canceller)
@@ -103,10 +92,12 @@ final class PgConnection {
         new FilterInputStream(source) {
           @Override
           public int read(byte[] bytes, int offset, int length) throws IOException {
-            startWaiting();
-            int count = super.read(bytes, offset, length);
-            waitingSince = WORKING;
             SqlClient open = client;
+            if (open != null) {
+              timeouts.startWaiting(open, backend != null && backend.isReady());
+            }
+            int count = super.read(bytes, offset, length);
+            timeouts.stopWaiting();
             if (open != null) {
               open.received();
             }
@@ -125,23 +116,6 @@ final class PgConnection {
             service.stats().outputBytes.add(length);
           }
         });
-  }
-
-  private void startWaiting() {
-    SqlClient open = client;
-    if (open != null && open.activity().isActive()) {
-      return;
-    }
-    inTransaction = open != null && open.activity().inTransaction();
-    waitTimeoutMillis =
-        open == null || backend == null || !backend.isReady()
-            ? 0
-            : open.settings()
-                .get(
-                    inTransaction
-                        ? SettingTable.IDLE_IN_TRANSACTION_TIMEOUT
-                        : SettingTable.IDLE_SESSION_TIMEOUT);
-    waitingSince = System.nanoTime();
   }
 
   /// Serves the client until the connection ends.
@@ -201,11 +175,11 @@ final class PgConnection {
 
   private void serve() throws IOException {
     int code = negotiate();
-    if (code == CANCEL_REQUEST) {
+    if (code == Startup.CANCEL_REQUEST) {
       canceller.accept(in.latin1(in.remaining()).getBytes(ISO_8859_1));
       return;
     }
-    Login login = new Login(code, in, out);
+    Startup login = new Startup(code, in, out);
     if (tls != null && secured == null) {
       throw new FatalException(
           SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
@@ -219,7 +193,7 @@ final class PgConnection {
             this::stop,
             this::abort)) {
       service.sql().catchUpForLogin();
-      login.authenticate(session, service.config(), certificateHash());
+      new Login(login.user(), in, out).authenticate(session, service.config(), certificateHash());
       Handover.Moved moved = serve(session, login);
       if (moved != null) {
         relay(moved);
@@ -227,7 +201,8 @@ final class PgConnection {
     }
   }
 
-  private Handover.@Nullable Moved serve(ExternalSession session, Login login) throws IOException {
+  private Handover.@Nullable Moved serve(ExternalSession session, Startup login)
+      throws IOException {
     try (SqlClient opened = service.sql().connect(session.principal())) {
       attach(
           opened,
@@ -241,16 +216,19 @@ final class PgConnection {
       }
       login.configure(opened.settings());
       opened.open(login.database());
-      Backend serving = backend(session, opened);
-      if (login.replicates()) {
-        serving.replicate();
+      Handover handover = new Handover(service.sql(), opened, in, out);
+      try (Backend serving = backend(session, opened, handover)) {
+        if (login.replicates()) {
+          serving.replicate();
+          opened.movesTransactions(false);
+        }
+        byte[] secret = login.cancelKey(opened.activity().pid());
+        key = secret;
+        out.begin('K').bytes(secret).end();
+        serving.ready();
+        serving.run();
       }
-      byte[] secret = new byte[Integer.BYTES + login.cancelKeyBytes()];
-      RANDOM.nextBytes(secret);
-      key = ByteBuffer.wrap(secret).putInt(opened.activity().pid()).array();
-      out.begin('K').bytes(secret).end();
-      serving.ready();
-      Handover.Moved moved = serving.run();
+      Handover.Moved moved = handover.moved;
       if (moved != null) {
         tunnel = moved.tunnel();
       }
@@ -269,9 +247,11 @@ final class PgConnection {
         attach(opened, state.remote(), state.local());
         from.onCancel(opened::cancel);
         from.onAbandon(this::abort);
-        Backend serving = backend(session, opened);
-        serving.restore(opening);
-        var _ = serving.run();
+        Handover handover = new Handover(service.sql(), opened, in, out);
+        try (Backend serving = backend(session, opened, handover)) {
+          handover.restore(opening, serving);
+          serving.run();
+        }
       }
     }
   }
@@ -281,14 +261,15 @@ final class PgConnection {
     opened.activity().connected(remote, local, () -> stop(opened.brokenReason()));
   }
 
-  private Backend backend(ExternalSession session, SqlClient opened) {
+  private Backend backend(ExternalSession session, SqlClient opened, Handover handover) {
+    opened.movesTransactions(true);
     in.allow(service.config().number(Setting.MAX_REQUEST), session::charge);
     out.guard(
-        () -> confirm(opened),
+        opened::passBarrier,
         service.sql().rowBytesMax(),
         session::charge,
         session::chargeEssential);
-    backend = new Backend(service, session, opened, input, in, out);
+    backend = new Backend(new ServerHost(service, session), handover, opened, input, in, out);
     return backend;
   }
 
@@ -308,20 +289,12 @@ final class PgConnection {
     }
   }
 
-  private static void confirm(SqlClient client) throws FatalException {
-    try {
-      client.confirm();
-    } catch (RuntimeException e) {
-      throw new FatalException(Failures.translate(e), true);
-    }
-  }
-
   /// Answers requests for encryption, and returns the code of the first other message.
   private int negotiate() throws IOException {
     for (int requests = 0; ; requests++) {
       in.nextUntyped();
       int code = in.integer();
-      if (code != TLS_REQUEST && code != GSS_REQUEST) {
+      if (code != Startup.TLS_REQUEST && code != Startup.GSS_REQUEST) {
         return code;
       }
       // Someone on the path could have added bytes that would later count as encrypted.
@@ -329,7 +302,7 @@ final class PgConnection {
         throw new FatalException(
             SqlState.PROTOCOL_VIOLATION, "unexpected data with a request for encryption");
       }
-      boolean accepted = code == TLS_REQUEST && tls != null;
+      boolean accepted = code == Startup.TLS_REQUEST && tls != null;
       socket.getOutputStream().write(accepted ? 'S' : 'N');
       if (accepted) {
         SSLSocket layer = (SSLSocket) requireNonNull(tls).createSocket(socket, null, false);
@@ -375,8 +348,7 @@ final class PgConnection {
   }
 
   void checkTimeouts(long now, ServerConfig config) {
-    long since = waitingSince;
-    long idle = since == WORKING ? 0 : now - since;
+
     if (farewell != null) {
       if (now - stoppedAt > LINGER_NANOS) {
         abort();
@@ -387,31 +359,10 @@ final class PgConnection {
       }
     } else if (tunnel != null) {
       return;
-    } else if (exceeds(idle, config.number(Setting.IDLE_TIMEOUT))) {
+    } else if (exceeds(timeouts.idleNanos(now), config.number(Setting.IDLE_TIMEOUT))) {
       stop(new SqlException(SqlState.ADMIN_SHUTDOWN, "the connection was idle for too long"));
-    } else if (exceeds(idle, waitTimeoutMillis)) {
-      stop(
-          new SqlException(
-              inTransaction
-                  ? SqlState.IDLE_IN_TRANSACTION_SESSION_TIMEOUT
-                  : SqlState.IDLE_SESSION_TIMEOUT,
-              "the connection was idle for too long"));
     } else {
-      checkTransaction(requireNonNull(client));
-    }
-  }
-
-  /// A client that only listens would not otherwise learn that its session has ended.
-  private void checkTransaction(SqlClient open) {
-    Instant start = open.activity().transactionStart();
-    long limit = open.settings().get(SettingTable.TRANSACTION_TIMEOUT);
-    if (limit > 0 && start != null && start.plusMillis(limit).isBefore(Instant.now())) {
-      open.activity()
-          .terminate(
-              new SqlException(
-                  SqlState.TRANSACTION_TIMEOUT, "the transaction exceeded transaction_timeout"));
-    } else if (open.hasListened() && open.isBroken()) {
-      stop(open.brokenReason());
+      timeouts.check(requireNonNull(client), now);
     }
   }
 

@@ -11,6 +11,8 @@ import dev.varve.server.socket.SocketListener;
 import dev.varve.server.socket.UnixSocket;
 import dev.varve.server.sql.SqlService;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.wire.FatalException;
+import dev.varve.sql.wire.MessageWriter;
 import io.netty.handler.ssl.JdkSslContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,6 +2,7 @@ package dev.varve.server.pg;
 
 import dev.varve.server.forward.Tunnel;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.wire.FatalException;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

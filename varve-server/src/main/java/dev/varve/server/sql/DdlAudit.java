@@ -5,6 +5,7 @@ import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.wire.Tags;
 import java.util.List;
 import java.util.stream.Collectors;
 

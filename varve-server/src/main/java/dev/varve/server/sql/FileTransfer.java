@@ -10,6 +10,7 @@ import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.wire.SqlCalls;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

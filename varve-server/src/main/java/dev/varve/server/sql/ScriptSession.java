@@ -22,6 +22,7 @@ import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Utf8;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.wire.TextSize;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

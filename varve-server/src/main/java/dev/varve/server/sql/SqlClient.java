@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.varve.sql.catalog.Accounts;
-import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Role;
@@ -14,24 +13,21 @@ import dev.varve.sql.session.Description;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SettingStatements;
 import dev.varve.sql.session.SqlResult;
-import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.SettingTable.FollowerReads;
 import dev.varve.sql.setting.Settings;
-import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
-import dev.varve.sql.syntax.Spelling;
 import dev.varve.sql.syntax.Statement;
-import dev.varve.sql.txn.Activity;
-import dev.varve.sql.txn.Notification;
+import dev.varve.sql.txn.Channels;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.wire.Client;
+import dev.varve.sql.wire.Tags;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -39,32 +35,25 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One client's SQL session, with its user and settings. Every failure is a [SqlException].
-///
-/// Nothing that it returns or throws may reach the client before the next [#confirm].
-///
-/// @threads one at a time, except for [#cancel] and [#abort]
-public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
+/// The SQL session of a server's client. It checks the server's users, and follows the node's role
+/// in a cluster.
+public final class SqlClient extends Client {
   private static final Object[] NO_VALUES = {};
 
   private final SqlService service;
   private final Principal principal;
-  private final Settings settings = Settings.ofServer();
-  private final Activity activity;
+
   private final AtomicBoolean closed = new AtomicBoolean();
   private Consumer<@Nullable Object[]> returnedRowCheck = _ -> {};
 
-  /// Both are null until the login or the first statement that needs tables.
+  /// Null until the login or the first statement that needs tables.
   private SqlService.@Nullable Tables tables;
 
-  private @Nullable Session session;
-  private volatile Cancellation cancellation = new Cancellation(0);
-  private volatile boolean aborted;
   private boolean administrator;
   private String database = Parser.DATABASE;
 
   /// Whether a statement has read since the leadership was last confirmed.
-  boolean unconfirmed;
+  private boolean unconfirmed;
 
   private @Nullable BooleanSupplier shardQuery;
 
@@ -87,9 +76,10 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
 
   /// @param pid the session's process id, or 0 for the next one
   SqlClient(SqlService service, Principal principal, int pid) {
+    super(pid);
     this.service = service;
     this.principal = principal;
-    activity = pid == 0 ? new Activity(settings) : new Activity(settings, pid);
+
     principal.describeTo(activity);
     settings.derive(SettingTable.IN_HOT_STANDBY, () -> forwarded || !isLeader());
     settings.derive(SettingTable.MAX_CONNECTIONS, service::clientsMax);
@@ -119,7 +109,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     state.settings().resume(settings);
   }
 
-  /// Returns whether the session is on a follower, so that it may yet move to the leader.
+  @Override
   public boolean mayMove() {
     return tables == null ? !isLeader() : tables.copy() != null;
   }
@@ -169,7 +159,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     return new DeputySession(session != null ? session : session());
   }
 
-  /// Returns whether the open transaction, or else the last statement, is a deputy's.
+  @Override
   public boolean isDeputy() {
     return session != null && deputy().isEnabled();
   }
@@ -193,7 +183,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     return requireNonNull(requireNonNull(tables).copy());
   }
 
-  /// Precedes something that a deputy could not take along later, and makes it move now.
+  @Override
   public void leaveDeputy() {
     Session open = session();
     if (mayMove() && actsAsDeputy(open, true) && isMovable()) {
@@ -207,6 +197,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   }
 
   /// Returns the name of the session's database, which `USE` may have changed.
+  @Override
   public String database() {
     return session == null || hasEnded() || isBroken()
         ? database
@@ -243,18 +234,13 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     returnedRowCheck = check;
   }
 
-  /// Returns the settings, for changing and reporting them.
   @Override
-  public Settings settings() {
-    return settings;
-  }
-
-  /// Returns whether this node can write, which in a cluster only the leader can.
   public boolean isLeader() {
     return service.isLeader();
   }
 
   /// Returns whether the session ended because the node changed its role or is stopping.
+  @Override
   public boolean isBroken() {
     return aborted || activity.termination() != null || (hasEnded() && (pinned || !mayMove()));
   }
@@ -264,7 +250,8 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   }
 
   /// A follower's session that could move also continues when its own node becomes the leader.
-  Session session() {
+  @Override
+  protected Session session() {
     if (isBroken()) {
       throw brokenReason();
     }
@@ -325,7 +312,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     }
   }
 
-  /// Returns the error that explains [#isBroken].
+  @Override
   public SqlException brokenReason() {
     SqlException reason = activity.termination();
     if (reason != null) {
@@ -338,17 +325,6 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
                 SqlState.ADMIN_SHUTDOWN,
                 "this node has reopened its tables; any open transaction was rolled back")
         : new SqlException(SqlState.ADMIN_SHUTDOWN, "the server is closing this connection");
-  }
-
-  /// Parses one statement, or finds it among those used recently.
-  @Override
-  public Command prepare(String sql) {
-    return session().prepare(sql);
-  }
-
-  /// Rewrites a client's text so that its strings mean what `standard_conforming_strings` says.
-  public String standard(String sql) {
-    return settings().get(SettingTable.STANDARD_STRINGS) ? sql : Spelling.withEscapeStrings(sql);
   }
 
   /// Returns the types of a statement's parameters and result.
@@ -372,6 +348,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
 
   /// Like [#describe], for a description that the client will get. A deputy first updates its
   /// catalog.
+  @Override
   public Description describeForClient(Command command, List<SqlType> declared) {
     Description first = describe(command, declared);
     return (command.returnsRows() || command.parameterCount() > 0) && isDeputy() && updateDeputy()
@@ -387,17 +364,6 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     copy().catchUp();
     caughtUp = true;
     return true;
-  }
-
-  /// Returns the cancellation of a new statement, and makes [#cancel] apply to it.
-  public Cancellation start() {
-    return resume(new Cancellation(0));
-  }
-
-  /// Makes [#cancel] apply to an earlier statement again, while more of its rows are read.
-  public Cancellation resume(Cancellation statement) {
-    cancellation = statement;
-    return statement;
   }
 
   /// Runs a statement under the last cancellation from [#start].
@@ -442,7 +408,8 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
         || control instanceof Statement.Execute;
   }
 
-  void authorize() {
+  @Override
+  public void authorize() {
     Principal.Role role = principal.role();
     if (role == Principal.Role.NONE) {
       principal.audit("denied", "sql", "command");
@@ -528,7 +495,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     return new SettingStatements(shown).execute(show);
   }
 
-  /// Starts a transaction for the statements of one request, unless one is open.
+  @Override
   public void beginImplicit() {
     Session open = session();
     if (mayMove() && !actsAsDeputy(open, true) && FollowerRules.transactionNeedsLeader(settings)) {
@@ -540,8 +507,9 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
 
   /// Returns whether a statement starts no implicit transaction, which on a follower would make the
   /// session move to the leader.
+  @Override
   public boolean standsAlone(Statement statement) {
-    return statement instanceof Statement.Discard
+    return super.standsAlone(statement)
         || (mayMove()
             && !isLeader()
             && (FollowerRules.isAboutSession(statement)
@@ -549,7 +517,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
                 || (statement instanceof Statement.Copy copy && !copy.in())));
   }
 
-  /// Commits the transaction of [#beginImplicit], if it is still open. It ends even if this fails.
+  @Override
   public void commitImplicit() {
     if (inTransaction()) {
       try {
@@ -562,14 +530,11 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     }
   }
 
-  /// After an error, rolls back an implicit transaction and aborts an explicit one.
+  @Override
   public void fail() {
     changed = false;
-    if (session != null) {
-      session.endImplicit(false);
-      session.abort();
-      notePinned();
-    }
+    super.fail();
+    notePinned();
   }
 
   /// Returns a table or view.
@@ -581,57 +546,27 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     return session().schema().relation(name);
   }
 
-  /// Returns the session, once its catalog is as new as a statement would see it.
-  Session current() {
+  @Override
+  public Session current() {
     authorize();
     Session open = session();
     catchUp();
     return open;
   }
 
-  @Nullable Session sessionIfOpen() {
-    return session;
-  }
-
-  /// Returns what other sessions see of this one.
   @Override
-  public Activity activity() {
-    return activity;
+  protected @Nullable Channels channels() {
+    return tables == null ? null : tables.database().channels();
   }
 
-  /// Charges a request's values to the memory of SQL, or releases them if the number is negative.
-  public void hold(long bytes) {
-    (bytes > 0 ? session() : requireNonNull(session)).hold(bytes);
-  }
-
-  /// Returns whether notifications may arrive.
-  public boolean hasListened() {
-    return tables != null && tables.database().channels().hasListened(activity);
-  }
-
-  /// Sets what runs when a notification arrives. It must not block.
-  public void onNotification(Runnable wake) {
-    requireNonNull(tables).database().channels().onArrival(activity, wake);
-  }
-
-  /// Removes and returns some of the notifications that have arrived.
-  public List<Notification> takeNotifications(int limit) {
-    return session().takeNotifications(limit, Duration.ZERO);
-  }
-
-  /// Removes and returns the notices of the last statement.
-  public List<Notice> takeNotices() {
-    return session == null ? List.of() : session.takeNotices();
-  }
-
-  /// Returns whether a transaction is open.
   @Override
-  public boolean inTransaction() {
-    return session != null && session.inTransaction();
+  protected void noteReads() {
+    unconfirmed = true;
   }
 
   /// Waits until the results and errors so far may be revealed: no crash can undo what they show,
   /// and in a cluster no other leader had replaced this one. If it throws, they must be discarded.
+  @Override
   public void confirm() {
     if (session != null && tables != null) {
       session.awaitDurable();
@@ -656,22 +591,6 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     SqlService.Tables opened = requireNonNull(tables);
     return new FileLoader.Destination(
         opened.database().store(), open, opened.replication() != null);
-  }
-
-  /// Keeps [#cancel] from affecting a statement whose rows the client is not reading now.
-  public void pause() {
-    cancellation = new Cancellation(0);
-  }
-
-  /// Cancels the current request.
-  public void cancel() {
-    cancellation.cancel();
-  }
-
-  /// Cancels the current request and makes all later ones fail.
-  public void abort() {
-    aborted = true;
-    cancel();
   }
 
   /// Rolls back and releases the session.

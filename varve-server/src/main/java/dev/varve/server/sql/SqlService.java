@@ -22,6 +22,7 @@ import dev.varve.sql.storage.shard.RowMover;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.wire.Host;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -44,9 +45,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 public final class SqlService implements AutoCloseable {
-  /// The stack of a thread that runs SQL, enough for the deepest recursion of routines. Only the
-  /// pages in use take memory.
-  public static final long STACK_BYTES = 8 << 20;
+  /// The stack of a thread that runs SQL.
+  public static final long STACK_BYTES = Host.STACK_BYTES;
 
   private static final System.Logger LOG = System.getLogger(SqlService.class.getName());
   private static final int CHECK_MILLIS = 200;

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.server.TestServer;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.wire.ReplicationRequest;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;

@@ -14,6 +14,7 @@ import dev.varve.sql.copy.PlainText;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.wire.MessageReader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;

@@ -42,6 +42,11 @@ public final class Schema {
     return catalog;
   }
 
+  /// Returns whether statements are checked as `varve.strict` asks.
+  public boolean isStrict() {
+    return path.strict();
+  }
+
   /// Returns the search path.
   public SearchPath path() {
     return path;
@@ -58,7 +63,9 @@ public final class Schema {
   public Schema unchecked() {
     return path.searcher() == null
         ? this
-        : new Schema(catalog, new SearchPath(openNames(), path.temporary(), path.database(), null));
+        : new Schema(
+            catalog,
+            new SearchPath(openNames(), path.temporary(), path.database(), null, path.strict()));
   }
 
   /// Returns whether this is the view of [#forStoredText].

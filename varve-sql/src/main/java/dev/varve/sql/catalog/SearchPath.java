@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// @param temporary the id of the session's temporary schema, or 0 if it has none
 /// @param database the id of the session's database
 /// @param searcher null if all schemas are open
+/// @param strict whether statements are checked as `varve.strict` asks
 public record SearchPath(
-    List<String> names, int temporary, int database, @Nullable Searcher searcher) {
+    List<String> names, int temporary, int database, @Nullable Searcher searcher, boolean strict) {
   /// The path of work that belongs to no session.
   public static final SearchPath PUBLIC = new SearchPath(List.of(Namespace.PUBLIC.name()), 0);
 
@@ -26,17 +27,22 @@ public record SearchPath(
 
   /// Creates a path in the main database.
   public SearchPath(List<String> names, int temporary) {
-    this(names, temporary, DatabaseSettings.ID, null);
+    this(names, temporary, DatabaseSettings.ID, null, false);
   }
 
   /// Returns the same path in a database.
   public SearchPath in(int other) {
-    return other == database ? this : new SearchPath(names, temporary, other, searcher);
+    return other == database ? this : new SearchPath(names, temporary, other, searcher, strict);
   }
 
   /// Returns the same path for another user.
   public SearchPath by(@Nullable Searcher other) {
-    return new SearchPath(names, temporary, database, other);
+    return new SearchPath(names, temporary, database, other, strict);
+  }
+
+  /// Returns the same path with or without strict checks.
+  public SearchPath strict(boolean value) {
+    return value == strict ? this : new SearchPath(names, temporary, database, searcher, value);
   }
 
   /// Reads the value of the setting `search_path`.

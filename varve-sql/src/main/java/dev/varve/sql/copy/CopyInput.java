@@ -178,4 +178,10 @@ public final class CopyInput implements AutoCloseable {
       tail.close();
     }
   }
+
+  /// Returns the error for the format `arrow` where it is not available.
+  public static SqlException lacksArrow() {
+    return new SqlException(
+        SqlState.FEATURE_NOT_SUPPORTED, "COPY: the format arrow needs a server or the SQL shell");
+  }
 }

@@ -7,7 +7,6 @@ import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.txn.CopyProgress;
 import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -81,8 +80,7 @@ public final class CopySource {
     }
     CopyRows.Decoder decoder = input.arrow;
     if (decoder == null) {
-      throw new SqlException(
-          SqlState.FEATURE_NOT_SUPPORTED, "COPY: the format arrow needs a server or the SQL shell");
+      throw CopyInput.lacksArrow();
     }
     start(context);
     return decoder.open(this, context, rowsMax);

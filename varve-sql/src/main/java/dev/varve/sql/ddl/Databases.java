@@ -11,6 +11,7 @@ import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.catalog.Securable;
 import dev.varve.sql.function.ActivityFunctions;
 import dev.varve.sql.setting.Notice;
+import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.syntax.AccessCommand;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
@@ -38,7 +39,10 @@ record Databases(DdlContext ddl) {
     if (template == null && !create.isTemplate() && isEmptyMain(create.name())) {
       return;
     }
-    DatabaseSettings database = new DatabaseSettings(ddl.editor().newId(), newName(create.name()));
+    Map<String, String> values =
+        ddl.schema().isStrict() ? Map.of(SettingTable.STRICT.name(), "on") : Map.of();
+    DatabaseSettings database =
+        new DatabaseSettings(ddl.editor().newId(), newName(create.name())).with(values, false);
     RoleNames roles = new RoleNames(ddl);
     String owner = ddl.statement().caller().user();
     if (create.owner() != null && !roles.skips(create.owner())) {
@@ -48,7 +52,7 @@ record Databases(DdlContext ddl) {
     Grants owned = Grants.NONE.withOwner(roles.rights().owner(owner));
     Entry entry = database.entry().with(owned).with(Entry.Flag.TEMPLATE, create.isTemplate());
     if (template != null) {
-      DatabaseSettings zoned = database.with(Map.of(), DatabaseSettings.of(template).keepsUtc());
+      DatabaseSettings zoned = database.with(values, DatabaseSettings.of(template).keepsUtc());
       new DatabaseCopy(ddl, template, entry.with(zoned)).run();
     } else {
       Namespace first = new Namespace(ddl.editor().newId(), Namespace.PUBLIC.name(), database.id());

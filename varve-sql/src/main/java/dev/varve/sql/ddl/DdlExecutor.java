@@ -69,7 +69,7 @@ public final class DdlExecutor {
     int before = RequiredVersion.of(context.schema().catalog()).major();
     long rows = new EventTriggers(ddl).around(statement, work);
     RequiredVersion now = RequiredVersion.of(context.schema().catalog());
-    if (now.major() > before && !context.settings().hasFixedVersion()) {
+    if (now.major() > before && !context.settings().hasFixedVersion() && !context.isStrict()) {
       context.notice(
           Notice.of(
               "the reported version rises to "

@@ -181,4 +181,9 @@ public interface FunctionContext extends TypeContext {
   default int extraFloatDigits() {
     return settings().extraFloatDigits();
   }
+
+  @Override
+  default boolean isStrict() {
+    return settings().isStrict();
+  }
 }

@@ -30,6 +30,11 @@ public final class DatabaseUrl implements AutoCloseable {
     return Product.POSTGRESQL.prefix + location;
   }
 
+  /// Returns the URL whose connections are those of pgJDBC.
+  public String throughPgJdbc() {
+    return PgJdbc.PREFIX + location;
+  }
+
   @Override
   public void close() {
     OpenDatabases.withdraw(location);

@@ -14,6 +14,7 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.wire.local.Lease;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,6 +27,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.ServiceLoader;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,60 +59,84 @@ final class OpenDatabases {
 
   private OpenDatabases() {}
 
-  static synchronized Connection connect(String url, Properties properties) throws SQLException {
+  static Connection connect(String url, Properties properties) throws SQLException {
+    if (hasPrefix(url, PgJdbc.PREFIX)) {
+      return PgJdbc.connect(url.substring(PgJdbc.PREFIX.length()), properties);
+    }
     try {
-      Product written = product(url);
+      Product written =
+          hasPrefix(url, Product.POSTGRESQL.prefix) ? Product.POSTGRESQL : Product.VARVE;
       String[] parts = url.substring(written.prefix.length()).split("[?;]", 2);
       SessionOptions own = new SessionOptions(properties);
-      Map<String, String> options = options(parts.length > 1 ? parts[1] : "", properties, own);
+      Map<String, String> options =
+          options(parts.length > 1 ? parts[1] : "", properties, own::take);
       Product product = product(written, options.remove(PRODUCT));
       // Some tools look for the product in the URL.
       String reported = product.prefix + url.substring(written.prefix.length());
-      Object keepOpen = Casts.assign(options.remove(KEEP_OPEN), SqlType.BOOLEAN);
-      Object location = locate(parts[0]);
-      KeyProvider keys = keys(options.remove(KEY_FILE), options.remove(KEY_PROVIDER));
-      Shared known = OPEN.get(location);
-      if (known != null && !parts[0].startsWith(DatabaseUrl.PREFIX)) {
-        requireKey(known.database.store(), keys);
-      }
-      if (known != null
-          && !apply(options, known.database.store().options())
-              .equals(known.database.store().options())) {
-        throw new UsageException("the store is already open with other options");
-      }
-      Shared shared =
-          OPEN.computeIfAbsent(
-              location, _ -> new Shared(Database.owning(open(location, options, keys))));
-      JdbcConnection connection =
-          new JdbcConnection(shared.database, reported, product, () -> release(location, shared));
-      shared.connections++;
-      try {
-        own.applyTo(connection);
-      } catch (RuntimeException e) {
-        connection.close();
-        throw e;
-      }
-      if (keepOpen instanceof Boolean keep) {
-        shared.keepOpen = keep;
-      }
-      return connection;
+      return share(
+          parts[0],
+          options,
+          lease -> {
+            JdbcConnection connection =
+                new JdbcConnection(lease.database(), reported, product, lease.release());
+            try {
+              own.applyTo(connection);
+            } catch (RuntimeException e) {
+              connection.session.close();
+              throw e;
+            }
+            return connection;
+          });
     } catch (IOException | RuntimeException e) {
-      throw Errors.of(
-          new SqlException(
-              SqlState.UNABLE_TO_CONNECT,
-              "cannot open " + url.split("[?;]", 2)[0] + ": " + e.getMessage(),
-              e));
+      throw Errors.of(cannotOpen(url, e));
     }
   }
 
-  /// Releases before 0.2.0 read `postgresql:` as the start of a directory's name, so such a
+  static SqlException cannotOpen(String url, Exception cause) {
+    return new SqlException(
+        SqlState.UNABLE_TO_CONNECT,
+        "cannot open " + url.split("[?;]", 2)[0] + ": " + cause.getMessage(),
+        cause);
+  }
+
+  /// Opens or finds the store at a location, and passes it to a new connection. The lease ends if
+  /// that throws.
+  static synchronized <T> T share(
+      String place, Map<String, String> options, Function<Lease, T> connection) throws IOException {
+    Object keepOpen = Casts.assign(options.remove(KEEP_OPEN), SqlType.BOOLEAN);
+    Object location = locate(place);
+    KeyProvider keys = keys(options.remove(KEY_FILE), options.remove(KEY_PROVIDER));
+    Shared known = OPEN.get(location);
+    if (known != null && !place.startsWith(DatabaseUrl.PREFIX)) {
+      requireKey(known.database.store(), keys);
+    }
+    if (known != null
+        && !apply(options, known.database.store().options())
+            .equals(known.database.store().options())) {
+      throw new UsageException("the store is already open with other options");
+    }
+    Shared shared =
+        OPEN.computeIfAbsent(
+            location, _ -> new Shared(Database.owning(open(location, options, keys))));
+    shared.connections++;
+    try {
+      T opened = connection.apply(new Lease(shared.database, () -> release(location, shared)));
+      if (keepOpen instanceof Boolean keep) {
+        shared.keepOpen = keep;
+      }
+      return opened;
+    } catch (RuntimeException e) {
+      release(location, shared);
+      throw e;
+    }
+  }
+
+  /// Earlier releases read `postgresql:` and `pg:` as the start of a directory's name, so such a
   /// directory takes precedence.
-  private static Product product(String url) {
-    return url.startsWith(Product.POSTGRESQL.prefix)
-            && !new File(url.substring(Product.VARVE.prefix.length()).split("[?;]", 2)[0])
-                .isDirectory()
-        ? Product.POSTGRESQL
-        : Product.VARVE;
+  private static boolean hasPrefix(String url, String prefix) {
+    return url.startsWith(prefix)
+        && !new File(url.substring(Product.VARVE.prefix.length()).split("[?;]", 2)[0])
+            .isDirectory();
   }
 
   private static Product product(Product written, @Nullable String option) {
@@ -151,9 +178,10 @@ final class OpenDatabases {
     return Stream.concat(OPTIONS.stream(), SessionOptions.NAMES.stream()).toList();
   }
 
-  /// Unknown properties are ignored, because pools and tools pass their own.
-  private static Map<String, String> options(
-      String query, Properties properties, SessionOptions own) {
+  /// Returns the store's options, and offers the others of the URL to `own`. Unknown properties are
+  /// ignored, because pools and tools pass their own.
+  static Map<String, String> options(
+      String query, Properties properties, BiPredicate<String, @Nullable String> own) {
     Map<String, String> options = new LinkedHashMap<>();
     OPTIONS.stream()
         .filter(properties::containsKey)
@@ -162,7 +190,7 @@ final class OpenDatabases {
       String[] pair = option.split("=", 2);
       if (pair.length == 2 && OPTIONS.contains(pair[0])) {
         options.put(pair[0], pair[1]);
-      } else if (!option.isEmpty() && !own.take(pair[0], pair.length == 2 ? pair[1] : null)) {
+      } else if (!option.isEmpty() && !own.test(pair[0], pair.length == 2 ? pair[1] : null)) {
         throw new UsageException(
             "expected option=value, found "
                 + Names.quote(pair[0])

@@ -1,10 +1,14 @@
 package dev.varve.sql.jdbc;
 
+import static java.util.Objects.requireNonNullElse;
+
+import dev.varve.sql.catalog.Role;
 import dev.varve.sql.session.Database;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.util.Properties;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 /// @threads safe
 public final class VarveDataSource implements DataSource {
   private final Database database;
-  private final Product product;
+
+  /// Null for connections of pgJDBC.
+  private final @Nullable Product product;
+
   private volatile @Nullable PrintWriter logWriter;
   private volatile int loginTimeout;
 
@@ -23,7 +30,7 @@ public final class VarveDataSource implements DataSource {
     this(database, Product.VARVE);
   }
 
-  private VarveDataSource(Database database, Product product) {
+  private VarveDataSource(Database database, @Nullable Product product) {
     this.database = database;
     this.product = product;
   }
@@ -34,15 +41,31 @@ public final class VarveDataSource implements DataSource {
     return new VarveDataSource(database, Product.POSTGRESQL);
   }
 
+  /// Creates a source whose connections are those of pgJDBC, as for a `jdbc:varve:pg:` URL.
+  public static VarveDataSource throughPgJdbc(Database database) {
+    return new VarveDataSource(database, null);
+  }
+
   @Override
   public Connection getConnection() throws SQLException {
+    if (product == null) {
+      return getConnection(Role.DEFAULT, "");
+    }
     return Errors.call(() -> new JdbcConnection(database, product.prefix, product, () -> {}));
   }
 
-  /// An embedded database has no users, so both arguments are ignored.
+  /// The password is ignored. So is the user, unless the source is [#throughPgJdbc] and a role has
+  /// that name.
   @Override
   public Connection getConnection(String user, String password) throws SQLException {
-    return getConnection();
+    if (product != null) {
+      return getConnection();
+    }
+    Properties login = new Properties();
+    login.setProperty("user", requireNonNullElse(user, Role.DEFAULT));
+    try (DatabaseUrl url = new DatabaseUrl(database)) {
+      return OpenDatabases.connect(url.throughPgJdbc(), login);
+    }
   }
 
   @Override

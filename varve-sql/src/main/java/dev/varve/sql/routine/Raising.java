@@ -67,6 +67,7 @@ record Raising(Frame frame) {
               options.get("detail"),
               options.get("hint"),
               code));
+      frame.on.context.sendNotices();
       return;
     }
     SqlException error =

@@ -41,6 +41,10 @@ public final class Command {
   @Nullable Statement tree;
   long cachedBytes;
   boolean hasRun;
+
+  /// True until a plan shows otherwise.
+  boolean mayCallRoutines = true;
+
   @Nullable StatementShape shape;
 
   private final String sql;
@@ -306,6 +310,7 @@ public final class Command {
     plan = null;
     plannedForCursor = forCursor;
     plan = Prepared.prepare(executed, context, functions, List.of(plannedTypes));
+    mayCallRoutines = calls != null || !plan.routines().isEmpty();
     if (narrow) {
       plan.standsForLiterals();
     }
@@ -359,6 +364,7 @@ public final class Command {
     if (!types.equals(given)) {
       typed = Prepared.prepare(planned(), context, functions, types);
     }
+    mayCallRoutines = calls != null || !typed.routines().isEmpty();
     List<ResultColumn> columns = returnsRows ? typed.columns() : List.of();
     described = new Described(context.schema(), declared, new Description(types, columns));
     return described.description;

@@ -7,6 +7,7 @@ import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.ddl.IndexUpgrade;
@@ -154,6 +155,17 @@ public final class Database implements AutoCloseable {
   /// Returns the store, for keyspaces, backups and statistics.
   public Store store() {
     return store;
+  }
+
+  /// Turns `varve.strict` on for later sessions, if the database has neither objects nor settings.
+  public synchronized void makeStrictIfNew() {
+    if (shared.tables.schema().catalog().entries().stream()
+            .allMatch(entry -> entry.id() == Namespace.PUBLIC.id())
+        && !shared.tables.isReadOnly()) {
+      try (Session session = session()) {
+        session.execute("ALTER DATABASE " + Parser.DATABASE + " SET varve.strict = on").close();
+      }
+    }
   }
 
   /// Returns the registry of scalar functions.

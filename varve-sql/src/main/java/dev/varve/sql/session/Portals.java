@@ -3,6 +3,7 @@ package dev.varve.sql.session;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.syntax.Query;
+import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -161,5 +162,13 @@ public final class Portals {
 
     @Override
     public void close() {}
+  }
+
+  /// Returns false if a statement is known to call no routine, other than through triggers and
+  /// constraints.
+  public static boolean mayCallRoutines(Command command) {
+    return command.isPlanned()
+        ? command.mayCallRoutines
+        : command.refersByName() || command.statement() instanceof Statement.Do;
   }
 }

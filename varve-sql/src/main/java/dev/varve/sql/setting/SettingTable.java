@@ -135,6 +135,9 @@ public final class SettingTable {
   /// Whether the server's clients receive points as PostgreSQL's `point`, and not as `point3d`.
   public static final Setting<Boolean> PLANAR_POINTS = add("planar_points", false, FLAG);
 
+  /// Whether the session rejects what only Varve accepts, apart from its named features.
+  public static final Setting<Boolean> STRICT = add("varve.strict", false, FLAG);
+
   /// The form in which `bytea` is written.
   public static final Setting<ByteaOutput> BYTEA_OUTPUT =
       add("bytea_output", ByteaOutput.HEX, oneOf(ByteaOutput.class));

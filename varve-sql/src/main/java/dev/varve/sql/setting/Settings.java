@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads the session's
 public final class Settings implements TypeContext {
+  /// The version of PostgreSQL whose behaviour Varve follows.
+  private static final int FOLLOWED_VERSION = 18;
+
   private static final int CUSTOM_COUNT_MAX = 256;
   private static final int LENGTH_MAX = 4096;
 
@@ -205,7 +208,10 @@ public final class Settings implements TypeContext {
   /// Sets the source of the reported version, which applies unless the login has fixed one.
   public void deriveVersion(IntSupplier required) {
     IntSupplier major =
-        () -> hasFixedVersion() ? get(SettingTable.SERVER_VERSION) : required.getAsInt();
+        () ->
+            hasFixedVersion()
+                ? get(SettingTable.SERVER_VERSION)
+                : isStrict() ? FOLLOWED_VERSION : required.getAsInt();
     derive(SettingTable.SERVER_VERSION, major::getAsInt);
     derive(SettingTable.SERVER_VERSION_NUM, () -> major.getAsInt() * 10_000);
   }
@@ -595,5 +601,10 @@ public final class Settings implements TypeContext {
   @Override
   public boolean requiresXmlDocuments() {
     return get(SettingTable.XML_OPTION).equals("document");
+  }
+
+  @Override
+  public boolean isStrict() {
+    return get(SettingTable.STRICT);
   }
 }

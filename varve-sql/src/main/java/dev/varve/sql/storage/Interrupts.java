@@ -188,7 +188,7 @@ public final class Interrupts implements LockOwner {
   /// Returns the session's view of a catalog.
   public Schema schema(Catalog catalog) {
     Catalog committed = identityStore == null ? catalog : identityStore.schema().catalog();
-    return names.of(catalog, settings.get(SettingTable.SEARCH_PATH), caller, committed);
+    return names.of(catalog, settings, caller, committed);
   }
 
   /// Forgets the values that `currval` and `lastval` return.

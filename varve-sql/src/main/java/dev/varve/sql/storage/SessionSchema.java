@@ -5,6 +5,8 @@ import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.catalog.Searcher;
+import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.setting.Settings;
 import dev.varve.sql.type.Names;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +30,8 @@ public final class SessionSchema {
 
   /// @param committed the latest catalog, from which privileges come
   @SuppressWarnings("ReferenceEquality")
-  Schema of(Catalog catalog, String currentSetting, Caller caller, Catalog committed) {
+  Schema of(Catalog catalog, Settings settings, Caller caller, Catalog committed) {
+    String currentSetting = settings.get(SettingTable.SEARCH_PATH);
     String currentUser = caller.user();
     if (!currentSetting.equals(setting) || !currentUser.equals(user)) {
       path =
@@ -40,6 +43,7 @@ public final class SessionSchema {
       setting = currentSetting;
       user = currentUser;
     }
+    path = path.strict(settings.isStrict());
     Searcher searcher = path.searcher();
     if (caller.isAdministrator()) {
       path = searcher == null ? path : path.by(null);
@@ -80,7 +84,9 @@ public final class SessionSchema {
   /// Returns the id of the session's temporary schema, and allocates it on first use.
   public int temporary(SqlStore store) {
     if (path.temporary() == 0) {
-      path = new SearchPath(path.names(), store.nextId(), path.database(), path.searcher());
+      path =
+          new SearchPath(
+              path.names(), store.nextId(), path.database(), path.searcher(), path.strict());
     }
     return path.temporary();
   }

@@ -488,6 +488,11 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     transaction.interrupts.notices().add(notice);
   }
 
+  /// Sends the notices so far, if the client can take them while the statement runs.
+  public void sendNotices() {
+    transaction.interrupts.notices().flush(transaction.interrupts.activity()::sendNotices);
+  }
+
   @Override
   public AdvisoryLocks advisoryLocks() {
     return transaction.locks().advisory();

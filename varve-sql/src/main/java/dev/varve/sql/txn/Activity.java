@@ -2,6 +2,7 @@ package dev.varve.sql.txn;
 
 import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Role;
+import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.syntax.Parser;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +59,7 @@ public final class Activity {
   private Function<String, @Nullable Prepared> parsed = _ -> null;
   private Consumer<String> forgetsParsed = _ -> {};
   private Supplier<List<Cursor>> cursors = List::of;
+  private Predicate<List<Notice>> noticeSink = _ -> false;
   private volatile int database = DatabaseSettings.ID;
   private volatile String user = Role.DEFAULT;
   private volatile @Nullable InetSocketAddress client;
@@ -99,6 +102,11 @@ public final class Activity {
     closer = close;
   }
 
+  /// Notes how to close a connection that has no addresses, without blocking.
+  public void closeWith(Runnable close) {
+    closer = close;
+  }
+
   /// Notes the connection's TLS cipher suite.
   public void cipher(@Nullable String name) {
     cipher = name;
@@ -115,6 +123,17 @@ public final class Activity {
     canceller = cancel;
     closer = closer != null ? closer : close;
     cursors = openCursors;
+  }
+
+  /// Sets what [#sendNotices] calls.
+  public void onNotices(Predicate<List<Notice>> sink) {
+    noticeSink = sink;
+  }
+
+  /// Sends notices to the client while their statement runs, or returns false if they must wait for
+  /// its end. Only the session's own thread may call this.
+  public boolean sendNotices(List<Notice> notices) {
+    return noticeSink.test(notices);
   }
 
   /// Adds a source of [#prepared].

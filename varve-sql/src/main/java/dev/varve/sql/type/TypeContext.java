@@ -60,4 +60,9 @@ public interface TypeContext {
   default boolean requiresXmlDocuments() {
     return false;
   }
+
+  /// Returns whether `varve.strict` is on, which rejects the values that only Varve accepts.
+  default boolean isStrict() {
+    return false;
+  }
 }
