@@ -2,6 +2,7 @@ package dev.varve.sql.catalog;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -9,6 +10,7 @@ import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,10 @@ public record DatabaseSettings(
 
   /// The main database of a store that an earlier release created.
   public static final DatabaseSettings RELEASED = NONE.with(Map.of(), true);
+
+  /// The names by which tools expect to find a database that exists already.
+  public static final Set<String> RESERVED =
+      Set.of(Parser.DATABASE, "postgres", "template0", "template1");
 
   private static final int FORMER_NAMES_MAX = 1000;
 
@@ -66,10 +72,16 @@ public record DatabaseSettings(
   /// Returns the database that a name selects, or throws.
   public static Entry selected(Catalog catalog, String name) {
     Entry entry = created(catalog, name);
-    if (entry == null && of(entry(catalog, ID)).formerNames.contains(name)) {
+    if (entry == null && !of(entry(catalog, ID)).answersTo(name)) {
       throw missing(name);
     }
     return entry != null ? entry : entry(catalog, ID);
+  }
+
+  private boolean answersTo(String other) {
+    return "on".equals(values.get(SettingTable.STRICT.name()))
+        ? RESERVED.contains(other)
+        : !formerNames.contains(other);
   }
 
   /// Returns the error for a name that no database has.

@@ -35,6 +35,24 @@ public final class NewFeatures {
                     .findFirst());
   }
 
+  /// Like [#in], for a node of release 0.3.0.
+  public static Optional<String> ofVersion4(Entry entry) {
+    if (entry.kind().compareTo(EntryKind.SUBSCRIPTION) > 0) {
+      return Optional.of(entry.kind().noun() + "s");
+    }
+    if (entry.definition() instanceof InstalledExtension extension
+        && extension.name().matches("cube|earthdistance|fuzzystrmatch|intarray")) {
+      return Optional.of("the extension " + extension.name());
+    }
+    return types(entry.definition())
+        .map(type -> (type.isArray() ? type.element() : type).definition().identity())
+        .filter(
+            type ->
+                Types.find(type.oid()) != null && type.name().matches("cube|(pg|txid)_snapshot"))
+        .map(type -> "the type " + type.name())
+        .findFirst();
+  }
+
   private static @Nullable String feature(Entry entry) {
     if (entry.flags().contains(Entry.Flag.TEMPLATE)) {
       return "IS_TEMPLATE";

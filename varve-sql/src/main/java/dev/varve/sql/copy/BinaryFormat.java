@@ -5,6 +5,7 @@ import dev.varve.sql.type.EnumType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Strict;
 import dev.varve.sql.type.TypeContext;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -27,7 +28,7 @@ public final class BinaryFormat {
       if (type.length() < 0 || type.length() == length || isText(type.type())) {
         Object value = read(in, type, context);
         if (!in.hasRemaining()) {
-          return value;
+          return value instanceof String text ? Strict.withoutZero(text) : value;
         }
       }
       throw invalid(type);

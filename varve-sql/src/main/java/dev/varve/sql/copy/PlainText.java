@@ -4,6 +4,7 @@ import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.CharType;
 import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Strict;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Utf8;
 import java.math.BigDecimal;
@@ -35,7 +36,7 @@ public final class PlainText {
     if (plain != null) {
       return type.precision() == 0 ? plain : type.definition().fit(plain, type, false, context);
     }
-    String text = Utf8.decode(bytes, offset, length);
+    String text = Strict.withoutZero(Utf8.decode(bytes, offset, length));
     if (type.definition() == SqlType.TEXT.definition()
         && (type.precision() == 0 || length <= type.precision())) {
       return text;

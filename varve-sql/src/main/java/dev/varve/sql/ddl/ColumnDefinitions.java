@@ -91,7 +91,7 @@ record ColumnDefinitions(TableDraft draft) {
               .withHint("Text needs single quotes.")
               .at(e.position());
     }
-    requireAssignable(column, value, "default");
+    requireAssignable(ddl, column, value, column.defaultSql(), "default");
     if (value.isConstant() && column.type().kind() != SqlType.Kind.TEXT) {
       Casts.assign(value.evaluate(ddl.statement(), new Object[0]), column.type(), ddl.statement());
     }
@@ -119,12 +119,13 @@ record ColumnDefinitions(TableDraft draft) {
       throw new SqlException(
           SqlState.INVALID_OBJECT_DEFINITION, "generation expression is not immutable");
     }
-    requireAssignable(column, value, "generation");
+    requireAssignable(draft.ddl, column, value, column.generatedSql(), "generation");
     return value;
   }
 
-  private static void requireAssignable(Column column, RowExpression value, String role) {
-    if (!Casts.canCast(value.type(), column.type())) {
+  private static void requireAssignable(
+      DdlContext ddl, Column column, RowExpression value, String sql, String role) {
+    if (!ddl.casts().assigns(sql, value.type(), column.type())) {
       throw new SqlException(
           SqlState.DATATYPE_MISMATCH,
           "column %s is of type %s but %s expression is of type %s"

@@ -12,7 +12,6 @@ import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
-import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.Collections;
@@ -56,6 +55,13 @@ final class ColumnTypes {
       }
     }
     draft.checks.forEach(check -> draft.condition(check.sql(), "CHECK"));
+    if (ddl.schema().isStrict()) {
+      Schema checking =
+          new Schema(ddl.schema().catalog(), ddl.schema().forStoredText().path().strict(true));
+      draft.checks.stream()
+          .filter(check -> changed.stream().anyMatch(i -> old.reads(check.sql(), i)))
+          .forEach(check -> StoredExpressions.pin(ddl, checking, check.sql(), draft.columns));
+    }
     // A literal may now be a `timestamptz`, in the zone in which the rows are converted.
     List<Column> retyped = List.copyOf(draft.columns);
     draft.replaceExpressions(
@@ -123,12 +129,14 @@ final class ColumnTypes {
     if (column.isIdentity()) {
       IdentityColumns.requireInteger(name, type);
     }
-    if (!Casts.canCast(from, type)) {
+    if (!(set.using() == null
+        ? ddl.casts().assigns(from, type)
+        : ddl.casts().assigns(set.using().text(), from, type))) {
       throw error(
               SqlState.DATATYPE_MISMATCH,
               "column",
               name,
-              "cannot be converted from " + from + " to " + type)
+              "cannot be cast automatically to type " + type.standardName())
           .withHint("Give the new value with USING.");
     }
     RowExpression using = conversions.get(position);

@@ -26,9 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Creates, renames and drops databases.
 record Databases(DdlContext ddl) {
-  /// The names by which tools expect to find a database that exists already.
-  private static final Set<String> RESERVED =
-      Set.of(Parser.DATABASE, "postgres", "template0", "template1");
 
   /// How long to wait for sessions that are closing.
   private static final int PATIENCE_SECONDS = 5;
@@ -84,7 +81,7 @@ record Databases(DdlContext ddl) {
 
   /// Unlike at login, an unknown name does not select the main database.
   private Entry existing(Name name) {
-    if (!RESERVED.contains(name.text())
+    if (!DatabaseSettings.RESERVED.contains(name.text())
         && DatabaseSettings.created(ddl.schema().catalog(), name.text()) == null) {
       throw DatabaseSettings.missing(name.text())
           .withHint("The main database is called " + Parser.DATABASE + ".");
@@ -110,7 +107,7 @@ record Databases(DdlContext ddl) {
   }
 
   private String newName(Name name) {
-    if (RESERVED.contains(name.text())
+    if (DatabaseSettings.RESERVED.contains(name.text())
         || DatabaseSettings.created(ddl.schema().catalog(), name.text()) != null) {
       throw DdlContext.error(SqlState.DUPLICATE_DATABASE, "database", name, "already exists");
     }
@@ -136,7 +133,7 @@ record Databases(DdlContext ddl) {
     }
     String name = drop.name().text();
     if (drop.ifExists()
-        && !RESERVED.contains(name)
+        && !DatabaseSettings.RESERVED.contains(name)
         && DatabaseSettings.created(ddl.schema().catalog(), name) == null) {
       ddl.skipMissing("database", drop.name());
       return;
@@ -153,7 +150,7 @@ record Databases(DdlContext ddl) {
 
   /// Returns a created database of the caller's once it has no sessions, and retires its name.
   private Entry vacate(Name name, boolean force) {
-    if (RESERVED.contains(name.text())) {
+    if (DatabaseSettings.RESERVED.contains(name.text())) {
       throw DdlContext.error(
           SqlState.OBJECT_IN_USE, "database", name, "is the store's main database, which stays");
     }

@@ -21,6 +21,8 @@ import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.typing.SessionLiterals;
+import dev.varve.sql.plan.typing.StrictCasts;
+import dev.varve.sql.plan.typing.Strictness;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.schema.SchemaEditor;
@@ -295,7 +297,7 @@ record DdlContext(
   }
 
   SqlType type(TypeName name) {
-    return schema().type(name);
+    return Strictness.named(schema(), name, schema().type(name));
   }
 
   /// Returns the text under which an expression of the statement is stored.
@@ -309,6 +311,10 @@ record DdlContext(
     String sql =
         at(source.position(), () -> SessionLiterals.rewrite(source.text(), type, statement));
     return stored(new Ddl.Source(sql, source.position()), List.of());
+  }
+
+  StrictCasts casts() {
+    return new StrictCasts(schema());
   }
 
   /// Compiles stored text.

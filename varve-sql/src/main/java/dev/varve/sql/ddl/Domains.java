@@ -109,7 +109,7 @@ record Domains(DdlContext ddl) {
   private String defaultSql(Domain domain, Ddl.Source source) {
     String sql = ddl.storedDefault(source, domain.base());
     RowExpression value = ddl.compile(sql, List.of());
-    if (!Casts.canCast(value.type(), domain.base())) {
+    if (!ddl.casts().assigns(sql, value.type(), domain.base())) {
       throw new SqlException(
               SqlState.DATATYPE_MISMATCH,
               "the default is of type " + value.type() + ", not " + domain.base())

@@ -6,11 +6,13 @@ import static dev.varve.sql.ddl.DdlContext.error;
 import dev.varve.sql.catalog.Deferral;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Exclusion;
+import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.IndexShape;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.RowExpression;
+import dev.varve.sql.plan.typing.StrictCasts;
 import dev.varve.sql.storage.DerivedKind;
 import dev.varve.sql.storage.spatial.SpatialKind;
 import dev.varve.sql.syntax.Ddl;
@@ -229,6 +231,9 @@ record IndexDefinitions(TableDraft draft) {
         IndexShape.Expression computed = shape.expressions().get(i);
         types.add(computed == null ? draft.columns.get(positions.get(i)).type() : computed.type());
       }
+      if (draft.ddl.schema().isStrict()) {
+        requireOperatorClasses(kind, types, classes);
+      }
       options = IndexMethods.withoutHints(kind, options);
       kind = IndexMethods.kind(kind, types, classes);
       shape = shape.using(kind.equals(create.kind()) ? null : create.kind(), classes);
@@ -361,5 +366,33 @@ record IndexDefinitions(TableDraft draft) {
       IndexMethods.validate(draft.ddl.schema(), table, index);
     }
     return index;
+  }
+
+  /// PostgreSQL cannot index every type, and has some operator classes only with their extension.
+  private void requireOperatorClasses(
+      String method, List<SqlType> types, Map<Integer, String> classes) {
+    for (SqlType type : types) {
+      if (type.kind() == SqlType.Kind.JSON
+          || (method.matches("btree|hash") && !StrictCasts.isOrdered(type))) {
+        throw new SqlException(
+            SqlState.UNDEFINED_OBJECT,
+            "data type "
+                + type
+                + " has no default operator class for access method "
+                + Names.quote(method));
+      }
+    }
+    for (String name : classes.values()) {
+      if (ExtensionKind.owning(name) == ExtensionKind.PG_TRGM
+          && ExtensionKind.PG_TRGM.find(draft.ddl.schema()) == null) {
+        throw new SqlException(
+                SqlState.UNDEFINED_OBJECT,
+                "operator class "
+                    + Names.quote(name)
+                    + " does not exist for access method "
+                    + Names.quote(method))
+            .withHint("Run CREATE EXTENSION pg_trgm first.");
+      }
+    }
   }
 }

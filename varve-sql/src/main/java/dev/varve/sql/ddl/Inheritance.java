@@ -18,6 +18,7 @@ import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Strict;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -353,7 +354,7 @@ record Inheritance(DdlContext ddl, Catalog before, boolean only) {
                           && (!table.ancestry().passesNotNull(own)
                               || (column.notNull() && !own.notNull()))
                       ? " marked NOT NULL"
-                      : ((own.generatedSql() != null && parent.isPartitioned())
+                      : ((own.generatedSql() != null && (parent.isPartitioned() || Strict.isOn()))
                                   || column.generatedSql() != null)
                               && own.generation() != column.generation()
                           ? " generated in the same way"

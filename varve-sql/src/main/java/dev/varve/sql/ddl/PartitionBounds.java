@@ -141,7 +141,7 @@ record PartitionBounds(DdlContext ddl, PartitionMap map) {
                   "cannot use column reference in partition bound expression")
               .at(source.position());
     }
-    if (!Casts.canCast(value.type(), type)) {
+    if (!ddl.casts().assigns(source.text(), value.type(), type)) {
       throw new SqlException(
               SqlState.DATATYPE_MISMATCH, "specified value cannot be cast to type " + type)
           .at(source.position());

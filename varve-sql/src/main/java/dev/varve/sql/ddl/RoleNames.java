@@ -48,7 +48,9 @@ record RoleNames(DdlContext ddl) {
   /// name, so a later user of that name gains nothing.
   boolean skips(Name name) {
     String text = text(name);
-    boolean restoring = !ddl.statement().settings().show("check_function_bodies").equals("on");
+    boolean restoring =
+        !ddl.schema().isStrict()
+            && !ddl.statement().settings().show("check_function_bodies").equals("on");
     if (!(restoring || FOREIGN_OWNERS.contains(text))
         || text.isEmpty()
         || rights().find(text) != null) {

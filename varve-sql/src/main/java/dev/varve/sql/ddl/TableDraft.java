@@ -18,6 +18,7 @@ import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.catalog.UserCollation;
 import dev.varve.sql.exec.RowExpression;
+import dev.varve.sql.plan.bind.SystemColumns;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.syntax.Ddl;
@@ -256,6 +257,10 @@ final class TableDraft {
   }
 
   void requireNewColumn(Name column) {
+    if (ddl.schema().isStrict() && SystemColumns.NAMES.contains(column.text())) {
+      throw error(
+          SqlState.DUPLICATE_COLUMN, "column name", column, "conflicts with a system column name");
+    }
     if (columns.stream().anyMatch(c -> c.name().equals(column.text()))) {
       throw error(SqlState.DUPLICATE_COLUMN, "column", column, "already exists");
     }

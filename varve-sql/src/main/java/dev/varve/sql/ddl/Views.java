@@ -56,6 +56,9 @@ record Views(DdlContext ddl) {
       throw error(SqlState.INVALID_RECURSION, "view", name, "cannot refer to itself");
     }
     List<Column> before = old.definition().columns();
+    if (ddl.schema().isStrict()) {
+      requireExtension(before, columns);
+    }
     View view =
         withOptions(
             new View(old.id(), old.name(), withSlotsOf(before, columns), query, false, false),
@@ -65,6 +68,31 @@ record Views(DdlContext ddl) {
     new Dependents(ddl).requireCompatible(old, view.columns());
     put(view);
     markStrict(view.id());
+  }
+
+  /// PostgreSQL can only add columns at the end of a view.
+  private static void requireExtension(List<Column> before, List<Column> after) {
+    if (after.size() < before.size()) {
+      throw new SqlException(SqlState.INVALID_TABLE_DEFINITION, "cannot drop columns from view");
+    }
+    for (int i = 0; i < before.size(); i++) {
+      Column old = before.get(i);
+      Column now = after.get(i);
+      String subject = " of view column " + Names.quote(old.name());
+      // Some expressions of `varchar` are `text` in Varve.
+      boolean same =
+          old.type().equals(now.type())
+              || (old.type().kind() == SqlType.Kind.TEXT
+                  && now.type().kind() == SqlType.Kind.TEXT
+                  && old.type().precision() == now.type().precision());
+      if (!old.name().equals(now.name()) || !same) {
+        throw new SqlException(
+            SqlState.INVALID_TABLE_DEFINITION,
+            old.name().equals(now.name())
+                ? "cannot change data type" + subject + " from " + old.type() + " to " + now.type()
+                : "cannot change name" + subject + " to " + Names.quote(now.name()));
+      }
+    }
   }
 
   /// A view of a temporary object is temporary itself.

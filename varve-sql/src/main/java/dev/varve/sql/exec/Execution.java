@@ -23,6 +23,7 @@ import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Tuning;
+import dev.varve.sql.type.Strict;
 import dev.varve.sql.type.Values;
 import dev.varve.sql.type.WorkMeter;
 import java.util.ArrayList;
@@ -262,7 +263,10 @@ final class Execution {
     Operator rows = builder.select(command.source(), command.outputs());
     root = rows;
     Runnable check = environment.workspace::checkCancelled;
-    Source metered = () -> WorkMeter.<@Nullable Batch>run(check, rows::next);
+    Source metered =
+        () ->
+            WorkMeter.<@Nullable Batch>run(
+                Strict.check(environment.statement().isStrict(), check), rows::next);
     return () -> {
       rows.open(Operator.ALL_ROWS);
       return new StreamResult(metered, -1, this::end);

@@ -262,6 +262,20 @@ public final class Prepared {
     return prepare(statement, context, functions, parameterTypes, true);
   }
 
+  /// Like [#prepare], for the types that a client has declared, which a strict session checks.
+  public static Prepared declared(
+      Statement statement,
+      StatementContext context,
+      FunctionRegistry functions,
+      List<SqlType> parameterTypes) {
+    return plan(
+        statement,
+        context,
+        () -> new Binder(context.schema(), functions, parameterTypes, reader(context)).declaring(),
+        true,
+        null);
+  }
+
   /// Plans the query of a view, which must not be executed. Whether shards can run it depends on
   /// the conditions of the statement that uses the view.
   public static Prepared ofView(

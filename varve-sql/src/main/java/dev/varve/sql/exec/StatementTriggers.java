@@ -1,6 +1,7 @@
 package dev.varve.sql.exec;
 
 import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Rel;
@@ -88,6 +89,11 @@ final class StatementTriggers {
     events.forEach(writer::requireIdentity);
     if (target.table().head() != null) {
       writer.includeDescendants(assigned);
+      if (environment.statement().isStrict()) {
+        for (Table child : environment.statement().schema().descendants(target.table())) {
+          events.forEach(TableWriter.of(environment.statement(), child.alone())::requireIdentity);
+        }
+      }
     }
     Triggers triggers = writer.triggers();
     if (triggers != null) {

@@ -19,7 +19,6 @@ import dev.varve.sql.type.SqlType;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -65,17 +64,7 @@ public final class ActivityFunctions {
     table.add("current_query() text", a -> self(a).query(), VOLATILE);
     addEnd(table, "client", Activity::client);
     addEnd(table, "server", Activity::server);
-    for (String name : List.of("txid_current%s() bigint", "pg_current_xact_id%s() bigint")) {
-      table.add(
-          name.formatted(""),
-          a -> all(a).transactionId(self(a)),
-          STABLE,
-          ScalarFunction.Trait.TRANSACTIONAL);
-      table.add(
-          name.formatted("_if_assigned"),
-          a -> self(a).transactionId() == 0 ? null : self(a).transactionId(),
-          STABLE);
-    }
+    TransactionFunctions.addTo(table);
     table.add(
         "pg_notify(text, text) void",
         ActivityFunctions::send,

@@ -9,6 +9,7 @@ import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.StreamedBytes;
+import dev.varve.sql.type.Strict;
 import dev.varve.sql.type.TextCase;
 import dev.varve.sql.type.Values;
 import java.security.MessageDigest;
@@ -78,7 +79,9 @@ final class BytesFunctions {
         ScalarFunction.Trait.STABLE);
     f.add("pg_column_size(any) int", BytesFunctions::storedSize);
     f.add("convert_to(text, text) bytea", a -> Encodings.encode(a, a.text(0), a.text(1)));
-    f.add("convert_from(bytea, text) text", a -> Encodings.decode(bytes(a, 0), a.text(1)));
+    f.add(
+        "convert_from(bytea, text) text",
+        a -> Strict.withoutZero(Encodings.decode(bytes(a, 0), a.text(1))));
     f.add(
         "convert(bytea, text, text) bytea",
         a -> Encodings.encode(a, Encodings.decode(bytes(a, 0), a.text(1)), a.text(2)));

@@ -10,6 +10,7 @@ import dev.varve.sql.type.DecimalMath;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Strict;
 import java.util.List;
 import java.util.function.DoubleUnaryOperator;
 
@@ -31,7 +32,7 @@ final class FloatFunctions {
     finite(f, "sign", x -> x > 0 ? 1 : x < 0 ? -1 : 0);
     finite(f, "sqrt |/", FloatFunctions::sqrt);
     finite(f, "cbrt ||/", Math::cbrt);
-    finite(f, "exp", Math::exp);
+    finite(f, "exp", x -> Strict.unlessUnderflow(Math.exp(x), Double.isInfinite(x)));
     finite(f, "ln", x -> Math.log(positive(x)));
     finite(f, "log log10", x -> Math.log10(positive(x)));
     f.add(
@@ -141,7 +142,11 @@ final class FloatFunctions {
     if (base == 1 || (base == -1 && Double.isInfinite(exponent))) {
       return 1;
     }
-    return checked(Math.pow(base, exponent), Math.abs(base / 2) + Math.abs(exponent / 2));
+    return checked(
+        Strict.unlessUnderflow(
+            Math.pow(base, exponent),
+            base == 0 || Double.isInfinite(base) || Double.isInfinite(exponent)),
+        Math.abs(base / 2) + Math.abs(exponent / 2));
   }
 
   // The functions of degrees are scaled so that 30, 45, 60 and 90 degrees give exact results.

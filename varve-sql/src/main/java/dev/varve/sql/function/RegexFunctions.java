@@ -1,5 +1,7 @@
 package dev.varve.sql.function;
 
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Strict;
 import dev.varve.sql.type.regex.SimilarPattern;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +14,7 @@ final class RegexFunctions {
       f.add("~(" + type + ", text) bool", a -> new Matches(a, "").exists());
       f.add("~*(" + type + ", text) bool", a -> new Matches(a, "i").exists());
     }
-    f.add("regexp_like(text, text, text?) bool", a -> new Matches(a, local(a, 2)).exists());
+    f.add("regexp_like(text, text, text?) bool", RegexFunctions::like);
     f.add("substring(text, text) text", a -> substring(new Matches(a, "")));
     f.add(
         "substring(text, text, text) text",
@@ -128,5 +130,13 @@ final class RegexFunctions {
       Builtins.checkSize(a, out.length());
       a.context().chargeScratch(3L * out.length());
     }
+  }
+
+  private static boolean like(Arguments a) {
+    if (a.text(2, "").contains("g")) {
+      Strict.reject(
+          SqlState.INVALID_PARAMETER_VALUE, "regexp_like() does not support the \"global\" option");
+    }
+    return new Matches(a, local(a, 2)).exists();
   }
 }

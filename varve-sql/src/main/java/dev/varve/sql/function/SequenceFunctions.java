@@ -19,6 +19,7 @@ import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Strict;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -127,6 +128,10 @@ final class SequenceFunctions {
       var _ = require(a, entry, Privilege.USAGE, Privilege.SELECT);
     }
     Long value = access(a).current(id);
+    if (value == null) {
+      Strict.reject(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "lastval is not yet defined in this session");
+    }
     return value != null ? value : a.context().lastInsertId();
   }
 

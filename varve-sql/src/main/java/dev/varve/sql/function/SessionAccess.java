@@ -6,6 +6,8 @@ import dev.varve.sql.txn.Activity;
 import dev.varve.sql.txn.Channels;
 import dev.varve.sql.txn.RowCounts;
 import dev.varve.sql.txn.Signals;
+import dev.varve.sql.txn.TransactionIds;
+import org.jspecify.annotations.Nullable;
 
 /// The live state that a statement's functions reach.
 public interface SessionAccess {
@@ -37,4 +39,17 @@ public interface SessionAccess {
   default LargeObjects largeObjects() {
     return largeObjects(activity().database());
   }
+
+  /// Returns the id of the statement's transaction, which gets one now if it has none.
+  long transactionId();
+
+  /// Returns the ids of all transactions, which only a leader has.
+  TransactionIds transactionIds();
+
+  /// Returns the transactions that the statement does not see.
+  TransactionIds.State snapshot();
+
+  /// Returns the `xmin` of a row that the statement sees, or for a null key that of the rows of
+  /// system tables.
+  long writerOf(Table table, byte @Nullable [] key);
 }

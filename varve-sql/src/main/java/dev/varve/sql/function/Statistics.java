@@ -7,6 +7,8 @@ import dev.varve.sql.function.AggregateFunction.State;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.DecimalMath;
 import dev.varve.sql.type.Decimals;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Strict;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.function.Function;
@@ -216,6 +218,9 @@ final class Statistics {
       xx += dx * dx * scale;
       yy += dy * dy * scale;
       xy += dx * dy * scale;
+      if (xx + yy == Double.POSITIVE_INFINITY && Double.isFinite(x + y)) {
+        Strict.reject(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "value out of range: overflow");
+      }
     }
 
     @Override

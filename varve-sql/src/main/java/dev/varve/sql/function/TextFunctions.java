@@ -8,6 +8,7 @@ import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Strict;
 import dev.varve.sql.type.Substrings;
 import dev.varve.sql.type.TextCase;
 import dev.varve.sql.type.UnicodeEscapes;
@@ -252,6 +253,9 @@ final class TextFunctions {
   private static String character(int code) {
     if (!Character.isValidCodePoint(code) || Character.getType(code) == Character.SURROGATE) {
       throw Builtins.invalid(code + " is not a Unicode character");
+    }
+    if (code == 0) {
+      Strict.reject(SqlState.PROGRAM_LIMIT_EXCEEDED, "null character not permitted");
     }
     return Character.toString(code);
   }

@@ -9,6 +9,7 @@ import dev.varve.sql.type.RowValue;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Strict;
 import dev.varve.sql.type.Values;
 import org.jspecify.annotations.Nullable;
 
@@ -93,15 +94,29 @@ final class Conversions {
     for (int i = 0; i < from.fields().size(); i++) {
       SqlType given = from.fields().get(i).type();
       SqlType wanted = to.fields().get(i).type();
-      if (!given.isString()
-          && SqlType.common(given, wanted) == null
-          && !Casts.isImplicit(given, wanted)) {
+      if ((!given.isString()
+              && SqlType.common(given, wanted) == null
+              && !Casts.isImplicit(given, wanted))
+          || (differs(given, wanted) && Strict.isOn())) {
         throw new SqlException(SqlState.DATATYPE_MISMATCH, message)
             .withDetail(
                 "Returned type %s does not match expected type %s in column %d."
                     .formatted(given, wanted, i + 1));
       }
     }
+  }
+
+  /// Returns whether PostgreSQL would see two types. A `text` may stand for any string there, and a
+  /// `double precision` for a `real`.
+  private static boolean differs(SqlType given, SqlType wanted) {
+    if (given.equals(SqlType.TEXT)) {
+      return !wanted.isString();
+    }
+    return given.kind() != SqlType.Kind.NULL
+        && given.kind() != SqlType.Kind.OTHER
+        && !(given.isFloat() && wanted.isFloat())
+        && (given.kind() != wanted.kind()
+            || (given.kind() == SqlType.Kind.TEXT && wanted.equals(SqlType.TEXT)));
   }
 
   /// Converts the value of `RETURN` or `RETURN NEXT`.

@@ -3,6 +3,7 @@ package dev.varve.sql.routine;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.ShortenedNames;
 import dev.varve.sql.ddl.DdlExecutor;
 import dev.varve.sql.ddl.Privileges;
 import dev.varve.sql.exec.Prepared;
@@ -200,7 +201,12 @@ final class Embedded {
   private long define(Activation on, Ddl ddl, Scope scope) {
     long count = -1;
     try {
-      count = on.run(context -> define(on, context, ddl, scope));
+      count =
+          ShortenedNames.resolve(
+              on.schema(),
+              text,
+              ddl,
+              each -> on.run(context -> define(on, context, (Ddl) each, scope)));
       return count;
     } finally {
       on.context.identity().login().routineDefined(ddl, text, count >= 0);
@@ -223,11 +229,16 @@ final class Embedded {
       plan = new Plan(context.schema());
       context.variables(scope.names(plan.assumed));
       plan.prepared =
-          Prepared.prepare(
+          ShortenedNames.resolve(
+              context.schema(),
+              text,
               statement,
-              context,
-              on.runner.functions,
-              Collections.nCopies(scope.values().length, SqlType.NULL));
+              each ->
+                  Prepared.prepare(
+                      each,
+                      context,
+                      on.runner.functions,
+                      Collections.nCopies(scope.values().length, SqlType.NULL)));
       plan.type =
           plan.prepared.returnsRows() || statement instanceof Statement.Declare
               ? Rows.typeOf(plan.prepared.columns())

@@ -1,11 +1,14 @@
 package dev.varve.sql.routine;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.function.Variables;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.bind.Binder;
+import dev.varve.sql.plan.typing.StrictCasts;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
@@ -83,7 +86,16 @@ final class SqlBody implements Body {
       }
     }
     if (bind && !result.equals(RoutineType.VOID)) {
-      var _ = isWhole(last);
+      boolean whole = isWhole(last);
+      List<RowType.Field> given = requireNonNull(last).fields();
+      for (int i = 0;
+          context.isStrict() && !result.equals(RowType.RECORD) && i < given.size();
+          i++) {
+        SqlType wanted = whole ? result : ((RowType) result.definition()).fields().get(i).type();
+        if (!new StrictCasts(context.schema()).assigns(given.get(i).type(), wanted)) {
+          throw mismatch("Actual return type is " + given.get(i).type().standardName() + ".");
+        }
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.ShortenedNames;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.function.FunctionRegistry;
@@ -309,12 +310,24 @@ public final class Command {
     }
     plan = null;
     plannedForCursor = forCursor;
-    plan = Prepared.prepare(executed, context, functions, List.of(plannedTypes));
+    plan = prepare(executed, context, functions, List.of(plannedTypes));
     mayCallRoutines = calls != null || !plan.routines().isEmpty();
     if (narrow) {
       plan.standsForLiterals();
     }
     return plan;
+  }
+
+  private Prepared prepare(
+      Statement statement,
+      StatementContext context,
+      FunctionRegistry functions,
+      List<SqlType> types) {
+    return ShortenedNames.resolve(
+        context.schema(),
+        sql,
+        statement,
+        each -> Prepared.prepare(each, context, functions, types));
   }
 
   /// A client's values are read without a catalog, so their domains are checked here.
@@ -347,7 +360,15 @@ public final class Command {
         fixedTypes == null
             ? declared.stream().map(type -> UserTypes.current(context.schema(), type)).toList()
             : fixedTypes(context.schema()).subList(0, declared.size());
-    Prepared typed = Prepared.prepare(planned(), context, functions, given);
+    Prepared typed =
+        ShortenedNames.resolve(
+            context.schema(),
+            sql,
+            planned(),
+            each ->
+                fixedTypes == null
+                    ? Prepared.declared(each, context, functions, given)
+                    : Prepared.prepare(each, context, functions, given));
     List<SqlType> inferred = typed.parameterTypes();
     List<SqlType> types =
         IntStream.range(0, inferred.size())
@@ -362,7 +383,7 @@ public final class Command {
                             : inferred.get(i).unconstrained())
             .toList();
     if (!types.equals(given)) {
-      typed = Prepared.prepare(planned(), context, functions, types);
+      typed = prepare(planned(), context, functions, types);
     }
     mayCallRoutines = calls != null || !typed.routines().isEmpty();
     List<ResultColumn> columns = returnsRows ? typed.columns() : List.of();

@@ -41,6 +41,9 @@ final class Commands {
   private long currentBytes;
   private boolean closed;
 
+  /// Whether the commands in `byText` were parsed as strict ones.
+  private boolean strict;
+
   Commands(Session monitor, Interrupts interrupts, SqlMemory.Account memory) {
     this.monitor = monitor;
     this.interrupts = interrupts;
@@ -49,6 +52,10 @@ final class Commands {
   }
 
   Command prepare(String sql) {
+    if (strict != interrupts.settings().isStrict()) {
+      strict = !strict;
+      byText.clear();
+    }
     boolean isShort = sql.length() <= BY_TEXT_LENGTH;
     Command command = isShort ? byText.get(sql) : null;
     if (command != null) {
@@ -103,7 +110,7 @@ final class Commands {
     try {
       LongConsumer meter = bytes -> charge(bytes, sql.length() <= ALWAYS_PARSED_LENGTH);
       meter.accept(Values.size(sql));
-      return Parser.parse(sql, meter);
+      return Parser.parse(sql, meter, interrupts.settings().isStrict());
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
       releaseCurrent();
       throw Failures.translate(e).in(sql);

@@ -166,6 +166,7 @@ record Controls(Session session) {
   private boolean namesAbsentOwner(Statement.SetOption set) {
     return set.name().text().equals(SettingTable.SESSION_AUTHORIZATION.name())
         && set.values() != null
+        && !session.settings().isStrict()
         && !session.settings().show("check_function_bodies").equals("on")
         && session.interrupts.identity(session.store).rights().find(set.values().getFirst())
             == null;

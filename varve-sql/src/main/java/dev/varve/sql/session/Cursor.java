@@ -341,4 +341,9 @@ final class Cursor implements AutoCloseable {
       end();
     }
   }
+
+  boolean reads(Table table) {
+    return running != null
+        && running.plan().uses().stream().anyMatch(use -> use.relation() == table.id());
+  }
 }

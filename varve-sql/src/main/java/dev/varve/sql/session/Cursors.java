@@ -2,6 +2,7 @@ package dev.varve.sql.session;
 
 import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.plan.CurrentRow;
@@ -281,5 +282,10 @@ final class Cursors {
         }
       }
     }
+  }
+
+  /// Returns whether a cursor of the open transaction reads a table.
+  boolean anyReads(Table table) {
+    return open.values().stream().anyMatch(cursor -> cursor.reads(table));
   }
 }

@@ -5,6 +5,7 @@ import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.RequiredVersion;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.ShortenedNames;
 import dev.varve.sql.copy.CopyInput;
 import dev.varve.sql.ddl.DdlExecutor;
 import dev.varve.sql.ddl.OnlineIndexes;
@@ -325,6 +326,9 @@ public final class Session implements AutoCloseable {
     }
     Statement statement = command.takeExecuted();
     Controls.verify(this, command);
+    if (settings().isStrict() && !command.isPlanned()) {
+      StrictStatements.check(this, statement);
+    }
     if (input != null) {
       if (!(statement instanceof Statement.Copy copy && copy.in())) {
         throw new SqlException(SqlState.SYNTAX_ERROR, "expected COPY ... FROM STDIN");
@@ -335,7 +339,9 @@ public final class Session implements AutoCloseable {
       return ExecuteStatement.run(this, functions, execute, cancellation, written);
     }
     if (!command.isPlanned()) {
-      return runUnplanned(statement);
+      return statement instanceof Ddl
+          ? ShortenedNames.resolve(schema(), command.sql(), statement, this::runUnplanned)
+          : runUnplanned(statement);
     }
     CatalogCommand.CreateFromQuery create = command.fills;
     if (create != null) {

@@ -31,6 +31,10 @@ record CatalogRecords(Keyspace keyspace) {
   private static final int COUNTER_BYTES = 24;
   private static final int POSITION_BYTES = 20;
   private static final byte[] HEADER = {'h'};
+  private static final byte[] TRANSACTION_LIMIT = {'x'};
+
+  /// 2025-01-01, from which the transaction ids of release 0.3.0 counted microseconds.
+  private static final long EPOCH_MILLIS = 1_735_689_600_000L;
 
   /// Checks the format and returns the last id in use.
   int readHeader() {
@@ -168,6 +172,18 @@ record CatalogRecords(Keyspace keyspace) {
 
   void deleteCounters(WriteBatch batch, Space space) {
     batch.delete(keyspace, key('c', space.id()));
+  }
+
+  /// Returns a transaction id that is above all that the store has used.
+  long readTransactionLimit() {
+    byte[] limit = keyspace.get(TRANSACTION_LIMIT);
+    return limit != null
+        ? ByteBuffer.wrap(limit).getLong()
+        : Math.max(2, System.currentTimeMillis() - EPOCH_MILLIS) * 1000;
+  }
+
+  void putTransactionLimit(WriteBatch batch, long limit) {
+    batch.put(keyspace, TRANSACTION_LIMIT, ByteBuffer.allocate(Long.BYTES).putLong(limit).array());
   }
 
   /// Returns a table's [lag][ZoneLags] in seconds.

@@ -191,6 +191,7 @@ public final class DeferredChecks implements Participant {
       Pending check = pending.get(i);
       try {
         if (check.table.id() == table.id() || check.other.id() == table.id()) {
+
           run(context, check);
         }
       } catch (SqlException e) {

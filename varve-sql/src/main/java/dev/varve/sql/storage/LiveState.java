@@ -5,15 +5,18 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.LargeObjects;
 import dev.varve.sql.function.SessionAccess;
 import dev.varve.sql.function.SlotAccess;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.txn.Activities;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.txn.Channels;
 import dev.varve.sql.txn.ModeLock;
 import dev.varve.sql.txn.RowCounts;
 import dev.varve.sql.txn.Signals;
+import dev.varve.sql.txn.TransactionIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// A statement's access to the state of sessions and locks.
 public record LiveState(StatementContext context) implements SessionAccess {
@@ -87,5 +90,37 @@ public record LiveState(StatementContext context) implements SessionAccess {
       }
     }
     return locks;
+  }
+
+  @Override
+  public long transactionId() {
+    long id = context.transaction.id();
+    store().reserveTransactionIds();
+    return id;
+  }
+
+  @Override
+  public TransactionIds transactionIds() {
+    store().requireLeader("transaction ids");
+    return store().ids;
+  }
+
+  @Override
+  public TransactionIds.State snapshot() {
+    store().requireLeader("transaction ids");
+    return context.ids;
+  }
+
+  @Override
+  public long writerOf(Table table, byte @Nullable [] key) {
+    if (key == null) {
+      return store().ids.ofCatalog(context.schema().catalog()) & 0xFFFF_FFFFL;
+    }
+    store().gate.checkVersion4("xmin");
+    byte[] row =
+        context.rechecking
+            ? context.transaction.state(table.space()).committed(key)
+            : context.read(table.space(), key);
+    return row == null ? TransactionIds.FROZEN : RowCodec.writer(row);
   }
 }

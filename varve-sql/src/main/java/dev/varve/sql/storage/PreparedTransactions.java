@@ -111,6 +111,7 @@ public final class PreparedTransactions {
       PreparedReplay replay = newHolder(header);
       records.forEachChunk(header, replay::read);
       replay.applyEntries();
+      replay.transaction.hold(header.transactionId);
       held.put(header.name, new Held(header, replay.transaction, new AtomicBoolean()));
       validated.add(replay.transaction);
     }
@@ -140,10 +141,11 @@ public final class PreparedTransactions {
               session.caller().user(),
               session.activity().database(),
               DateTimes.micros(Instant.now()),
-              store.activities().transactionId(session.activity()),
+              transaction.id(),
               store.reserveIds(0));
       PreparedReplay replay = newHolder(header);
       own = admit(new Held(header, replay.transaction, new AtomicBoolean(true)));
+      replay.transaction.hold(header.transactionId);
       int[] count = {0};
       byte[] last =
           new PreparedImage(
@@ -246,7 +248,14 @@ public final class PreparedTransactions {
     PreparedReplay replay = new PreparedReplay(store, own.holder.interrupts, false);
     try (SqlTransaction transaction = replay.transaction) {
       transaction.join(
-          Participant.Role.PREPARED, new Outcome(records, own.header, () -> release(own)));
+          Participant.Role.PREPARED,
+          new Outcome(
+              records,
+              own.header,
+              () -> {
+                own.holder.succeeded = true;
+                release(own);
+              }));
       // Its image has taken as much space, which the commit frees.
       transaction.useReserve();
       records.forEachChunk(own.header, replay::read);

@@ -412,7 +412,10 @@ public final class RowRules {
   private @Nullable Object number(
       StatementContext context, Column column, @Nullable Object given, Purpose purpose) {
     if (given != Column.DEFAULT
-        && (given != null || purpose != Purpose.INSERT || !followsValues(column))) {
+        && (given != null
+            || purpose != Purpose.INSERT
+            || !followsValues(column)
+            || context.isStrict())) {
       return convert(context, given, column);
     }
     Sequences sequences = new Sequences(context);
@@ -437,7 +440,7 @@ public final class RowRules {
 
   /// Raises the sequences of the columns to which a stored row gave values of its own.
   public void follow(StatementContext context, Object @Nullable [] old, @Nullable Object[] row) {
-    if (numbered.length > 0 && context.role() == ShardRole.DATA_SHARD) {
+    if (numbered.length > 0 && (context.role() == ShardRole.DATA_SHARD || context.isStrict())) {
       return;
     }
     for (int i : numbered) {

@@ -27,6 +27,7 @@ import dev.varve.sql.txn.Activities;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.Channels;
 import dev.varve.sql.txn.LockWaits;
+import dev.varve.sql.txn.TransactionIds;
 import dev.varve.sql.txn.UnsyncedCommits;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.Names;
@@ -64,6 +65,7 @@ public final class SqlStore {
   public final LockWaits lockWaits = new LockWaits();
   final AdvisoryLocks.Table advisoryLocks = new AdvisoryLocks.Table(lockWaits);
   private final Activities activities = new Activities(lockWaits);
+  final TransactionIds ids = new TransactionIds();
   private final Channels channels;
 
   /// The number of transactions that keep readers out of a table.
@@ -132,6 +134,7 @@ public final class SqlStore {
             .store()
             .findLayerKeyspace(Storage.LAYER, CatalogRecords.NAME)
             .map(CatalogRecords::new);
+    records.ifPresent(catalog -> ids.startAt(catalog.readTransactionLimit()));
     gate = new UpgradeGate(storage, records.isPresent() && !records.get().isReleased());
     if (storage.role() == ShardRole.FOLLOWER) {
       followed = new FollowedLog(this, storage::requireReadable);
@@ -663,6 +666,7 @@ public final class SqlStore {
     for (WriteSet writes : transaction.counted()) {
       catalog.putCounters(batch, writes);
     }
+    long idLimit = putIdLimit(batch);
     if (changed != null) {
       catalog.putChanges(batch, changed.catalog(), changes, lastId.get());
       changes.forEach(change -> ReadSet.noteRegrouping(this, change, number));
@@ -733,6 +737,7 @@ public final class SqlStore {
       }
       lastDurable = durable;
       SequenceRecords.applied(transaction, positions);
+      ids.stored(idLimit);
       for (WriteSet writes : transaction.counted()) {
         writes.space.rows += writes.rowDelta;
       }
@@ -753,6 +758,32 @@ public final class SqlStore {
         pipeline.ended(number);
       }
       changingSchema = false;
+    }
+  }
+
+  /// Adds the limit of the transaction ids to a batch and returns it, or else 0. An older leader of
+  /// a cluster would not keep it current.
+  private long putIdLimit(WriteBatch batch) {
+    long limit = ids.dueLimit();
+    if (limit == 0 || !storage.hasVersion4()) {
+      return 0;
+    }
+    new CatalogRecords(catalog().keyspace).putTransactionLimit(batch, limit);
+    return limit;
+  }
+
+  /// Keeps a reopened store from repeating the ids so far, even if their transactions never commit.
+  void reserveTransactionIds() {
+    if (ids.dueLimit() != 0 && !isReadOnly()) {
+      synchronized (this) {
+        WriteBatch batch = new WriteBatch().markFreesSpace();
+        long limit = putIdLimit(batch);
+        if (limit != 0) {
+          commitAside(batch);
+          ids.stored(limit);
+        }
+      }
+      lastDurable().join();
     }
   }
 

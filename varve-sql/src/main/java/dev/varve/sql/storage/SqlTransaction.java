@@ -23,8 +23,10 @@ import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.Signals;
 import dev.varve.sql.txn.Spill;
 import dev.varve.sql.txn.Transaction;
+import dev.varve.sql.txn.TransactionIds;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Strict;
 import dev.varve.sql.type.WorkMeter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -150,6 +152,16 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   private boolean aborted;
 
   private boolean submitted;
+
+  /// The id, or 0 until one is needed.
+  private long id;
+
+  /// Whether the transaction ends well although it submits no batch.
+  boolean succeeded;
+
+  /// The ids just before the last snapshot was taken, so that all that had ended are in it.
+  TransactionIds.State ids;
+
   boolean retentionDue;
 
   SqlTransaction(SqlStore store, Isolation isolation, boolean readOnly, Interrupts interrupts) {
@@ -158,10 +170,30 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     this.isolation = isolation;
     this.readOnly = readOnly;
     deputy = interrupts.deputy;
+    ids = store.ids.state();
     this.interrupts = interrupts;
     memory = store.memory().of(interrupts);
     reads = isolation == Isolation.SERIALIZABLE && !readOnly ? new ReadSet() : null;
     participants.add(Participant.Role.CHECKS, deferred);
+  }
+
+  /// Returns the transaction's id, which it gets now if it has none.
+  public long id() {
+    if (id == 0) {
+      id = store.ids.begin();
+      if (ended) {
+        store.ids.end(id, true);
+      } else {
+        interrupts.activity().transactionId(id);
+      }
+    }
+    return id;
+  }
+
+  /// Keeps the id of a prepared transaction running until this one ends.
+  void hold(long prepared) {
+    id = prepared;
+    store.ids.resume(id);
   }
 
   /// Returns the store.
@@ -427,7 +459,10 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
         interrupts.check();
         StatementContext context = new StatementContext(this, currentView().retain(), lastInsertId);
         try {
-          T result = WorkMeter.run(context::checkCancelled, () -> body.apply(context));
+          T result =
+              WorkMeter.run(
+                  Strict.check(context.isStrict(), context::checkCancelled),
+                  () -> body.apply(context));
           interrupts.observe(store.unsynced.lastBulk);
           context.finish();
           return result;
@@ -486,6 +521,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   }
 
   private ReadView currentView() {
+    if (view == null || !hasFixedSnapshot()) {
+      ids = store.ids.state();
+    }
     ShardWork.Source shards = store.shards;
     if (view == null
         || (!hasFixedSnapshot()
@@ -787,9 +825,11 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     try {
       if (!hasChanges() && intent() == CommitGate.Intent.NONE) {
         takeTicket();
+        succeeded = true;
         return;
       }
       if (changedSchema != null) {
+        var _ = id();
         store.prepareDrops(changedSchema);
       }
       participants.forEach(Participant::prepare);
@@ -964,6 +1004,10 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     }
     if (reads != null) {
       store.watchedReads.remove(reads);
+    }
+    if (id != 0) {
+      store.ids.end(id, submitted || succeeded);
+      interrupts.activity().transactionId(0);
     }
     participants.forEach(Participant::close);
     store.forget(obsolete);

@@ -42,6 +42,7 @@ import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.LockMode;
+import dev.varve.sql.txn.TransactionIds;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.DomainType;
 import dev.varve.sql.type.Names;
@@ -85,6 +86,12 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   private static final Object[] NO_VALUES = {};
 
   public OnChange onChange = OnChange.RESTART;
+
+  /// Whether the latest version of a changed row is being tested.
+  public boolean rechecking;
+
+  /// The transactions that had ended before the snapshot.
+  final TransactionIds.State ids;
 
   final SqlTransaction transaction;
 
@@ -151,6 +158,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   private boolean closed;
 
   StatementContext(SqlTransaction transaction, ReadView view, long lastInsertId) {
+    ids = transaction.ids;
     this.transaction = transaction;
     statement = transaction.nextStatement();
     borrows = false;
@@ -166,6 +174,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
 
   /// Creates a context that sees what another one sees.
   StatementContext(StatementContext enclosing, ReadView view, Schema schema) {
+    ids = enclosing.ids;
     transaction = enclosing.transaction;
     statement = enclosing.statement;
     borrows = true;

@@ -311,6 +311,7 @@ public final class TableRows {
         transaction
             .interrupts
             .codec()
+            .writtenBy(writer())
             .encode(table, pieces == null ? row : pieces.store(context, row, null)),
         row,
         existing);
@@ -406,6 +407,7 @@ public final class TableRows {
         transaction
             .interrupts
             .codec()
+            .writtenBy(writer())
             .encode(table, pieces == null ? row : pieces.store(context, row, node)),
         0);
     if (times != null) {
@@ -573,5 +575,12 @@ public final class TableRows {
       StatementContext context, IndexKeys keys, @Nullable Object[] row, boolean existing) {
     return new Violations(context, table)
         .duplicate(keys.index, keys.values(context, row), existing);
+  }
+
+  /// Returns the transaction id that new rows store, or 0.
+  public long writer() {
+    return RowCodec.namesWriters(table) && transaction.store.storage.hasVersion4()
+        ? transaction.id()
+        : 0;
   }
 }

@@ -54,13 +54,23 @@ public final class UpgradeGate {
     }
   }
 
-  /// Rejects the entries that release 0.2.0 cannot read.
+  /// Rejects a feature that release 0.3.0 lacks.
+  public void checkVersion4(String name) {
+    if (!storage.hasVersion4()) {
+      throw new SqlException(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          name + " cannot be used until the cluster has version 4; finish the upgrade");
+    }
+  }
+
+  /// Rejects the entries that an earlier release cannot read.
   public void checkEntries(Catalog before, Catalog after) {
     checkSchemaChange();
-    if (!storage.hasLatestVersion()) {
+    if (!storage.hasVersion4()) {
       for (Catalog.Change change : after.changesSince(before)) {
         if (change.after() != null) {
           NewFeatures.in(change.after()).ifPresent(this::checkFeature);
+          NewFeatures.ofVersion4(change.after()).ifPresent(this::checkVersion4);
         }
       }
     }

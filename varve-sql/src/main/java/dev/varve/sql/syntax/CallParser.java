@@ -90,7 +90,7 @@ final class CallParser {
 
   private Expr cast(int at) {
     Expr operand = exprs.expression();
-    if (in.accept(",")) {
+    if (!in.strict && in.accept(",")) {
       int position = in.position();
       return new Expr.Cast(
           operand,
@@ -242,10 +242,14 @@ final class CallParser {
       arguments.addAll(in.list(this::argument));
     }
     List<Query.Order> order = queries.orderBy();
-    if (in.accept("separator")) {
+    if (!in.strict && in.accept("separator")) {
       arguments.add(exprs.expression());
     }
     in.expect(")");
+    if (in.strict && name.matches("percentile_(cont|disc)") && !in.at("within")) {
+      throw in.error(
+          SqlState.WRONG_OBJECT_TYPE, "WITHIN GROUP is required for ordered-set aggregate " + name);
+    }
     if (order.isEmpty() && in.accept("within", "group")) {
       in.expect("(");
       order = closed(queries.orderBy());

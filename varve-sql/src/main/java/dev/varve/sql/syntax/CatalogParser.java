@@ -187,8 +187,9 @@ record CatalogParser(Tokens in, QueryParser queries) {
             && in.accept("concurrently");
     boolean ifExists = in.accept("if", "exists");
     List<Name> names = in.list(in::tableName);
-    ifExists |= in.accept("if", "exists"); // H2 and HSQLDB also allow it after the names.
-    Name table = kind == ObjectKind.INDEX && in.accept("on") ? in.tableName() : null;
+    ifExists |=
+        !in.strict && in.accept("if", "exists"); // H2 and HSQLDB also allow it after the names.
+    Name table = kind == ObjectKind.INDEX && !in.strict && in.accept("on") ? in.tableName() : null;
     return new Ddl.Drop(
         kind, names, table, ifExists, !in.accept("restrict") && in.accept("cascade"), concurrently);
   }

@@ -33,12 +33,16 @@ record CopyParser(Tokens in, QueryParser queries, Runnable source) {
     Map<String, List<Name>> columnOptions = new LinkedHashMap<>();
     if (in.accept("(")) {
       do {
+        int given = options.size() + columnOptions.size();
         option(options, columnOptions);
+        requireNew(given < options.size() + columnOptions.size());
       } while (in.accept(","));
       in.expect(")");
     } else {
       while (in.peek().kind() == Token.Kind.WORD && !in.at("where")) {
+        int given = options.size() + columnOptions.size();
         olderOption(options, columnOptions);
+        requireNew(given < options.size() + columnOptions.size());
       }
     }
     Ddl.Source where = from && in.accept("where") ? in.source(queries.exprs::expression) : null;
@@ -69,6 +73,12 @@ record CopyParser(Tokens in, QueryParser queries, Runnable source) {
         in.accept("as");
         options.put(word, in.optionValue());
       }
+    }
+  }
+
+  private void requireNew(boolean added) {
+    if (in.strict && !added) {
+      throw in.error(SqlState.SYNTAX_ERROR, "conflicting or redundant options");
     }
   }
 }

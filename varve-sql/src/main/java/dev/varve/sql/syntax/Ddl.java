@@ -55,7 +55,7 @@ public sealed interface Ddl extends Statement {
   record SetParent(Name parent, boolean inherits) implements Change {}
 
   /// `DETACH PARTITION`.
-  record Detach(Name partition) implements Change {}
+  record Detach(Name partition, boolean concurrently) implements Change {}
 
   /// `LIKE source`, which follows `columnsBefore` of the declared columns. `included` holds the
   /// lower-case words after `INCLUDING`.

@@ -30,6 +30,9 @@ record DmlParser(Tokens in, QueryParser queries) {
       return new Statement.Delete(
           with, target(), in.accept("using") ? queries.from() : null, where(), returning());
     }
+    if (in.strict && in.at("merge") && !with.isEmpty() && with.getFirst().recursive()) {
+      throw in.error(SqlState.SYNTAX_ERROR, "WITH RECURSIVE is not supported for MERGE statement");
+    }
     return in.accept("merge") ? merge(with) : null;
   }
 
@@ -84,6 +87,11 @@ record DmlParser(Tokens in, QueryParser queries) {
     in.expect("do");
     if (in.accept("nothing")) {
       return new Statement.OnConflict(key, keyCondition, constraint, List.of(), null, at);
+    }
+    if (in.strict && key.isEmpty() && constraint == null) {
+      throw in.error(
+          SqlState.SYNTAX_ERROR,
+          "ON CONFLICT DO UPDATE requires inference specification or constraint name");
     }
     in.expect("update");
     return new Statement.OnConflict(

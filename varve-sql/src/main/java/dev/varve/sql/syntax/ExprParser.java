@@ -85,6 +85,12 @@ final class ExprParser {
     Expr left = prefixed();
     for (int level = precedence(0); level >= minimum; level = precedence(0)) {
       left = infix(left, level);
+      if (level == COMPARISON
+          && precedence(0) == COMPARISON
+          && left instanceof Expr.Operation plain
+          && NEGATED.containsKey(plain.operator())) {
+        in.nonstandard("Put one of the comparisons in parentheses.");
+      }
       in.chain();
     }
     in.leave(outer);
@@ -237,7 +243,7 @@ final class ExprParser {
     }
     List<Expr> operands = new ArrayList<>(List.of(left));
     if (operator.equals("in")) {
-      if (!in.accept("(", ")")) {
+      if (in.strict || !in.accept("(", ")")) {
         in.expect("(");
         operands = in.longList(operands, SHORT_LIST, queries, parser -> parser.exprs.expression());
         in.expect(")");
@@ -392,6 +398,12 @@ final class ExprParser {
     if (in.atName() && TypeParser.atTypedLiteral(in)) {
       return typedLiteral(at);
     }
+    if (in.strict
+        && following.is("(")
+        && word.matches(
+            "current_(date|time|timestamp|user|catalog)|session_user|localtime(stamp)?")) {
+      in.nonstandard("Omit the parentheses.");
+    }
     if (following.is("(") && (in.atName() || in.at("cast") || in.at("left") || in.at("right"))) {
       return calls.call();
     }
@@ -407,6 +419,9 @@ final class ExprParser {
     if (LITERAL_TYPES.contains(word)
         && (text || ((following.is("with") || following.is("without")) && in.peek(2).is("time")))) {
       TypeName type = type();
+      if (in.peek().kind() == Kind.PARAMETER) {
+        in.nonstandard("Use CAST for a parameter.");
+      }
       return new Expr.Cast(expression(CAST), type, at);
     }
     if (!in.atName()) {
@@ -422,7 +437,7 @@ final class ExprParser {
 
   private Expr column(int at) {
     in.reference();
-    List<Name> parts = new ArrayList<>(List.of(in.name()));
+    List<Name> parts = new ArrayList<>(List.of(in.peek(1).is(".") ? in.name() : in.nameOrValue()));
     boolean star = false;
     while (!star && parts.size() < 4 && in.accept(".")) {
       if (in.peek(1).is("(") && !in.at("*")) {

@@ -2,6 +2,7 @@ package dev.varve.sql.syntax;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.type.Strict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -57,7 +58,12 @@ public final class Parser {
   private final QueryParser queries;
 
   private Parser(String sql, LongConsumer memory) {
-    in = new Tokens(sql, 0, memory);
+    this(sql, memory, false);
+  }
+
+  private Parser(String sql, LongConsumer memory, boolean strict) {
+    in = new Tokens(strict ? LongNames.cutAll(sql) : sql, 0, memory);
+    in.strict = strict;
     queries = new QueryParser(in);
   }
 
@@ -71,9 +77,15 @@ public final class Parser {
     return parse(new Parser(sql, memory), sql);
   }
 
+  /// Like [#parse(String, LongConsumer)]. A strict statement has its names cut, and only the syntax
+  /// of PostgreSQL and of Varve's own features.
+  public static Parsed parse(String sql, LongConsumer memory, boolean strict) {
+    return parse(new Parser(sql, memory, strict), sql);
+  }
+
   /// Parses a routine's statement, in which the query of `CREATE TABLE AS` can have parameters.
   public static Statement parseInRoutine(String sql, LongConsumer memory) {
-    Parser parser = new Parser(sql, memory);
+    Parser parser = new Parser(sql, memory, Strict.isOn());
     parser.in.inRoutine = true;
     return parse(parser, sql).statement();
   }

@@ -84,7 +84,6 @@ record PartitionParser(Tokens in, QueryParser queries) {
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
           "no detach is pending, because DETACH PARTITION is atomic");
     }
-    in.accept("concurrently");
-    return new Ddl.Detach(name);
+    return new Ddl.Detach(name, in.accept("concurrently"));
   }
 }

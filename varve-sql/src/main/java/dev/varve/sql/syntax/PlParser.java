@@ -5,6 +5,7 @@ import dev.varve.sql.syntax.Pl.Visible;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Strict;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -43,7 +44,7 @@ public final class PlParser {
   /// @param memory receives the changes in the estimated size of the tree
   public static Pl.Program parse(
       String text, String label, List<List<String>> given, Returns returns, LongConsumer memory) {
-    PlReader body = new PlReader(text, label, memory);
+    PlReader body = new PlReader(Strict.isOn() ? LongNames.cutAll(text) : text, label, memory);
     for (List<String> names : given) {
       int slot = body.declare(names.getLast(), null, false);
       names.subList(0, names.size() - 1).forEach(name -> body.alias(name, slot));

@@ -21,6 +21,11 @@ final class QueryParser {
   private static final Set<String> LIST_ENDS =
       Tokens.words("from where group having union intersect except order limit offset ) ;");
 
+  private static final Set<String> LABELS_AFTER_AS =
+      Tokens.words(
+          "char character day filter hour minute month over precision second to varying within"
+              + " without year");
+
   /// The most rows of `VALUES` that are always kept as a tree.
   private static final int SHORT_VALUES = 256;
 
@@ -178,7 +183,9 @@ final class QueryParser {
     if (in.accept("fetch", "first") || in.accept("fetch", "next")) {
       Expr count =
           in.at("row") || in.at("rows") ? new Expr.Literal(1L, in.position()) : exprs.operand();
-      in.acceptAny("row", "rows");
+      if (!in.acceptAny("row", "rows")) {
+        in.nonstandard("Add ROWS.");
+      }
       boolean withTies = in.accept("with", "ties");
       if (!withTies) {
         in.expect("only");
@@ -338,6 +345,11 @@ final class QueryParser {
       return new Query.Item(new Expr.Star(null, at), null);
     }
     Expr expr = exprs.expression();
+    if (in.strict
+        && in.peek().kind() == Token.Kind.WORD
+        && LABELS_AFTER_AS.contains(in.peek().text())) {
+      in.nonstandard("Write AS before this name.");
+    }
     return new Query.Item(expr, in.accept("as") || in.atName() ? in.label().text() : null);
   }
 

@@ -5,11 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.sql.syntax.Token.Kind;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Strict;
 import dev.varve.sql.type.UnicodeEscapes;
+import dev.varve.sql.type.Utf8;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// Reads one quoted string or name. Strings that only white space with a line break separates are
 /// one string.
@@ -19,6 +23,7 @@ final class QuotedText {
   private final String sql;
   private final int start;
   private int at;
+  private boolean strict;
 
   private QuotedText(String sql, int start, int opening) {
     this.sql = sql;
@@ -82,6 +87,18 @@ final class QuotedText {
     return new Token(Kind.UNTERMINATED, quote == '\'' ? "string" : "quoted name", start, at);
   }
 
+  /// Throws for the escapes and characters of a string that only Varve accepts.
+  static void requireStandard(String sql, Token string) {
+    if (string.text().indexOf(0) >= 0) {
+      throw Strict.zeroByte();
+    }
+    if (Character.toLowerCase(sql.charAt(string.start())) == 'e') {
+      QuotedText again = new QuotedText(sql, string.start(), string.start() + 1);
+      again.strict = true;
+      var _ = again.read(Kind.STRING, true);
+    }
+  }
+
   private Token finished(Kind kind, String text, boolean escapes) {
     try {
       return new Token(kind, escapes ? UnicodeEscapes.paired(text) : text, start, at + 1);
@@ -126,6 +143,11 @@ final class QuotedText {
     }
     char c = sql.charAt(at + 1);
     at += 2;
+    if (strict
+        && (c == 'u' || c == 'U')
+        && IntStream.range(0, c == 'u' ? 4 : 8).anyMatch(i -> digit(i, 16) < 0)) {
+      throw new SqlException(SqlState.INVALID_ESCAPE_SEQUENCE, "invalid Unicode escape");
+    }
     if ((c == 'u' || c == 'U') && digit(0, 16) >= 0) {
       int point = code(16, c == 'u' ? 4 : 8);
       // A lone surrogate stands for a number that is no code point, and is rejected as well.
@@ -144,7 +166,8 @@ final class QuotedText {
       at += hex ? 2 : 1;
       bytes.write(hex ? code(16, 2) : code(8, 3));
     }
-    String text = bytes.toString(UTF_8);
+    String text =
+        strict ? Utf8.decode(bytes.toByteArray(), 0, bytes.size()) : bytes.toString(UTF_8);
     return Arrays.equals(text.getBytes(UTF_8), bytes.toByteArray())
         ? text
         : bytes.toString(ISO_8859_1);

@@ -46,10 +46,14 @@ final class TimeParser {
       return null;
     }
     in.next();
+    if (following != Kind.STRING) {
+      in.nonstandard("Write the amount as a string, or multiply an interval by it.");
+    }
     Expr amount = primary.get();
     if (!atWord(in, OTHER_UNITS) && (following == Kind.STRING || !atWord(in, FIELDS))) {
       return new Expr.Cast(amount, new TypeName("interval", fields(in), at), at);
     }
+    in.nonstandard("Write the unit inside the string.");
     // `INTERVAL 5 DAY` and `INTERVAL ? DAYS` are MySQL's forms.
     Expr unit = cast(new Expr.Literal("1 " + in.next().text(), at), "interval");
     return new Expr.Operation("*", List.of(unit, cast(amount, "double")), at);

@@ -29,6 +29,16 @@ final class Tokens {
           some table then trailing true union unique using when where window with\
           """);
 
+  /// The further words that PostgreSQL does not accept as the name of a table or column.
+  private static final Set<String> RESERVED_IF_STRICT =
+      words(
+"""
+analyse analyze asymmetric authorization binary collate collation column concurrently
+current_catalog current_role current_schema current_time current_user deferrable freeze grant
+initially localtime localtimestamp only overlaps placing session_user similar symmetric
+system_user tablesample to user variadic verbose\
+""");
+
   /// What a token adds to the syntax tree besides its text, at most, and what punctuation adds.
   private static final int TOKEN_BYTES = 88;
 
@@ -53,6 +63,9 @@ final class Tokens {
   private int height;
   private int parameterCount;
   private int lastParameter = -1;
+
+  /// Whether forms that PostgreSQL lacks are errors, apart from those of Varve's own features.
+  boolean strict;
 
   /// Whether the binder decides where parameters are allowed.
   boolean inRoutine;
@@ -163,6 +176,9 @@ final class Tokens {
   }
 
   Token next() {
+    if (strict) {
+      requireStandard(current);
+    }
     previous = current;
     current = ahead.isEmpty() ? lex() : ahead.get(consumed++);
     if (consumed == ahead.size()) {
@@ -234,6 +250,14 @@ final class Tokens {
   }
 
   Name name() {
+    if (strict && current.kind() == Kind.WORD && RESERVED_IF_STRICT.contains(current.text())) {
+      throw expected("a name (a reserved word needs double quotes)");
+    }
+    return nameOrValue();
+  }
+
+  /// Like [#name], where a word such as `user` may also stand for a value.
+  Name nameOrValue() {
     if (!atName() && current.kind() == Kind.WORD) {
       throw expected("a name (a reserved word needs double quotes)");
     }
@@ -397,6 +421,40 @@ final class Tokens {
     return new SqlException(state, message).at(position());
   }
 
+  /// Throws in a strict statement, at a form that PostgreSQL lacks.
+  void nonstandard(String remedy) {
+    if (strict) {
+      throw error(SqlState.SYNTAX_ERROR, "syntax error " + here()).withHint(remedy);
+    }
+  }
+
+  private void requireStandard(Token token) {
+    char first = token.start() < sql.length() ? sql.charAt(token.start()) : ' ';
+    if (first == '`') {
+      nonstandard("Quote a name with double quotes.");
+    } else if (token.kind() == Kind.PARAMETER
+        && ((first == '?' && !token.text().isEmpty())
+            || (first == '$'
+                && token.end() < sql.length()
+                && Character.isLetter(sql.charAt(token.end()))))) {
+      nonstandard("Write a parameter as $1, followed by a space.");
+    } else if (token.kind() == Kind.STRING) {
+      try {
+        QuotedText.requireStandard(sql, token);
+      } catch (SqlException e) {
+        throw e.at(token.start());
+      }
+    }
+  }
+
+  private String here() {
+    return current.kind() == Kind.END
+        ? "at end of input"
+        : "at or near \""
+            + sql.substring(position(), Math.min(current.end(), position() + 40))
+            + '"';
+  }
+
   SqlException unsupported(String feature) {
     return error(SqlState.FEATURE_NOT_SUPPORTED, feature + " is not supported");
   }
@@ -408,13 +466,10 @@ final class Tokens {
     if (current.kind() == Kind.UNTERMINATED) {
       return error(SqlState.SYNTAX_ERROR, "unterminated " + current.text());
     }
-    String found =
-        current.kind() == Kind.END
-            ? "the end of the statement"
-            : '"' + sql.substring(position(), Math.min(current.end(), position() + 40)) + '"';
+
     // A misspelled keyword is often read as an alias, so that the next token fails.
     String hint = hint(current).isEmpty() ? hint(previous) : hint(current);
-    return error(SqlState.SYNTAX_ERROR, "syntax error at " + found + ": expected " + what + hint);
+    return error(SqlState.SYNTAX_ERROR, "syntax error " + here() + ": expected " + what + hint);
   }
 
   private String hint(Token token) {

@@ -21,7 +21,17 @@ public record TypeName(
     @Nullable Name collation) {
   /// PostgreSQL's types that release 0.2 lacked. A user's type or table of such a name comes first.
   public static final Set<String> YIELDING =
-      Set.of("box", "circle", "line", "lseg", "macaddr8", "path", "polygon", "xml");
+      Set.of(
+          "box",
+          "circle",
+          "line",
+          "lseg",
+          "macaddr8",
+          "path",
+          "pg_snapshot",
+          "polygon",
+          "txid_snapshot",
+          "xml");
 
   /// Creates a name without `COLLATE`.
   public TypeName(

@@ -15,7 +15,7 @@ record ViewParser(Tokens in, QueryParser queries) {
       throw in.unsupported("CREATE OR REPLACE of this kind of object");
     }
     in.expect("view");
-    boolean ifNotExists = CatalogParser.ifNotExists(in);
+    boolean ifNotExists = !in.strict && CatalogParser.ifNotExists(in);
     Name name = in.tableName();
     List<Name> columns = recursive ? in.parenthesized(in::name) : in.optionalNames();
     Map<String, String> options = in.accept("with") ? options(false) : Map.of();

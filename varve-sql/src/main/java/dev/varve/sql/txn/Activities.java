@@ -7,15 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// The open sessions of a store, and its counts of transactions.
 ///
 /// @threads safe
 public final class Activities {
-  /// 2025-01-01, from which transaction ids count microseconds.
-  private static final long EPOCH_MILLIS = 1_735_689_600_000L;
 
   /// Counts since the store's tables were opened.
   public record Totals(long sessions, long commits, long rollbacks, long deadlocks) {}
@@ -25,10 +22,6 @@ public final class Activities {
   private final Map<Integer, LockOwner> open = new ConcurrentSkipListMap<>();
   private final LockWaits waits;
   private final Instant started = Instant.now().truncatedTo(ChronoUnit.MICROS);
-
-  /// Starting from the clock keeps ids increasing across restarts without storing them.
-  private final AtomicLong lastTransactionId =
-      new AtomicLong(Math.max(2, started.toEpochMilli() - EPOCH_MILLIS) * 1000);
 
   private final Map<Integer, Totals> closed = new HashMap<>();
   private Instant lastClosed = Instant.EPOCH;
@@ -113,13 +106,5 @@ public final class Activities {
     return session == null
         ? List.of()
         : waits.blockers(session).stream().map(LockOwner::activity).distinct().toList();
-  }
-
-  /// Returns the id of a session's transaction, which gets one now if it has none.
-  public long transactionId(Activity session) {
-    if (session.transactionId() == 0) {
-      session.transactionId(lastTransactionId.incrementAndGet());
-    }
-    return session.transactionId();
   }
 }

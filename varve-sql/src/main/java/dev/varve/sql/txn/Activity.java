@@ -237,7 +237,6 @@ public final class Activity {
 
   /// Counts a transaction that has ended.
   public void ended(boolean committed) {
-    transactionId = 0;
     if (committed) {
       commits++;
     } else {
@@ -245,12 +244,13 @@ public final class Activity {
     }
   }
 
-  /// Returns the id of the current transaction, or 0 if nothing has asked for one.
+  /// Returns the id of the current transaction, or 0 if it has none.
   public long transactionId() {
     return transactionId;
   }
 
-  void transactionId(long value) {
+  /// Sets [#transactionId()].
+  public void transactionId(long value) {
     transactionId = value;
   }
 

@@ -123,7 +123,9 @@ public final class Arithmetic {
     if (Double.isInfinite(result) && Double.isFinite(a) && Double.isFinite(b)) {
       throw Casts.outOfRange(SqlType.DOUBLE);
     }
-    return result;
+    return result == 0 && (op == '*' || op == '/')
+        ? Strict.unlessUnderflow(result, a == 0 || b == 0 || Double.isInfinite(b))
+        : result;
   }
 
   /// Returns the error for a sum of floats, decimals or intervals that exceeds its type.

@@ -16,6 +16,9 @@ public final class ByteText {
       return fromHex(text, 2);
     }
     byte[] bytes = fromEscaped(text);
+    if (bytes == null) {
+      Strict.reject(SqlState.INVALID_TEXT_REPRESENTATION, "invalid input syntax for type bytea");
+    }
     return bytes != null ? bytes : text.getBytes(UTF_8);
   }
 

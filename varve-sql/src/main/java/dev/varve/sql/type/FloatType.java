@@ -114,6 +114,10 @@ final class FloatType extends DataType {
     if (Double.isInfinite(result) && !(value instanceof Double d && d.isInfinite())) {
       throw Casts.outOfRange(type());
     }
-    return result;
+    return result != 0
+        ? result
+        : Strict.unlessUnderflow(
+            result,
+            value instanceof BigDecimal decimal ? decimal.signum() == 0 : value.doubleValue() == 0);
   }
 }

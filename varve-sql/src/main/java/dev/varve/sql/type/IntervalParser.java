@@ -107,7 +107,10 @@ final class IntervalParser {
         unit = requireNonNull(word);
       } else if (token.text.contains(":")) {
         clock(token.text, negative, fields == IntervalFields.MINUTE_TO_SECOND);
-        seen.addAll(List.of(HOUR, MINUTE, SECOND));
+        for (CalendarUnit part :
+            List.of(HOUR, MINUTE, SECOND, CalendarUnit.MILLISECOND, CalendarUnit.MICROSECOND)) {
+          expect(seen.add(part) || !Strict.isOn());
+        }
         unit = DAY;
       } else if (token.text.contains("-")) {
         String[] parts = token.text.split("-", -1);
@@ -117,7 +120,14 @@ final class IntervalParser {
         add(signed(parts[1], negative), MONTH);
         unit = MONTH;
       } else {
-        expect(DECIMAL.matcher(token.text).matches() && (seen.add(unit) || named));
+        expect(
+            DECIMAL.matcher(token.text).matches() && (seen.add(unit) || (named && !Strict.isOn())));
+        // A fraction of a second gives the smaller units too.
+        expect(
+            unit != SECOND
+                || !token.text.matches(".*\\.0*+[1-9].*")
+                || (seen.add(CalendarUnit.MILLISECOND) && seen.add(CalendarUnit.MICROSECOND))
+                || !Strict.isOn());
         add(signed(token.text, negative), unit);
         unit = unit == HOUR ? DAY : unit;
       }

@@ -55,6 +55,9 @@ public final class JsonbType extends DataType {
 
   @Override
   public Object parse(String text, TypeContext context) {
+    if (text.contains("\\u0000") && text.replace("\\\\", "").contains("\\u0000")) {
+      Strict.reject(SqlState.UNTRANSLATABLE_CHARACTER, "unsupported Unicode escape sequence");
+    }
     context.chargeScratch(4L * text.length());
     return JsonText.toJsonb(text, context);
   }

@@ -157,7 +157,8 @@ public enum SqlState {
   TOO_MANY_ROWS("P0003"),
   ASSERT_FAILURE("P0004"),
   INTERNAL_ERROR("XX000"),
-  DATA_CORRUPTED("XX001");
+  DATA_CORRUPTED("XX001"),
+  UNSAFE_NEW_ENUM_VALUE_USAGE("55P04");
 
   private final String code;
 

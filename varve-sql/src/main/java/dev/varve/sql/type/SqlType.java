@@ -333,6 +333,13 @@ public record SqlType(
     return isInteger() ? (Object) value : definition.fromLong(value, this);
   }
 
+  /// Returns the name without modifiers that PostgreSQL's messages have.
+  public String standardName() {
+    return domain != null
+        ? domain.name()
+        : definition.standardName(this).replaceFirst("\\(.*\\)", "");
+  }
+
   /// Returns the name without modifiers.
   public String name() {
     return domain != null ? domain.name() : definition.name(this);

@@ -86,6 +86,8 @@ public final class Types {
             OpaqueType.NODE_TREE,
             RoutineType.REFCURSOR,
             RowType.RECORD,
+            SnapshotType.PG_SNAPSHOT,
+            SnapshotType.TXID_SNAPSHOT,
             SparseVectorType.SPARSEVEC,
             TidType.TID,
             TsQueryType.TSQUERY,

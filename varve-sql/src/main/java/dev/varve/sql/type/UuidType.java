@@ -29,6 +29,7 @@ final class UuidType extends DataType {
       hex = hex.substring(1, hex.length() - 1);
     }
     expect(hex.length() == 32);
+    expect(isCanonical(text) || !Strict.isOn() || text.matches("\\{?(\\w{4}-?){7}\\w{4}}?"));
     return new UUID(
         HexFormat.fromHexDigitsToLong(hex, 0, 16), HexFormat.fromHexDigitsToLong(hex, 16, 32));
   }
@@ -65,5 +66,13 @@ final class UuidType extends DataType {
   @Override
   public Jdbc jdbc() {
     return new Jdbc(java.sql.Types.OTHER, UUID.class, 36);
+  }
+
+  private static boolean isCanonical(String text) {
+    return text.length() == 36
+        && text.charAt(8) == '-'
+        && text.charAt(13) == '-'
+        && text.charAt(18) == '-'
+        && text.charAt(23) == '-';
   }
 }

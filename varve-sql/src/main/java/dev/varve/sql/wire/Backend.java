@@ -392,7 +392,7 @@ public final class Backend implements AutoCloseable {
   }
 
   private void simpleStatement(String sql, boolean last) throws IOException {
-    Templates.Call shared = templates.find(sql);
+    Templates.Call shared = client.settings().isStrict() ? null : templates.find(sql);
     try {
       simpleStatement(
           shared == null ? client.prepare(sql) : shared.command(),

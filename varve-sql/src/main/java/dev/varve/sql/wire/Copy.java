@@ -14,6 +14,7 @@ import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.txn.CopyProgress;
+import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.io.IOException;
@@ -56,6 +57,14 @@ record Copy(SqlCalls client, MessageWriter out, @Nullable ArrowFormat arrow) {
   long unload(Statement.Copy copy) throws IOException {
     try {
       Entry relation = copy.table() == null ? null : client.relation(copy.table());
+      if (relation != null
+          && client.settings().isStrict()
+          && !(relation.definition() instanceof Table table && !table.isPartitioned())) {
+        throw new SqlException(
+                SqlState.WRONG_OBJECT_TYPE,
+                "cannot copy from " + relation.kind().noun() + " " + Names.quote(relation.name()))
+            .withHint("Try the COPY (SELECT ...) TO variant.");
+      }
       Command query =
           client.prepare(
               relation == null ? requireNonNull(copy.query()).text() : select(copy, relation));

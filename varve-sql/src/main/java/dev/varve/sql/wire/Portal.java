@@ -16,6 +16,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.StreamedBytes;
+import dev.varve.sql.type.Strict;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
 import java.util.Arrays;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A statement with its parameter values and result formats. A named portal becomes a cursor of the
@@ -119,13 +121,20 @@ final class Portal implements AutoCloseable {
           offset = 0;
           length = field.length;
         }
-        values[i] =
-            binary[i]
-                ? BinaryFormat.decode(field, offset, length, type, context)
-                : PlainText.decode(field, offset, length, type.type(), context);
+        values[i] = decode(field, offset, length, type, binary[i], context);
       }
     }
     return values;
+  }
+
+  private static Object decode(
+      byte[] field, int offset, int length, PgType type, boolean binary, TypeContext context) {
+    Supplier<Object> value =
+        () ->
+            binary
+                ? BinaryFormat.decode(field, offset, length, type, context)
+                : PlainText.decode(field, offset, length, type.type(), context);
+    return context.isStrict() ? Strict.apply(value) : value.get();
   }
 
   /// Reads no format code, one for all values, or one for each.

@@ -76,6 +76,8 @@ public final class RowRecheck {
       return;
     }
     environment.keep(Values.sizeOfAll(row));
+    changed.add(scan.columns().getLast()); // It stands for `xmin`.
+
     for (int i = 0; i < row.length; i++) {
       set(scan.columns().get(i), row[i]);
     }
@@ -84,9 +86,11 @@ public final class RowRecheck {
   /// Updates the computed columns, and returns whether the row still belongs to the result.
   public boolean holds() {
     secondRow = null;
+    environment.statement().rechecking = true;
     try {
       return holds(recheck.plan()) && !environment.statement().isStale();
     } finally {
+      environment.statement().rechecking = false;
       changed.clear();
       deleted.clear();
     }

@@ -26,6 +26,7 @@ import dev.varve.sql.plan.Write;
 import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.plan.typing.Coercion;
 import dev.varve.sql.plan.typing.SessionLiterals;
+import dev.varve.sql.plan.typing.Strictness;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Parser;
@@ -67,6 +68,7 @@ public final class Binder {
 
   final FunctionRegistry functions;
   final Coercion types;
+  final Strictness strict;
   final RowPolicies policies;
   final RowLocking locking;
   final Resolver resolver = new Resolver(this);
@@ -146,9 +148,16 @@ public final class Binder {
     this.schema = schema;
     this.functions = functions;
     this.parameterTypes = parameterTypes;
-    types = new Coercion(parameterTypes, functions, resolver::objectId);
+    types =
+        new Coercion(
+            parameterTypes,
+            functions,
+            resolver::objectId,
+            schema,
+            () -> view != 0 || resolver.isInsideStoredText());
+    strict = types.strict;
     policies = new RowPolicies(this, reader);
-    locking = new RowLocking(policies);
+    locking = new RowLocking(policies, this);
   }
 
   /// Creates a binder that accepts no queries.
@@ -164,9 +173,16 @@ public final class Binder {
     return this;
   }
 
+  /// Notes that the client has declared the types of the parameters, and returns the binder.
+  public Binder declaring() {
+    strict.declaredParameters = true;
+    return this;
+  }
+
   /// Makes a routine's variables visible, and returns the binder.
   public Binder seeing(@Nullable Variables visible) {
     variables = visible;
+    strict.declaredParameters |= visible != null;
     if (visible != null && visible.bindings() != null) {
       resolver.pin(visible.bindings());
     }

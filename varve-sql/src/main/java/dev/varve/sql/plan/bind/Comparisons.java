@@ -46,7 +46,15 @@ record Comparisons(Binder binder, Scope scope) {
   }
 
   private Scalar test(Op op, Scalar left, Scalar right) {
+    check(op, left, right);
     return SessionTime.onColumn(binder.functions, binder.types.compare(op, left, right));
+  }
+
+  private void check(Op op, Scalar left, Scalar right) {
+    if (op != Op.SAME
+        || (left.type().kind() != SqlType.Kind.NULL && right.type().kind() != SqlType.Kind.NULL)) {
+      binder.strict.operator(op == Op.SAME ? "=" : op.symbol(), List.of(left, right));
+    }
   }
 
   private List<Scalar> elements(Expr expr) {
@@ -101,7 +109,9 @@ record Comparisons(Binder binder, Scope scope) {
     if (lazy != null) {
       return lazy;
     }
-    List<Scalar> values = binder.types.comparable(exprs().bindAll(operands), "IN");
+    List<Scalar> given = exprs().bindAll(operands);
+    given.stream().skip(1).forEach(each -> check(Op.EQ, given.getFirst(), each));
+    List<Scalar> values = binder.types.comparable(given, "IN");
     if (values.size() > 2 && values.getFirst().type().kind() == SqlType.Kind.REAL) {
       // As in PostgreSQL, a list takes the type of the operand, although `=` would widen both.
       values = binder.types.unify(values, "IN");
@@ -155,6 +165,7 @@ record Comparisons(Binder binder, Scope scope) {
   private Scalar any(Op op, List<Scalar> operands, Relation rows) {
     List<SqlType> keyTypes = new ArrayList<>();
     for (int i = 0; i < operands.size(); i++) {
+      check(op, operands.get(i), rows.columns().get(i));
       Scalar pair = binder.types.compare(op, operands.get(i), rows.columns().get(i));
       operands.set(i, Scalars.hashable(pair.arg(0), pair.arg(1).type()));
       keyTypes.add(Scalars.hashable(pair.arg(1), pair.arg(0).type()).type());

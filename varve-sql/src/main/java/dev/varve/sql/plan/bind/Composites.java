@@ -84,6 +84,9 @@ record Composites(Binder binder, Scope scope) {
           "cannot determine the type of an empty array; cast it, as in ARRAY[]::integer[]");
     }
     boolean nested = values.stream().anyMatch(value -> value.type().isArray());
+    if (declared == null) {
+      binder.strict.common(values, "ARRAY");
+    }
     SqlType common =
         declared == null
             ? Coercion.common(values, "ARRAY")
@@ -224,6 +227,7 @@ record Composites(Binder binder, Scope scope) {
   private Scalar quantified(boolean all, String operator, Expr left, Expr right) {
     Scalar value = exprs().bind(left);
     Scalar array = exprs().bind(right);
+    binder.strict.quantified(operator, value, array);
     boolean identifier = Coercion.isSystemName(value);
     if (Coercion.isUntyped(array) || array.type().kind() == SqlType.Kind.TEXT) {
       array =

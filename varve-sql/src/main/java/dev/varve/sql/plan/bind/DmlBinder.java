@@ -23,6 +23,7 @@ import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Reparsed;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.type.CastContext;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -326,15 +327,18 @@ final class DmlBinder {
   private void checkAssignable(Scalar value, int ordinal, int position) {
     Column column = target.table().columns().get(ordinal);
     binder.types.expect(value, column.type());
-    if (!Casts.canCast(value.type(), column.type())) {
+    if (!Casts.canCast(value.type(), column.type())
+        || !(binder.readsFiles
+            || binder.strict.converts(value, column.type(), CastContext.ASSIGNMENT))) {
       throw new SqlException(
               SqlState.DATATYPE_MISMATCH,
               "column "
                   + Names.quote(column.name())
                   + " is of type "
-                  + column.type()
-                  + ", but the value is of type "
-                  + value.type())
+                  + column.type().standardName()
+                  + " but expression is of type "
+                  + value.type().standardName())
+          .withHint("You will need to rewrite or cast the expression.")
           .at(position);
     }
   }
@@ -471,6 +475,13 @@ final class DmlBinder {
 
   private List<Integer> insertColumns(Statement.Insert insert, int width) {
     named.require(Privilege.INSERT);
+    if (width == 0
+        && targetFields.stream().anyMatch(Scope.Field::isInStar)
+        && targetFields.stream().noneMatch(named::isStored)) {
+      binder.strict.reject(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "cannot insert into view " + Names.quote(insert.target().name().text()));
+    }
     int at = insert.target().name().position();
     List<Integer> ordinals =
         ordinals(
@@ -527,7 +538,7 @@ final class DmlBinder {
               "ON CONFLICT DO UPDATE could reach a row that the view hides; use MERGE")
           .at(clause.position());
     }
-    ExcludedRow excluded = new ExcludedRow(named);
+    ExcludedRow excluded = new ExcludedRow(named, !binder.strict.isOn());
     Scope visible = new Scope(outer, Rels.concat(targetFields, excluded.fields));
     List<Scalar> row =
         clause.assignments().isEmpty()

@@ -16,7 +16,8 @@ final class ExcludedRow {
 
   private final Target target;
 
-  ExcludedRow(Target target) {
+  /// @param hidden whether a bare name means the target's column, instead of being ambiguous
+  ExcludedRow(Target target, boolean hidden) {
     this.target = target;
     columns =
         target.scan.table().columns().stream()
@@ -24,7 +25,7 @@ final class ExcludedRow {
             .toList();
     fields =
         target.fields().stream()
-            .map(each -> new Scope.Field("excluded", each.name(), column(each), true))
+            .map(each -> new Scope.Field("excluded", each.name(), column(each), hidden))
             .toList();
   }
 

@@ -20,6 +20,7 @@ import dev.varve.sql.plan.typing.RoundedIntegers;
 import dev.varve.sql.plan.typing.SearchOperators;
 import dev.varve.sql.plan.typing.SessionLiterals;
 import dev.varve.sql.plan.typing.SessionTime;
+import dev.varve.sql.plan.typing.Strictness;
 import dev.varve.sql.plan.typing.TextOperands;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Name;
@@ -216,34 +217,38 @@ final class ExprBinder {
       case "not" -> Scalars.not(condition(first));
       case "=", "<>", "<", "<=", ">", ">=" -> compare(Op.of(operator), first, operands.get(1));
       case "is" -> compare(Op.SAME, first, operands.get(1));
-      case "is null", "is not null" -> Composites.nullTest(bind(first), operator.contains("not"));
+      case "is null", "is not null" -> {
+        Scalar value = bind(first);
+        binder.strict.typed(value);
+        yield Composites.nullTest(value, operator.contains("not"));
+      }
       case "between" ->
           Scalars.join(
               Op.AND,
               List.of(
                   compare(Op.GE, first, operands.get(1)), compare(Op.LE, first, operands.get(2))));
       case "in" -> comparisons().in(operands);
-      case "like", "ilike" -> like(Op.of(operator), bindAll(operands));
-      case "+", "-", "*", "/", "%" ->
-          operands.size() == 1
-              ? signed(operator, bind(first))
-              : arithmetic(operator, bindAll(operands));
-      case "||" -> {
-        List<Scalar> parts = bindAll(operands);
-        yield function(
-            TextOperands.merges(parts)
-                ? "jsonb_concat"
-                : SearchOperators.function(binder.schema(), operator, parts),
-            parts);
-      }
+      case "like", "ilike" -> written(operator.equals("like") ? "~~" : "~~*", bindAll(operands));
       case "fields" -> bind(first);
       case "=>", "variadic" ->
           throw new SqlException(
               SqlState.FEATURE_NOT_SUPPORTED, "this function takes only positional arguments");
-      default ->
-          operands.size() == 2
-              ? operator(operator, bind(first), bind(operands.get(1)))
-              : function(operator, bindAll(operands));
+      default -> written(operator, bindAll(operands));
+    };
+  }
+
+  /// Applies an operator of the statement's text. A third operand is the `ESCAPE` of `LIKE`.
+  private Scalar written(String symbol, List<Scalar> operands) {
+    binder.strict.operator(symbol, operands.subList(0, Math.min(2, operands.size())));
+    if (operands.size() == 2) {
+      return symbol.equals("||") && TextOperands.merges(operands)
+          ? function("jsonb_concat", operands)
+          : operator(symbol, operands.getFirst(), operands.getLast());
+    }
+    return switch (symbol) {
+      case "+", "-" -> signed(symbol, operands.getFirst());
+      case "~~", "~~*" -> like(symbol.endsWith("*") ? Op.ILIKE : Op.LIKE, operands);
+      default -> function(symbol, operands);
     };
   }
 
@@ -346,6 +351,9 @@ final class ExprBinder {
     for (Expr test : expr.conditions()) {
       tests.add(expr.operand() == null ? condition(test) : bind(test));
     }
+    for (Scalar test : tests.subList(1, tests.size())) {
+      binder.strict.operator("=", List.of(tests.getFirst(), test));
+    }
     tests = types.comparable(tests, "CASE");
     List<Scalar> results =
         types.unify(bindAll(Rels.concat(expr.results(), List.of(expr.otherwise()))), "CASE");
@@ -433,7 +441,7 @@ final class ExprBinder {
       arguments.set(
           0, new Expr.Cast(arguments.getFirst(), new TypeName("regclass", List.of(), at), at));
     }
-    if (name.equals("if") && arguments.size() == 3) {
+    if (name.equals("if") && arguments.size() == 3 && !binder.strict.isOn()) {
       return choice(
           new Expr.Case(
               null,
@@ -446,6 +454,9 @@ final class ExprBinder {
       return SetReturning.lift(new CallNotations(binder, scope).variadic(name, arguments), scope);
     }
     List<Scalar> args = bindAll(CallNotations.positional(name, arguments));
+    if (builtIn) {
+      binder.strict.function(name, args);
+    }
     if (NearestCalls.handles(name)) {
       return new NearestCalls(binder).bind(name, args);
     }
@@ -482,6 +493,11 @@ final class ExprBinder {
       IntegerOperands.asTimestamps(name, args, types.nanoseconds);
     }
     boolean compares = name.equals("nullif") || name.equals("greatest") || name.equals("least");
+    if (name.equals("nullif") && args.size() == 2) {
+      binder.strict.operator("=", args);
+    } else if (compares) {
+      binder.strict.common(args, name);
+    }
     return function(name, compares ? types.comparable(args, name) : args);
   }
 
@@ -522,5 +538,9 @@ final class ExprBinder {
           i, types.adopt(text ? TextOperands.unlabelled(args.get(i)) : args.get(i), parameter));
     }
     return SetReturning.lift(new Scalar.Call(name, function, args), scope);
+  }
+
+  Strictness strict() {
+    return binder.strict;
   }
 }

@@ -106,7 +106,17 @@ final class QueryBinder {
           case Query.Select b -> new SelectBinder(binder, b, scope).bind(order);
           case Query.Nested b -> sorted(bind(b.query(), scope), order, scope);
           case Query.ValueRows b -> sorted(values(b, scope), order, scope);
-          case Query.SetOperation b -> sorted(setOperation(b, scope), order, scope);
+          case Query.SetOperation b -> {
+            if (!order.stream()
+                .allMatch(
+                    key ->
+                        key.expr() instanceof Expr.ColumnName
+                            || key.expr() instanceof Expr.Literal)) {
+              binder.strict.reject(
+                  SqlState.FEATURE_NOT_SUPPORTED, "invalid UNION/INTERSECT/EXCEPT ORDER BY clause");
+            }
+            yield sorted(setOperation(b, scope), order, scope);
+          }
         };
     if (binder.meanings != null) {
       binder.meanings.note(body, rows);
@@ -158,10 +168,10 @@ final class QueryBinder {
     List<Var> columns = new ArrayList<>();
     for (int i = 0; i < width; i++) {
       int column = i;
-      SqlType type =
-          Coercion.common(
-              lazy == null ? bound.stream().map(row -> row.get(column)).toList() : lazy.examples(i),
-              "VALUES");
+      List<Scalar> given =
+          lazy == null ? bound.stream().map(row -> row.get(column)).toList() : lazy.examples(i);
+      binder.strict.common(given, "VALUES");
+      SqlType type = Coercion.common(given, "VALUES");
       bound.forEach(row -> row.set(column, binder.types.cast(row.get(column), type)));
       columns.add(new Var("column" + (i + 1), type));
     }
@@ -200,6 +210,13 @@ final class QueryBinder {
     Relation second = body(operation.right(), List.of(), scope);
     List<SqlType> types = commonTypes(first, second, operation);
     List<Var> columns = fresh(first.names(), types);
+    for (int i = 0; binder.strict.isOn() && i < types.size(); i++) {
+      binder.strict.common(
+          List.of(first.definition(i), second.definition(i)), operation.kind().name());
+      if (!operation.all() || operation.kind() != Query.SetKind.UNION) {
+        binder.strict.key(columns.get(i), false);
+      }
+    }
     NanosecondTimes.inherit(columns, first.columns());
     NanosecondTimes.inherit(columns, second.columns());
     Rel.Branch left = converted(first, types).branch();

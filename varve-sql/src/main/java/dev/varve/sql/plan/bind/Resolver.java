@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SearchPath;
+import dev.varve.sql.catalog.ShortenedNames;
 import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.StoredQuery.Binding;
 import dev.varve.sql.catalog.StoredQuery.BoundColumn;
@@ -17,6 +18,7 @@ import dev.varve.sql.catalog.UserRange;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.typing.Strictness;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.TypeName;
@@ -150,18 +152,20 @@ final class Resolver {
       note(written, Form.TYPE, entry, List.of());
     }
     SqlType builtIn = entry == null && name.schema() != null ? Types.find(name.name()) : null;
-    return UserTypes.resolve(
-        binder.schema(),
-        builtIn != null && isHome(name.schema(), ExtensionKind.of(builtIn))
-            ? new TypeName(
-                null,
-                name.name(),
-                name.arguments(),
-                name.array(),
-                name.position(),
-                name.collation())
-            : name,
-        entry);
+    SqlType type =
+        UserTypes.resolve(
+            binder.schema(),
+            builtIn != null && isHome(name.schema(), ExtensionKind.of(builtIn))
+                ? new TypeName(
+                    null,
+                    name.name(),
+                    name.arguments(),
+                    name.array(),
+                    name.position(),
+                    name.collation())
+                : name,
+            entry);
+    return binder.strict.isOn() ? Strictness.named(binder.schema(), name, type) : type;
   }
 
   /// Returns whether a schema can qualify an extension's objects. Stored text keeps the schema that
@@ -217,7 +221,8 @@ final class Resolver {
       return null;
     }
     Name parsed = Name.parse(text);
-    Name name = new Name(parsed.schema(), parsed.text(), position);
+    Name name =
+        new Name(parsed.schema(), ShortenedNames.find(binder.schema(), parsed.text()), position);
     if (!type && counter(name) != null) {
       return null;
     }

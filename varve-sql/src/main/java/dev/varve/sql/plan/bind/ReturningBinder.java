@@ -90,6 +90,7 @@ final class ReturningBinder {
     Var replaced = new Var("old.row_key", SqlType.BYTES);
     extended.replacedKey =
         statement instanceof Statement.Insert && rowKey != null ? replaced : null;
+    extended.writtenKey = statement instanceof Statement.Delete ? null : rowKey;
     list = SelectList.bind(clause.items(), binder, extended);
     if (rowKey != null && replaced.used()) {
       versions.stored().add(rowKey);

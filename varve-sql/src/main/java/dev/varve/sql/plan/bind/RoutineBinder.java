@@ -20,6 +20,7 @@ import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.RoutineCommand;
 import dev.varve.sql.syntax.RoutineCommand.Kind;
 import dev.varve.sql.type.ArrayValue;
+import dev.varve.sql.type.CastContext;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.PseudoType;
@@ -65,6 +66,9 @@ record RoutineBinder(Binder binder, Scope scope) {
               && !binder.functions.isAggregate(call.name())
               && !NearestCalls.handles(call.name())
               && !SearchCalls.handles(call.name());
+      if (ordinary && !binder.functions.isAdded(call.name())) {
+        binder.strict.function(call.name(), args);
+      }
       return ordinary ? exprs.function(call.name(), args) : null;
     }
     Routine routine = match.routine();
@@ -242,6 +246,7 @@ record RoutineBinder(Binder binder, Scope scope) {
   private boolean adapts(Scalar value, SqlType type) {
     return value instanceof Scalar.Parameter
         && binder.variables == null
+        && binder.strict.converts(value, type, CastContext.IMPLICIT)
         && (Coercion.isUntyped(value)
             || (value.type().isInteger() && type.isInteger())
             || (value.type().isFloat() && type.isNumeric() && !type.isInteger())

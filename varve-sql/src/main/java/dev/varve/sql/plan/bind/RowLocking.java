@@ -1,6 +1,7 @@
 package dev.varve.sql.plan.bind;
 
 import dev.varve.sql.plan.CommonTable;
+import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Use;
@@ -31,9 +32,11 @@ final class RowLocking {
   private final IdentityHashMap<Rel, String> aliases = new IdentityHashMap<>(4);
   private final IdentityHashMap<Rel, List<Use>> uses = new IdentityHashMap<>(4);
   private final RowPolicies policies;
+  private final Binder binder;
   private boolean used;
 
-  RowLocking(RowPolicies policies) {
+  RowLocking(RowPolicies policies, Binder binder) {
+    this.binder = binder;
     this.policies = policies;
   }
 
@@ -111,8 +114,35 @@ final class RowLocking {
                     Collections.max(List.of(a.policy(), b.policy()))));
       }
     }
+    if (binder.strict.isOn()) {
+      checkStrictly(plan, targets.keySet(), false);
+    }
     targets.keySet().forEach(policies::lock);
     return List.copyOf(targets.values());
+  }
+
+  private void checkStrictly(Rel rel, Set<Rel.Scan> targets, boolean nullable) {
+    if (rel instanceof Rel.Scan scan && targets.contains(scan) && !scan.table().isVirtual()) {
+      if (nullable) {
+        binder.strict.reject(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "FOR UPDATE cannot be applied to the nullable side of an outer join");
+      }
+      if (binder.schema().entry(scan.table().id()).source() != null) {
+        binder.strict.reject(
+            SqlState.WRONG_OBJECT_TYPE,
+            "cannot lock rows in materialized view " + Names.quote(scan.table().name()));
+      }
+    }
+    for (Rel input : Rels.inputs(rel)) {
+      checkStrictly(
+          input,
+          targets,
+          nullable
+              || (rel instanceof Rel.Join join
+                  && (join.type() == JoinType.FULL
+                      || (join.type() == JoinType.LEFT && input == join.right()))));
+    }
   }
 
   private void findEntries(Rel rel, Set<String> wanted, Set<String> seen, List<Rel.Scan> scans) {

@@ -92,6 +92,9 @@ final class Scope {
   /// In the `RETURNING` list of an `INSERT`, the key of the row that was updated instead, if any.
   @Nullable Var replacedKey;
 
+  /// In `RETURNING`, the key of the row that the statement has written.
+  @Nullable Var writtenKey;
+
   Scope(@Nullable Scope parent, List<Field> fields) {
     this.parent = parent;
     this.fields = fields;

@@ -63,6 +63,9 @@ final class SelectBinder {
   Relation bind(List<Query.Order> order) {
     List<Integer> sortEntries = order.stream().map(key -> entry(key.expr())).toList();
     List<Integer> distinctEntries = select.distinctOn().stream().map(this::entry).toList();
+    if (binder.strict.isOn()) {
+      checkKeys(sortEntries, distinctEntries);
+    }
     scope.windows = null;
     list.values().forEach(sets::check);
     Rel grouped = gaps.over(group(), grouping, list.values(), windows);
@@ -99,10 +102,25 @@ final class SelectBinder {
         list.names());
   }
 
+  private void checkKeys(List<Integer> sorted, List<Integer> distinct) {
+    sorted.forEach(i -> binder.strict.key(list.values().get(i), true));
+    (select.distinct() ? list.values() : distinct.stream().map(list.values()::get).toList())
+        .forEach(value -> binder.strict.key(value, false));
+    List<Integer> leading = sorted.stream().takeWhile(distinct::contains).toList();
+    if (leading.size() < sorted.size() && !leading.containsAll(distinct)) {
+      binder.strict.reject(
+          SqlState.INVALID_COLUMN_REFERENCE,
+          "SELECT DISTINCT ON expressions must match initial ORDER BY expressions");
+    }
+  }
+
   private int entry(Expr expr) {
     int index = list.indexOf(expr);
     if (index >= 0) {
       return index;
+    }
+    if (expr instanceof Expr.Literal) {
+      binder.strict.reject(SqlState.SYNTAX_ERROR, "non-integer constant in ORDER BY");
     }
     Scalar value = exprs.bind(expr);
     if (!list.values().contains(value)) {
@@ -148,6 +166,10 @@ final class SelectBinder {
     int index =
         expr instanceof Expr.ColumnName name && scope.find(name) != null ? -1 : list.indexOf(expr);
     Scalar key = index < 0 ? exprs.bind(expr) : list.values().get(index);
+    if (index < 0 && expr instanceof Expr.Literal) {
+      binder.strict.reject(SqlState.SYNTAX_ERROR, "non-integer constant in GROUP BY");
+    }
+    binder.strict.key(key, false);
     if (grouping.containsAggregate(List.of(key)) || Scalars.reads(key, windows.results())) {
       throw new SqlException(
               SqlState.GROUPING_ERROR, "GROUP BY cannot contain an aggregate or window function")

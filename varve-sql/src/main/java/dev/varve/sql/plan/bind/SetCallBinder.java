@@ -77,6 +77,10 @@ final class SetCallBinder {
     if (name.equals("count") && !star && args.isEmpty()) {
       throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "count needs an argument or *");
     }
+    sortValues.forEach(value -> binder.strict.key(value, true));
+    if (call.distinct()) {
+      args.forEach(value -> binder.strict.key(value, false));
+    }
     Scalar result = resolved(star, filter, windows);
     scope.windows = windows;
     return result;
@@ -135,6 +139,13 @@ final class SetCallBinder {
   /// Chooses the overload and converts the arguments. The sort values of `WITHIN GROUP` are the
   /// last.
   private BoundFunction resolve() {
+    if (!binder.functions.isAdded(name)) {
+      binder.strict.function(
+          name,
+          PERCENTILES.contains(name) || HYPOTHETICAL.contains(name) || name.equals("mode")
+              ? Rels.concat(args, sortValues)
+              : args);
+    }
     if (HYPOTHETICAL.contains(name) && !(args.isEmpty() && sortValues.isEmpty())) {
       pairWithSortValues();
     } else if (PERCENTILES.contains(name) && sortValues.isEmpty() && args.size() == 2) {

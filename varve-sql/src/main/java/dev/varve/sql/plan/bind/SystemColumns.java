@@ -15,21 +15,25 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.RowAddresses;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TidType;
+import dev.varve.sql.type.UnsignedType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Binds `ctid`, `tableoid` and `xmax`, which a table has unless one of its columns has the name.
+/// Binds `ctid`, `tableoid`, `xmin` and `xmax`, which a table has unless one of its columns has the
+/// name.
 public final class SystemColumns {
-  private static final Set<String> NAMES =
+  /// The names that PostgreSQL reserves.
+  public static final Set<String> NAMES =
       Set.of("ctid", "tableoid", "xmax", "xmin", "cmin", "cmax");
 
   private SystemColumns() {}
@@ -67,10 +71,12 @@ public final class SystemColumns {
       return null;
     }
     for (Scope level : scope.chain()) {
-      Map<Var, Scope.Field> tables = new HashMap<>();
+      Map<Object, Scope.Field> tables = new HashMap<>();
       for (Scope.Field field : level.fields) {
-        if (field.scan() != null && (name.table() == null || name.table().equals(field.table()))) {
-          tables.putIfAbsent(field.scan().columns().getLast(), field);
+        if ((field.scan() != null || (name.name().equals("xmin") && isSystemTable(field)))
+            && (name.table() == null || name.table().equals(field.table()))) {
+          tables.putIfAbsent(
+              field.scan() == null ? field.table() : field.scan().columns().getLast(), field);
         }
       }
       if (tables.size() > 1) {
@@ -87,7 +93,53 @@ public final class SystemColumns {
     return null;
   }
 
+  private static boolean isSystemTable(Scope.Field field) {
+    Table table = field.column().table();
+    return table != null && table.isVirtual() && field.schema() != null;
+  }
+
+  private static Scalar transactionId(String name, List<Scalar> key, ScalarFunction.Body body) {
+    return Scalars.call(
+        name,
+        UnsignedType.XID,
+        key,
+        body,
+        ScalarFunction.Trait.STABLE,
+        ScalarFunction.Trait.SESSION);
+  }
+
+  /// The function reads the row again, so that no scan pays for a column that few statements use.
+  private static Scalar writer(Scope scope, Table table, Var key) {
+    requireWriters(table);
+    if (key == scope.writtenKey) {
+      return transactionId(
+          "<new xmin>", List.of(), a -> a.context().session().transactionId() & 0xFFFF_FFFFL);
+    }
+    return transactionId(
+        "<xmin>",
+        List.of(key),
+        a ->
+            a.context()
+                .session()
+                .writerOf(
+                    requireWriters(table.spansTables() ? leaf(table, a) : table),
+                    (byte[]) a.get(0)));
+  }
+
+  private static Table requireWriters(Table table) {
+    if (!RowCodec.namesWriters(table)) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "column tables, time series and distributed tables have no xmin");
+    }
+    return table;
+  }
+
   private static Scalar of(Scope scope, Scope.Field field, String name) {
+    if (name.equals("xmin") && isSystemTable(field)) {
+      Table table = requireNonNull(field.column().table());
+      return transactionId("<xmin>", List.of(), a -> a.context().session().writerOf(table, null));
+    }
     Rel.Scan scan = requireNonNull(field.scan());
     // An address reveals the primary key, so it needs the privilege to read that.
     Index primary = scan.table().alone().primaryKey();
@@ -109,6 +161,7 @@ public final class SystemColumns {
                       traits(scan.table())),
                   List.of(key))
               : ifPresent(key, Oids.of(scan.table().id()), null);
+      case "xmin" -> writer(scope, scan.table(), key);
       case "xmax" -> {
         Var replaced = scope.replacedKey;
         if (replaced == null) {
@@ -119,10 +172,7 @@ public final class SystemColumns {
       }
       default ->
           throw new SqlException(
-              SqlState.FEATURE_NOT_SUPPORTED,
-              "the system column "
-                  + name
-                  + " is not supported, because rows store no transaction id");
+              SqlState.FEATURE_NOT_SUPPORTED, "the system column " + name + " is not supported");
     };
   }
 

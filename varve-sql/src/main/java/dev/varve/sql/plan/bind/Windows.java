@@ -114,6 +114,11 @@ final class Windows {
                         inputs.add(exprs.bind(key.expr())), key.descending(), key.nullsFirst()))
             .toList();
     Expr.Frame frame = window.frame() == null ? DEFAULT_FRAME : window.frame();
+    partition.forEach(key -> exprs.strict().key(key, false));
+    SortKey.columns(order).forEach(key -> exprs.strict().key(key, true));
+    if (frame.unit() == Expr.FrameUnit.GROUPS && order.isEmpty()) {
+      exprs.strict().reject(SqlState.WINDOWING_ERROR, "GROUPS mode requires an ORDER BY clause");
+    }
     Rel.WindowSpec spec =
         new Rel.WindowSpec(
             partition,

@@ -7,6 +7,7 @@ import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.compose.Relation;
@@ -24,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -209,6 +211,10 @@ final class WithBinder {
       }
       check(query, union, step.plan(), iteration);
       List<SqlType> wider = QueryBinder.commonTypes(seed.cast(types), step, union);
+      if (binder.strict.isOn()) {
+        checkStrictly(step.plan(), iteration);
+        checkTypes(table, types, wider);
+      }
       if (wider.equals(types)) {
         if (binder.meanings != null) {
           binder.meanings.note(union, seed.cast(types));
@@ -243,6 +249,50 @@ final class WithBinder {
               "the recursion cannot end: an aggregate, outer join or subquery returns rows whatever"
                   + " the previous step returned")
           .at(union.position());
+    }
+  }
+
+  /// PostgreSQL reads the previous iteration only where each of its rows counts by itself.
+  private void checkStrictly(Rel rel, Var iteration) {
+    Predicate<Rel> reads = part -> Rels.correlation(part).contains(iteration);
+    String place =
+        rel instanceof Rel.Join join
+                && ((join.type() == JoinType.LEFT && reads.test(join.right()))
+                    || (join.type() == JoinType.FULL && reads.test(join)))
+            ? "an outer join"
+            : rel instanceof Rel.Aggregate grouping
+                    && !grouping.calls().isEmpty()
+                    && !(grouping.input() instanceof Rel.Union)
+                    && reads.test(rel)
+                ? "a query with aggregates"
+                : Scalars.subqueries(Rels.expressions(rel)).stream()
+                        .anyMatch(query -> query.correlation().contains(iteration))
+                    ? "a subquery"
+                    : null;
+    if (place != null) {
+      binder.strict.reject(
+          SqlState.INVALID_RECURSION,
+          "recursive reference to query "
+              + Names.quote(iteration.toString())
+              + " must not appear within "
+              + place);
+    }
+    Rels.inputs(rel).forEach(input -> checkStrictly(input, iteration));
+  }
+
+  private void checkTypes(Query.CommonTable table, List<SqlType> types, List<SqlType> overall) {
+    for (int i = 0; i < types.size(); i++) {
+      SqlType first = types.get(i);
+      SqlType wider = overall.get(i);
+      if (first.kind() != SqlType.Kind.NULL
+          && (binder.strict.declaredParameters || binder.parameterTypes().isEmpty())
+          && (first.kind() != wider.kind()
+              || (first.precision() > 0 && first.precision() != wider.precision()))) {
+        binder.strict.reject(
+            SqlState.DATATYPE_MISMATCH,
+            "recursive query %s column %d has type %s in non-recursive term but type %s overall"
+                .formatted(Names.quote(table.name().text()), i + 1, first, wider));
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.varve.sql.plan.typing;
 
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Op;
@@ -7,7 +8,9 @@ import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.syntax.LongNames;
 import dev.varve.sql.type.Arithmetic;
+import dev.varve.sql.type.CastContext;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.CharType;
 import dev.varve.sql.type.CollatedType;
@@ -26,6 +29,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Implicit conversions. A string literal, a text parameter or `NULL` takes its context's type.
@@ -47,11 +51,15 @@ public final class Coercion {
   public SessionLiterals literals = new SessionLiterals(null);
 
   public final NanosecondTimes nanoseconds;
+  public final Strictness strict;
 
   public Coercion(
       List<SqlType> parameterTypes,
       FunctionRegistry functions,
-      BiFunction<Scalar, SqlType, @Nullable Scalar> objectIds) {
+      BiFunction<Scalar, SqlType, @Nullable Scalar> objectIds,
+      Schema schema,
+      BooleanSupplier inStoredText) {
+    strict = new Strictness(schema, this, inStoredText);
     this.objectIds = objectIds;
     this.functions = functions;
     nanoseconds = new NanosecondTimes(functions);
@@ -67,6 +75,11 @@ public final class Coercion {
 
   /// Notes the type that the context expects of a value, in case it is a parameter.
   public void expect(Scalar value, SqlType type) {
+    if (value instanceof Scalar.Constant(String text, SqlType given)
+        && given.kind() == SqlType.Kind.TEXT
+        && !declaredText.contains(value)) {
+      strict.literal(text, type);
+    }
     if (convertsLabels
         && value instanceof Scalar.Constant(String text, SqlType _)
         && UserTypes.id(type) != 0) {
@@ -143,7 +156,7 @@ public final class Coercion {
                 && target.domain() == null
             ? text.collation().apply(target)
             : target;
-    if (!Casts.canCast(value.type(), type)) {
+    if (!Casts.canCast(value.type(), type) || !strict.converts(value, type, CastContext.EXPLICIT)) {
       throw new SqlException(
           SqlState.CANNOT_COERCE, "cannot cast type " + value.type() + " to " + type);
     }
@@ -169,7 +182,8 @@ public final class Coercion {
 
   /// Converts a value that must be of the same family as `type`.
   public Scalar require(Scalar value, SqlType type, String what) {
-    if (!isUntyped(value) && SqlType.common(value.type(), type) == null) {
+    if ((!isUntyped(value) && SqlType.common(value.type(), type) == null)
+        || !strict.converts(value, type, CastContext.ASSIGNMENT)) {
       throw new SqlException(
           SqlState.DATATYPE_MISMATCH, what + " must be of type " + type + ", not " + value.type());
     }
@@ -203,6 +217,7 @@ public final class Coercion {
 
   /// Converts all values to their common type.
   public List<Scalar> unify(List<Scalar> values, String what) {
+    strict.common(values, what);
     SqlType type = common(values, what);
     return values.stream().map(value -> cast(value, type)).toList();
   }
@@ -212,7 +227,16 @@ public final class Coercion {
   /// is 0 or 1.
   public List<Scalar> comparable(List<Scalar> values, String what) {
     if (comparesSystemName(values)) {
-      return values.stream().map(value -> adopt(value, SqlType.TEXT)).toList();
+      return values.stream()
+          .map(
+              value ->
+                  strict.isOn()
+                          && value instanceof Scalar.Constant(String name, SqlType text)
+                          && !declaredText.contains(value)
+                          && LongNames.reachesLimit(name)
+                      ? new Scalar.Constant(LongNames.cut(name), text)
+                      : adopt(value, SqlType.TEXT))
+          .toList();
     }
     List<Scalar> result = new ArrayList<>(values);
     // Beside `char(n)`, the cast decides whether trailing spaces count.
@@ -313,12 +337,14 @@ public final class Coercion {
         op, List.of(a, b), Arithmetic.resultType(op.symbol().charAt(0), a.type(), b.type()));
   }
 
-  private static SqlType partner(Op op, SqlType known, Scalar untyped) {
+  private SqlType partner(Op op, SqlType known, Scalar untyped) {
     if (known.isDateTime() || TimeArithmetic.isTime(known)) {
       boolean duration =
           untyped instanceof Scalar.Constant(String text, SqlType _)
               && text.matches("\\d+ ?[a-zA-Z].*");
-      return op == Op.ADD || duration ? SqlType.INTERVAL : known;
+      return op == Op.ADD || (duration && !(strict.isOn() && known.isDateTime()))
+          ? SqlType.INTERVAL
+          : known;
     }
     return known.kind() == SqlType.Kind.INTERVAL && op != Op.ADD && op != Op.SUBTRACT
         ? SqlType.DOUBLE

@@ -104,7 +104,7 @@ final class ChangeBuffer implements Participant {
 
   void addTo(WriteBatch batch, long position) {
     end = position;
-    long xid = log.store.activities().transactionId(transaction.session().activity());
+    long xid = transaction.id();
     boolean replicated = transaction.purpose() == SqlTransaction.Purpose.REPLICATE;
     LoggedCommit commit =
         new LoggedCommit(

@@ -2,7 +2,9 @@ package dev.varve.sql.storage.row;
 
 import dev.varve.kv.ByteSlice;
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.txn.TransactionIds;
 import dev.varve.sql.type.ByteStrings;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
@@ -21,7 +23,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The stored form of a row: a version byte, then a header and a payload for each slot.
+/// The stored form of a row: a version byte, in versions 3 and 4 the low four bytes of its
+/// transaction's id, then a header and a payload for each slot.
 ///
 /// A header is 0 for null, the payload's length plus one, or 255 followed by a four-byte length.
 /// The long form with the length of a [PieceReference] marks one, which decodes as that object. An
@@ -37,6 +40,9 @@ public final class RowCodec {
 
   /// The version of a row with references.
   private static final byte VERSION_WITH_PIECES = 2;
+
+  /// What a transaction's id adds to either version.
+  private static final byte WITH_WRITER = 2;
 
   private static final int ROW_BYTES_MAX = 256 << 20;
   private static final VarHandle LONG =
@@ -54,6 +60,41 @@ public final class RowCodec {
   private int largeBytes;
   private byte[] buffer = new byte[128];
   private int size;
+
+  /// The id for the next rows, or 0.
+  private int writer;
+
+  /// Makes the next rows name their transaction, or none for 0, and returns this instance.
+  public RowCodec writtenBy(long transactionId) {
+    writer = (int) transactionId;
+    return this;
+  }
+
+  /// Returns whether a table's rows name their transaction. Segments and shards have no place for
+  /// that.
+  public static boolean namesWriters(Table table) {
+    return !table.space().columnar() && table.series() == null && Distribution.of(table) == null;
+  }
+
+  /// Returns a row's `xmin`.
+  public static long writer(byte[] row) {
+    return row[0] > VERSION_WITH_PIECES
+        ? Integer.toUnsignedLong((int) INT.get(row, 1))
+        : TransactionIds.FROZEN;
+  }
+
+  private void appendVersion() {
+    reserve(1 + Integer.BYTES);
+    buffer[size++] = writer == 0 ? VERSION : VERSION + WITH_WRITER;
+    if (writer != 0) {
+      INT.set(buffer, size, writer);
+      size += Integer.BYTES;
+    }
+  }
+
+  private static boolean hasPieces(byte version) {
+    return version == VERSION_WITH_PIECES || version == VERSION_WITH_PIECES + WITH_WRITER;
+  }
 
   public byte[] encode(Table table, @Nullable Object[] row) {
     return encode(table, row, false);
@@ -111,8 +152,7 @@ public final class RowCodec {
   }
 
   private void append(Column[] columns, ColumnVector[] vectors, int row) {
-    reserve(1);
-    buffer[size++] = VERSION;
+    appendVersion();
     int slot = 0;
     for (int i = 0; i < columns.length; i++) {
       while (slot++ < columns[i].slot()) {
@@ -154,8 +194,8 @@ public final class RowCodec {
 
   /// Starts a row that is built field by field.
   public void start() {
-    buffer[0] = VERSION;
-    size = 1;
+    size = 0;
+    appendVersion();
     forgetLarge();
   }
 
@@ -172,7 +212,7 @@ public final class RowCodec {
   /// Appends a field whose value is stored in pieces.
   public void appendReference(PieceReference reference) {
     reserve(5);
-    buffer[0] = VERSION_WITH_PIECES;
+    buffer[0] = writer == 0 ? VERSION_WITH_PIECES : VERSION_WITH_PIECES + WITH_WRITER;
     buffer[size] = (byte) LONG_FIELD;
     INT.set(buffer, size + 1, PieceReference.BYTES);
     size += 5;
@@ -272,15 +312,16 @@ public final class RowCodec {
 
   /// Checks the version and returns the offset of the first field.
   public static int firstField(byte[] bytes, int offset) {
-    if (bytes[offset] != VERSION && bytes[offset] != VERSION_WITH_PIECES) {
-      throw unknownVersion(bytes[offset]);
+    int version = bytes[offset];
+    if (version < VERSION || version > VERSION_WITH_PIECES + WITH_WRITER) {
+      throw unknownVersion(version);
     }
-    return offset + 1;
+    return offset + (version > VERSION_WITH_PIECES ? 1 + Integer.BYTES : 1);
   }
 
   private static SqlException unknownVersion(int version) {
     return new SqlException(
-        SqlState.DATA_CORRUPTED, "expected row format 1 or 2, found " + version);
+        SqlState.DATA_CORRUPTED, "expected row format 1 to 4, found " + version);
   }
 
   /// Returns the offset of the payload of the field at `at`.
@@ -306,13 +347,15 @@ public final class RowCodec {
 
   /// Returns whether a row has such a field.
   public static boolean hasReferences(byte[] row) {
-    return row[0] == VERSION_WITH_PIECES;
+    return hasPieces(row[0]);
   }
 
   /// Returns all references of a row, also those of dropped columns, in a new list.
   public static List<PieceReference> references(byte[] row) {
     List<PieceReference> found = new ArrayList<>();
-    for (int at = 1; hasReferences(row) && at < row.length; at = skip(row, at)) {
+    for (int at = hasReferences(row) ? firstField(row, 0) : row.length;
+        at < row.length;
+        at = skip(row, at)) {
       if (isReference(row, at)) {
         found.add(reference(row, at));
       }
@@ -329,8 +372,10 @@ public final class RowCodec {
   public static long fullLength(ByteSlice row) {
     long length = row.length();
     byte[] bytes = row.array();
-    if (length > 0 && bytes[row.offset()] == VERSION_WITH_PIECES) {
-      for (int at = row.offset() + 1; at < row.offset() + row.length(); at = skip(bytes, at)) {
+    if (length > 0 && hasPieces(bytes[row.offset()])) {
+      for (int at = firstField(bytes, row.offset());
+          at < row.offset() + row.length();
+          at = skip(bytes, at)) {
         length += isReference(bytes, at) ? reference(bytes, at).length() : 0;
       }
     }

@@ -162,7 +162,8 @@ public final class VectorInsert {
 
   private void addRows(ColumnVector[] columns, int count) {
     for (position = 0; position < count; ) {
-      ByteStrings stored = codec.encode(definitions, columns, position, count);
+      ByteStrings stored =
+          codec.writtenBy(rows.writer()).encode(definitions, columns, position, count);
       if (!rows.areShort(stored)) {
         addSingly(columns, count);
         return;

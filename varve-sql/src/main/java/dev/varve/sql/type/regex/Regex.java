@@ -1,5 +1,7 @@
 package dev.varve.sql.type.regex;
 
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Strict;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +31,10 @@ public abstract sealed class Regex permits PosixRegex, JavaRegex {
   public static Regex compile(String pattern, Flags flags, Guard guard) {
     int slot = Math.floorMod(pattern.hashCode() + (flags.ignoreCase() ? 1 : 0), RECENT.length());
     Recent recent = RECENT.get(slot);
-    if (recent != null && recent.pattern.equals(pattern) && recent.flags.equals(flags)) {
+    if (recent != null
+        && recent.pattern.equals(pattern)
+        && recent.flags.equals(flags)
+        && !(recent.regex instanceof JavaRegex && Strict.isOn())) {
       return recent.regex;
     }
     guard.chargeScratch(160L * pattern.length());
@@ -57,6 +62,9 @@ public abstract sealed class Regex permits PosixRegex, JavaRegex {
         throw PatternText.invalid(e.reason);
       }
       try {
+        Strict.reject(
+            SqlState.INVALID_REGULAR_EXPRESSION,
+            "invalid regular expression: only Java has this syntax");
         return new JavaRegex(pattern, flags);
       } catch (PatternSyntaxException _) {
         throw PatternText.invalid(e.reason);
