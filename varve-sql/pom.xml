@@ -34,6 +34,11 @@
       <artifactId>proj4j-epsg</artifactId>
     </dependency>
     <dependency>
+      <groupId>commons-codec</groupId>
+      <artifactId>commons-codec</artifactId>
+      <version>1.19.0</version>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
       <scope>provided</scope>
@@ -140,7 +145,7 @@
                 <argument>--link</argument>
                 <argument>--module</argument>
                 <argument>dev.varve.sql</argument>
-                <argument>dev.varve.core,java.sql,org.locationtech.jts,tools.jackson.core</argument>
+                <argument>dev.varve.core,java.sql,org.locationtech.jts,tools.jackson.core,org.apache.commons.codec?</argument>
                 <argument>--portable</argument>
                 <argument>src/main/java/dev/varve/sql/jdbc/VarveDriver.java</argument>
                 <classpath/>

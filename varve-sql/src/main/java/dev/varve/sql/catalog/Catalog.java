@@ -59,6 +59,8 @@ public final class Catalog {
   private PersistentMap<Integer, List<Trigger>> triggers = new PersistentMap<>();
   private PersistentMap<Integer, List<Policy>> policies = new PersistentMap<>();
   private PersistentMap<Integer, Table> distributed = new PersistentMap<>();
+  private PersistentMap<String, List<UserOperator>> operators = new PersistentMap<>();
+  private List<UserCast> casts = List.of();
   private Partitions partitions = Partitions.NONE;
   private PersistentMap<Integer, Map.Entry<Entry, RequiredVersion>> versions =
       new PersistentMap<>();
@@ -131,6 +133,16 @@ public final class Catalog {
   /// Returns the partitioned tables and their partitions.
   public Partitions partitions() {
     return partitions;
+  }
+
+  /// Returns the users' operators of all schemas that have a symbol.
+  public List<UserOperator> operators(String symbol) {
+    return Objects.requireNonNullElse(operators.get(symbol), List.of());
+  }
+
+  /// Returns the users' casts of all databases.
+  public List<UserCast> casts() {
+    return casts;
   }
 
   /// Returns the routines of all schemas that have a name.
@@ -266,6 +278,8 @@ public final class Catalog {
     copy.size = size;
     copy.versions = versions;
     copy.routines = routines;
+    copy.operators = operators;
+    copy.casts = casts;
     copy.triggers = triggers;
     copy.policies = policies;
     return copy;
@@ -305,6 +319,11 @@ public final class Catalog {
   private void indexCode(@Nullable Entry entry, boolean present) {
     if (entry != null && entry.definition() instanceof Routine routine) {
       routines = routines.with(routine.name(), changed(routines(routine.name()), routine, present));
+    } else if (entry != null && entry.definition() instanceof UserOperator operator) {
+      operators =
+          operators.with(operator.name(), changed(operators(operator.name()), operator, present));
+    } else if (entry != null && entry.definition() instanceof UserCast cast) {
+      casts = Objects.requireNonNullElse(changed(casts, cast, present), List.of());
     } else if (entry != null && entry.definition() instanceof Trigger trigger) {
       triggers =
           triggers.with(

@@ -155,6 +155,10 @@ public record Entry(
       names.add(new Catalog.Key(namespace, false, trigger.key()));
     } else if (definition instanceof Policy policy) {
       names.add(new Catalog.Key(namespace, false, policy.key()));
+    } else if (definition instanceof UserOperator operator) {
+      names.add(UserOperator.key(namespace, name(), operator.operands()));
+    } else if (definition instanceof SearchConfiguration) {
+      names.add(SearchConfiguration.key(namespace, name()));
     } else if (definition instanceof DatabaseObject object) {
       names.add(DatabaseObject.key(kind(), object.database(), name()));
     }

@@ -132,6 +132,9 @@ public final class EntryCodec {
       case UserCollation user ->
           out.record(1, user.collation(), UserCollation::write).text(2, user.provider());
       case EventTrigger trigger -> trigger.write(out);
+      case UserOperator operator -> operator.write(out);
+      case UserCast cast -> cast.write(out);
+      case SearchConfiguration configuration -> configuration.write(out);
       case InstalledExtension extension ->
           out.id(1, extension.id())
               .text(2, extension.name())
@@ -187,6 +190,9 @@ public final class EntryCodec {
       case DATABASE -> DatabaseSettings.read(in);
       case ROLE -> Role.read(in);
       case EVENT_TRIGGER -> EventTrigger.read(in);
+      case OPERATOR -> UserOperator.read(in);
+      case CAST -> UserCast.read(in);
+      case TEXT_SEARCH_CONFIGURATION -> SearchConfiguration.read(in);
       case PUBLICATION -> Publication.read(in);
       case PUBLICATION_MEMBER -> PublicationMember.read(in);
       case SUBSCRIPTION -> Subscription.read(in);

@@ -23,7 +23,10 @@ public enum EntryKind {
   EVENT_TRIGGER,
   PUBLICATION,
   PUBLICATION_MEMBER,
-  SUBSCRIPTION;
+  SUBSCRIPTION,
+  OPERATOR,
+  CAST,
+  TEXT_SEARCH_CONFIGURATION;
 
   /// Returns whether the name is among those of tables and indexes.
   public boolean isRelation() {

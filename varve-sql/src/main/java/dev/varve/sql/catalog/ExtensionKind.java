@@ -24,7 +24,11 @@ public enum ExtensionKind {
   UNACCENT("unaccent", "1.1", "removal of accents from text"),
   UUID_OSSP("uuid-ossp", "1.1", "UUIDs of versions 1, 3, 4 and 5"),
   VECTOR("vector", "0.8.1", "vector types and their indexes", "vector", "halfvec", "sparsevec"),
-  BLOOM("bloom", "1.0", "indexes for equality on any of their columns");
+  BLOOM("bloom", "1.0", "indexes for equality on any of their columns"),
+  CUBE("cube", "1.5", "points and boxes of any dimension", "cube"),
+  EARTHDISTANCE("earthdistance", "1.2", "distances on a spherical Earth"),
+  FUZZYSTRMATCH("fuzzystrmatch", "1.2", "edit distances and phonetic codes"),
+  INTARRAY("intarray", "1.5", "arrays of integers as sets", "query_int");
 
   private final String sqlName;
   private final String version;
@@ -65,10 +69,10 @@ public enum ExtensionKind {
     return Stream.of(values()).filter(kind -> name.matches(kind.members())).findAny().orElse(null);
   }
 
-  /// Returns whether the extension's names were free in release 0.2, so that a database can have
-  /// its own objects with those names.
+  /// Returns whether the extension's names were free in a release, so that a database can have its
+  /// own objects with those names.
   public boolean isRecent() {
-    return this == HSTORE || this == LTREE || this == UNACCENT;
+    return this == HSTORE || this == LTREE || this == UNACCENT || compareTo(CUBE) >= 0;
   }
 
   /// Like [#isRecent()], for the name of a built-in type.
@@ -94,6 +98,12 @@ public enum ExtensionKind {
       case LTREE ->
           "ltree_r?isparent|nlevel|subltree|subpath|index|text2ltree|ltree2text|lca|gist__?ltree_ops";
       case UNACCENT -> "unaccent";
+      case CUBE -> "cube(_\\w+)?|distance_(taxicab|chebyshev)|gist_cube_ops";
+      case EARTHDISTANCE ->
+          "earth(_distance|_box)?|sec_to_gc|gc_to_sec|ll_to_earth|latitude|longitude|geo_distance";
+      case FUZZYSTRMATCH ->
+          "(text_)?soundex|difference|levenshtein(_less_equal)?|d?metaphone|dmetaphone_alt|daitch_mokotoff";
+      case INTARRAY -> "icount|sort(_asc|_desc)?|uniq|idx|subarray|intset|gi(n|st)__int(big)?_ops";
       case CITEXT -> "citext_\\w+";
       case HSTORE ->
           "(\\w+_)?hstore(_\\w+)?|hs_(concat|contains|contained)|[as](keys|vals)|each|delete|fetchval"

@@ -48,7 +48,8 @@ public final class NewFeatures {
         .map(type -> (type.isArray() ? type.element() : type).definition().identity())
         .filter(
             type ->
-                Types.find(type.oid()) != null && type.name().matches("cube|(pg|txid)_snapshot"))
+                Types.find(type.oid()) != null
+                    && type.name().matches("cube|query_int|(pg|txid)_snapshot"))
         .map(type -> "the type " + type.name())
         .findFirst();
   }

@@ -72,6 +72,9 @@ public final class Oids {
       case PUBLICATION -> "pg_publication";
       case SUBSCRIPTION -> "pg_subscription";
       case POLICY -> "pg_policy";
+      case OPERATOR -> "pg_operator";
+      case CAST -> "pg_cast";
+      case TEXT_SEARCH_CONFIGURATION -> "pg_ts_config";
       case TABLE, VIEW, MATERIALIZED_VIEW, SEQUENCE -> "pg_class";
       case ENUM, RANGE, COMPOSITE, DOMAIN -> "pg_type";
       default -> null;

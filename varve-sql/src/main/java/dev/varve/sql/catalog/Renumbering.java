@@ -9,6 +9,7 @@ import dev.varve.sql.type.RowValue;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.textsearch.LanguageType;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -80,6 +81,7 @@ public final class Renumbering {
 
   private static boolean redirects(SqlType type) {
     return type.definition() instanceof ObjectIdType
+        || type.definition().equals(LanguageType.REGCONFIG)
         || (type.isArray() && redirects(type.element()))
         || (type.definition() instanceof RowType row
             && row.fields().stream().anyMatch(field -> redirects(field.type())));
@@ -91,7 +93,9 @@ public final class Renumbering {
     boolean changed = false;
     for (int i = 0; i < values.length; i++) {
       Object old = values[i];
-      if (old instanceof ObjectId(ObjectIdType type, long oid, String name)) {
+      if (old instanceof LanguageType.Value(LanguageType kind, int configuration)) {
+        values[i] = new LanguageType.Value(kind, (int) Oids.renumbered(configuration, this::id));
+      } else if (old instanceof ObjectId(ObjectIdType type, long oid, String name)) {
         values[i] = new ObjectId(type, Oids.renumbered(oid, this::id), name);
       } else if (old instanceof ArrayValue array) {
         @Nullable Object[] elements = array.elements().toArray();

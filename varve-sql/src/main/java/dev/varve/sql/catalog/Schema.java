@@ -342,6 +342,15 @@ public final class Schema {
 
   /// Returns whether an entry's name alone finds it.
   public boolean isOnPath(Entry entry) {
+    if (entry.definition() instanceof UserOperator own) {
+      return UserOperator.named(this, new Name(own.name(), 0)).stream()
+          .filter(each -> each.operands().equals(own.operands()))
+          .limit(1)
+          .anyMatch(own::equals);
+    }
+    if (entry.kind() == EntryKind.TEXT_SEARCH_CONFIGURATION) {
+      return entry.equals(SearchConfiguration.find(this, new Name(entry.name(), 0)));
+    }
     if (entry.kind() == EntryKind.ROUTINE) {
       return routines(new Name(entry.name(), 0)).stream().anyMatch(each -> each.id() == entry.id());
     }
@@ -357,13 +366,18 @@ public final class Schema {
 
   /// Returns an entry's name as SQL text, with its schema if the search path would not find it.
   public String displayName(Entry entry) {
-    return isOnPath(entry) ? Spelling.name(entry.name()) : qualifiedName(entry);
+    return !isOnPath(entry)
+        ? qualifiedName(entry)
+        : entry.kind() == EntryKind.OPERATOR ? entry.name() : Spelling.name(entry.name());
   }
 
   /// Returns an entry's name as it is written in [stored text][#forStoredText].
   public String storedName(Entry entry) {
     boolean bare =
-        namespace(entry).name().equals(Namespace.PUBLIC.name()) && Types.find(entry.name()) == null;
+        namespace(entry).name().equals(Namespace.PUBLIC.name())
+            && Types.find(entry.name()) == null
+            && entry.kind() != EntryKind.OPERATOR
+            && entry.kind() != EntryKind.TEXT_SEARCH_CONFIGURATION;
     return bare ? Parser.quote(entry.name()) : qualifiedName(entry);
   }
 
@@ -376,7 +390,10 @@ public final class Schema {
 
   /// Returns an entry's schema and name as SQL text.
   public String qualifiedName(Entry entry) {
-    return Spelling.name(namespace(entry).name()) + "." + Spelling.name(entry.name());
+    String prefix = Spelling.name(namespace(entry).name()) + ".";
+    return entry.kind() == EntryKind.OPERATOR
+        ? "OPERATOR(" + prefix + entry.name() + ")"
+        : prefix + Spelling.name(entry.name());
   }
 
   /// Reads a relation's name as it is typed on a command line: exactly if a relation has it,

@@ -29,6 +29,7 @@ record AccessExecutor(DdlContext ddl) {
           new PublicationDefinitions(ddl).execute(of.name(), of.command());
       case AccessCommand.OfSubscription of ->
           new SubscriptionDefinitions(ddl).execute(of.name(), of.command());
+      case AccessCommand.OfObject of -> new UserObjects(ddl).execute(of.command());
       case AccessCommand.OfEventTrigger of ->
           new EventTriggers(ddl).execute(of.name(), of.command());
       case AccessCommand.OfPolicy policy -> new Policies(ddl).execute(policy.command());

@@ -40,7 +40,7 @@ record CatalogExecutor(DdlContext ddl) {
       case CatalogCommand.DropExtension drop -> new Extensions(ddl).drop(drop);
       case CatalogCommand.CreateType create -> new TypeDefinitions(ddl).create(create);
       case CatalogCommand.AlterType alter -> new TypeDefinitions(ddl).alter(alter);
-      case CatalogCommand.Cast cast -> new EnumCasts(ddl).check(cast);
+
       case CatalogCommand.Rename rename -> rename(rename);
       case CatalogCommand.SetSchema set -> setSchema(set);
       case CatalogCommand.SetDatabase set -> new AlterDatabase(ddl).apply(set);

@@ -17,6 +17,8 @@ import dev.varve.sql.catalog.Securable;
 import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Trigger;
+import dev.varve.sql.catalog.UserCast;
+import dev.varve.sql.catalog.UserOperator;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.function.FunctionRegistry;
@@ -260,6 +262,12 @@ record DdlContext(
       return routine.routineKind().name().toLowerCase(Locale.ROOT)
           + " "
           + routine.signature(schema());
+    }
+    if (entry.definition() instanceof UserOperator operator) {
+      return "operator " + operator.signature();
+    }
+    if (entry.definition() instanceof UserCast cast) {
+      return UserCast.describe(cast.source(), cast.target());
     }
     if (entry.definition() instanceof Policy policy) {
       return "policy "

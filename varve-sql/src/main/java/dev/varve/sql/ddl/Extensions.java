@@ -51,6 +51,14 @@ record Extensions(DdlContext ddl) {
     }
     Privileges.requireOnDatabase(ddl.statement(), Privilege.CREATE);
     requireVersion(kind, create.version());
+    if (kind == ExtensionKind.EARTHDISTANCE && ExtensionKind.CUBE.find(ddl.schema()) == null) {
+      Name cube = new Name(ExtensionKind.CUBE.sqlName(), name.position());
+      if (!create.cascade()) {
+        throw error(SqlState.UNDEFINED_OBJECT, "required extension", cube, "is not installed")
+            .withHint("Use CREATE EXTENSION ... CASCADE to install it too.");
+      }
+      create(new CatalogCommand.CreateExtension(cube, false, create.schema(), null, false));
+    }
     int home = home(name, create.schema());
     requireFreeNames(kind, home);
     var _ = new ExtensionScript(ddl, install(kind, home).id()).run();

@@ -383,15 +383,16 @@ record IndexDefinitions(TableDraft draft) {
       }
     }
     for (String name : classes.values()) {
-      if (ExtensionKind.owning(name) == ExtensionKind.PG_TRGM
-          && ExtensionKind.PG_TRGM.find(draft.ddl.schema()) == null) {
+      ExtensionKind owner = ExtensionKind.owning(name);
+      if ((owner == ExtensionKind.PG_TRGM || owner == ExtensionKind.INTARRAY)
+          && owner.find(draft.ddl.schema()) == null) {
         throw new SqlException(
                 SqlState.UNDEFINED_OBJECT,
                 "operator class "
                     + Names.quote(name)
                     + " does not exist for access method "
                     + Names.quote(method))
-            .withHint("Run CREATE EXTENSION pg_trgm first.");
+            .withHint("Run CREATE EXTENSION " + owner.sqlName() + " first.");
       }
     }
   }

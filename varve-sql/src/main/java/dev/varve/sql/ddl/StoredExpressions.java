@@ -215,6 +215,23 @@ final class StoredExpressions {
     }
   }
 
+  /// Like [#requireSameCalls], for a new operator or cast.
+  static void requireUnaffected(DdlContext ddl, Entry added) {
+    Schema schema = ddl.schema().forStoredText();
+    for (Entry entry : schema.entries()) {
+      for (Text text : of(entry.definition())) {
+        if (bind(ddl, schema, text.sql(), text.columns()).bindings().stream()
+            .anyMatch(each -> each.id() == added.id())) {
+          throw new SqlException(
+              SqlState.AMBIGUOUS_FUNCTION,
+              ddl.describe(added)
+                  + " would change the meaning of an expression of "
+                  + ddl.describe(entry));
+        }
+      }
+    }
+  }
+
   private static boolean callsTheSame(DdlContext ddl, Schema schema, Entry old, List<Text> texts) {
     Map<String, StoredQuery> bound = new HashMap<>();
     try {

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the built-in functions of one [FunctionGroup].
-final class Builtins {
+public final class Builtins {
   final Map<String, List<ScalarFunction>> table = new HashMap<>();
 
   /// Whether the functions get [ScalarFunction.Trait#SESSION] unless they are deterministic.
@@ -35,7 +35,11 @@ final class Builtins {
     this.ofSession = ofSession;
   }
 
-  void addGeneral() {
+  static void addGeneral(Builtins table) {
+    table.addGeneral();
+  }
+
+  private void addGeneral() {
     add("nullif(any, any) any", Builtins::nullIf, ACCEPTS_NULL);
     add(
         "greatest(any) any",
@@ -58,7 +62,7 @@ final class Builtins {
 
   /// Adds a function declared as `name alias(type, optional?) result`. A type may also be `any`,
   /// the name of a [PseudoType], or an array such as `text[]`.
-  void add(String declaration, ScalarFunction.Body body, ScalarFunction.Trait... traits) {
+  public void add(String declaration, ScalarFunction.Body body, ScalarFunction.Trait... traits) {
     int open = declaration.indexOf('(');
     int close = declaration.indexOf(')');
     List<SqlType> parameters = new ArrayList<>();
@@ -105,18 +109,22 @@ final class Builtins {
     return Arrays.stream(a.values()).filter(Objects::nonNull);
   }
 
-  static SqlException invalid(String message) {
+  public static SqlException invalid(String message) {
     return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
   }
 
   /// Rejects a result that would exceed the size limit or the memory, before it is built.
-  static void checkSize(Arguments a, long size) {
+  public static void checkSize(Arguments a, long size) {
+    checkSize(a.context(), size);
+  }
+
+  static void checkSize(FunctionContext context, long size) {
     if (size > SqlType.VALUE_BYTES_MAX) {
       throw new SqlException(
           SqlState.PROGRAM_LIMIT_EXCEEDED,
           "the result would exceed the limit of 64 MiB for one value");
     }
-    a.context().chargeScratch(size);
+    context.chargeScratch(size);
   }
 
   private static @Nullable Object nullIf(Arguments a) {

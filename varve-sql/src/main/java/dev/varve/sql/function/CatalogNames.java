@@ -16,6 +16,7 @@ import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.SearchConfiguration;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserCollation;
@@ -28,6 +29,7 @@ import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.ObjectNames;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Types;
+import dev.varve.sql.type.textsearch.LanguageType;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -180,5 +182,21 @@ public record CatalogNames(Schema schema, Caller caller) implements ObjectNames 
 
   private static String name(boolean onPath, Namespace namespace, String name) {
     return new Name(onPath ? null : namespace.name(), name, -1).sql();
+  }
+
+  @Override
+  public long searchConfiguration(String name) {
+    Entry entry = name.isBlank() ? null : SearchConfiguration.find(schema, Name.parse(name));
+    return entry == null ? 0 : Oids.of(entry);
+  }
+
+  @Override
+  public @Nullable String searchObject(long oid) {
+    if (oid == LanguageType.UNACCENT.oid()) {
+      Namespace home = ExtensionKind.UNACCENT.home(schema);
+      return name(schema.searchedSchemas(true).contains(home), home, "unaccent");
+    }
+    Entry entry = SearchConfiguration.find(schema, oid);
+    return entry == null ? null : schema.displayName(entry);
   }
 }

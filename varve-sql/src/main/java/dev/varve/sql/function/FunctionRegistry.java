@@ -309,12 +309,19 @@ public final class FunctionRegistry {
             : overloads(name).stream()
                 .map(f -> signature(name, f.parameters()).replace("unknown", "any"))
                 .collect(Collectors.joining(" or ", "; expected ", ""));
-    return new SqlException(
-        SqlState.UNDEFINED_FUNCTION,
-        (isWord(name) ? "function " : "operator ")
-            + signature(name, arguments)
-            + " does not exist"
-            + hint);
+    return new SqlException(SqlState.UNDEFINED_FUNCTION, describeMissing(name, arguments) + hint);
+  }
+
+  /// Returns PostgreSQL's message for a function or operator that does not exist.
+  public static String describeMissing(String name, List<SqlType> arguments) {
+    List<String> types = arguments.stream().map(SqlType::standardName).toList();
+    return isWord(name) || types.isEmpty()
+        ? "function " + name + "(" + String.join(", ", types) + ") does not exist"
+        : "operator does not exist: "
+            + (types.size() == 2 ? types.getFirst() + " " : "")
+            + name
+            + " "
+            + types.getLast();
   }
 
   private static boolean isWord(String name) {

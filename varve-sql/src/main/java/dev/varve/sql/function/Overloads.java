@@ -12,7 +12,9 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.SqlType.Kind;
+import dev.varve.sql.type.cube.CubeType;
 import dev.varve.sql.type.hstore.HstoreType;
+import dev.varve.sql.type.intarray.IntQuery;
 import dev.varve.sql.type.ltree.LtreeType;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +34,7 @@ final class Overloads {
   private static final long PARSING = 30;
   private static final long PARSING_AS_ARRAY = 40;
 
-  /// The cost of an operator of `hstore` or `ltree` without an operand of those types.
+  /// The cost of an operator of an extension's type without an operand of such a type.
   private static final long UNRELATED = 100;
 
   private Overloads() {}
@@ -73,7 +75,10 @@ final class Overloads {
     for (SqlType type : types) {
       if (type.kind() == Kind.OTHER) {
         DataType definition = (type.isArray() ? type.element() : type).definition();
-        if (definition instanceof HstoreType || definition instanceof LtreeType) {
+        if (definition instanceof HstoreType
+            || definition instanceof LtreeType
+            || definition instanceof CubeType
+            || definition == IntQuery.TYPE.definition()) {
           return true;
         }
       }

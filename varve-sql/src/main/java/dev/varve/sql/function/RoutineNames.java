@@ -1,15 +1,18 @@
 package dev.varve.sql.function;
 
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.UserOperator;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +103,19 @@ record RoutineNames(Schema schema) {
       BuiltinRoutines.named(name.text()).forEach(routine -> found.add(signature(routine)));
     }
     schema.routines(name).forEach(routine -> found.add(signature(routine)));
+    UserOperator.named(schema, name).forEach(operator -> found.add(signature(operator)));
     return found;
+  }
+
+  private Signature signature(UserOperator operator) {
+    List<SqlType> operands = operator.operands();
+    return new Signature(
+        Oids.of(operator.id()),
+        schema.namespace(schema.entry(operator.id())),
+        operator.name(),
+        List.of(
+            operands.size() == 1 ? 0L : Routine.oid(operands.getFirst()),
+            (long) Routine.oid(operands.getLast())));
   }
 
   private static Signature signature(BuiltinRoutines.Routine routine) {
@@ -122,6 +137,11 @@ record RoutineNames(Schema schema) {
   private @Nullable Signature find(long oid) {
     if (RoutineText.find(schema, oid) instanceof Routine own) {
       return signature(own);
+    }
+    for (Entry entry : Oids.owners(schema, oid)) {
+      if (entry.definition() instanceof UserOperator own && Oids.of(entry) == oid) {
+        return signature(own);
+      }
     }
     BuiltinRoutines.Routine routine = BuiltinRoutines.find(oid);
     return routine == null ? null : signature(routine);

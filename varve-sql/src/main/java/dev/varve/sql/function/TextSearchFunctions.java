@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.sql.function.textsearch.Analyzer;
 import dev.varve.sql.function.textsearch.Headline;
 import dev.varve.sql.function.textsearch.HeadlineOptions;
+import dev.varve.sql.function.textsearch.Mappings;
 import dev.varve.sql.function.textsearch.Matching;
 import dev.varve.sql.function.textsearch.TokenKind;
 import dev.varve.sql.function.textsearch.Tokenizer;
@@ -22,7 +23,6 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TextCase;
 import dev.varve.sql.type.Values;
-import dev.varve.sql.type.textsearch.Language;
 import dev.varve.sql.type.textsearch.LanguageType;
 import dev.varve.sql.type.textsearch.TsQuery;
 import dev.varve.sql.type.textsearch.TsQuery.Operator;
@@ -33,6 +33,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -47,7 +48,7 @@ final class TextSearchFunctions {
 
   /// A body whose arguments after the configuration start at `first`.
   private interface Configured {
-    Object apply(Language language, Arguments a, int first);
+    Object apply(LanguageType.Value language, Arguments a, int first);
   }
 
   private TextSearchFunctions() {}
@@ -91,23 +92,14 @@ final class TextSearchFunctions {
         "@@ ts_match_tt(text, text) bool",
         a -> matches(a, plain(analyzer(current(a), a), a.text(1), Operator.AND)),
         STABLE);
-    f.add("get_current_ts_config() regconfig", a -> LanguageType.REGCONFIG.of(current(a)), STABLE);
+    f.add("get_current_ts_config() regconfig", a -> current(a), STABLE);
     addInspection(f);
-  }
-
-  /// The dictionary `unaccent` knows only the words that it changes.
-  private static @Nullable ArrayValue unaccented(Arguments a) {
-    String plain = UnaccentFunctions.unaccent(a, a.text(1));
-    return plain.equals(a.text(1)) ? null : ArrayValue.of(SqlType.TEXT, List.of(plain));
   }
 
   private static void addInspection(Builtins f) {
     f.add(
         "ts_lexize(regdictionary, text) text[]",
-        a ->
-            a.get(0).equals(LanguageType.UNACCENT)
-                ? unaccented(a)
-                : lexemes(analyzer(given(a), a).lexeme(given(a), a.text(1))));
+        a -> lexemes(new Analyzer(Map.of(), a.context()), given(a), a.text(1), a));
     f.add(
         "ts_token_type(any) text",
         TableFunction.rows(
@@ -159,16 +151,18 @@ final class TextSearchFunctions {
         });
   }
 
-  private static Language given(Arguments a) {
-    return ((LanguageType.Value) a.get(0)).language();
+  private static LanguageType.Value given(Arguments a) {
+    return (LanguageType.Value) a.get(0);
   }
 
-  private static Language current(Arguments a) {
-    return a.context().settings().get(SettingTable.TEXT_SEARCH_CONFIG);
+  private static LanguageType.Value current(Arguments a) {
+    return (LanguageType.Value)
+        LanguageType.REGCONFIG.parse(
+            a.context().settings().get(SettingTable.TEXT_SEARCH_CONFIG), a.context());
   }
 
-  private static Analyzer analyzer(Language language, Arguments a) {
-    return new Analyzer(language, a.context());
+  private static Analyzer analyzer(LanguageType.Value language, Arguments a) {
+    return new Analyzer(Mappings.of(language, a.context()), a.context());
   }
 
   private static TsQueryParser parser(Analyzer analyzer, String text) {
@@ -185,7 +179,8 @@ final class TextSearchFunctions {
     return Matching.matches(analyzer(current(a), a).vector(List.of(a.text(0))), query);
   }
 
-  private static UnaryOperator<String> headlines(Language language, Arguments a, int first) {
+  private static UnaryOperator<String> headlines(
+      LanguageType.Value language, Arguments a, int first) {
     Analyzer analyzer = analyzer(language, a);
     HeadlineOptions options = HeadlineOptions.parse(a.text(first + 2, ""));
     return text ->
@@ -208,7 +203,8 @@ final class TextSearchFunctions {
     return parts;
   }
 
-  private static TsVector ofJson(Language language, Arguments a, int index, Set<String> parts) {
+  private static TsVector ofJson(
+      LanguageType.Value language, Arguments a, int index, Set<String> parts) {
     List<String> texts = new ArrayList<>();
     collect((JsonValue) a.get(index), parts, texts);
     return analyzer(language, a).vector(texts);
@@ -272,24 +268,40 @@ final class TextSearchFunctions {
     };
   }
 
-  private static ArrayValue lexemes(@Nullable String lexeme) {
-    return ArrayValue.of(SqlType.TEXT, Stream.ofNullable(lexeme).toList());
+  /// Returns null for an unknown word. The dictionary `unaccent` knows only those that it changes.
+  private static @Nullable ArrayValue lexemes(
+      Analyzer analyzer, LanguageType.Value dictionary, String word, Arguments a) {
+    boolean filters = dictionary.equals(LanguageType.UNACCENT);
+    String lexeme =
+        filters
+            ? UnaccentFunctions.unaccent(a.context(), word)
+            : analyzer.lexeme(dictionary.oid(), word);
+    return filters && word.equals(lexeme)
+        ? null
+        : ArrayValue.of(SqlType.TEXT, Stream.ofNullable(lexeme).toList());
   }
 
-  private static Iterator<?> debug(Language language, Arguments a) {
+  private static Iterator<?> debug(LanguageType.Value language, Arguments a) {
     Analyzer analyzer = analyzer(language, a);
     return rows(
         a.text(a.count() - 1),
         token -> {
-          Language dictionary = token.kind().dictionary(language);
-          Object name = dictionary == null ? null : LanguageType.REGDICTIONARY.of(dictionary);
+          List<LanguageType.Value> chain =
+              analyzer.dictionaries(token.kind()).stream()
+                  .map(oid -> new LanguageType.Value(LanguageType.REGDICTIONARY, oid))
+                  .toList();
+          LanguageType.Value name =
+              chain.stream()
+                  .filter(each -> lexemes(analyzer, each, token.text(), a) != null)
+                  .findFirst()
+                  .orElse(null);
           return new @Nullable Object[] {
             token.kind().alias(),
             token.kind().description(),
             token.text(),
-            ArrayValue.of(LanguageType.REGDICTIONARY.type(), Stream.ofNullable(name).toList()),
+            ArrayValue.of(LanguageType.REGDICTIONARY.type(), chain),
             name,
-            dictionary == null ? null : lexemes(analyzer.lexeme(dictionary, token.text()))
+            name == null ? null : lexemes(analyzer, name, token.text(), a)
           };
         });
   }

@@ -12,24 +12,25 @@ import java.util.HashMap;
 import java.util.Map;
 
 /// The extension `unaccent`. `unaccent.txt` lists the characters that it replaces.
-final class UnaccentFunctions {
+public final class UnaccentFunctions {
   private static final Map<Integer, String> REPLACEMENTS = read();
 
   private UnaccentFunctions() {}
 
   static void addTo(Builtins f) {
-    f.add("unaccent(text) text", a -> unaccent(a, a.text(0)));
+    f.add("unaccent(text) text", a -> unaccent(a.context(), a.text(0)));
     f.add(
         "unaccent(regdictionary, text) text",
         a -> {
           if (!a.get(0).equals(LanguageType.UNACCENT)) {
             throw Builtins.invalid("unaccent takes only the dictionary \"unaccent\"");
           }
-          return unaccent(a, a.text(1));
+          return unaccent(a.context(), a.text(1));
         });
   }
 
-  static String unaccent(Arguments a, String text) {
+  /// Removes the accents of a text.
+  public static String unaccent(FunctionContext context, String text) {
     WorkMeter.spendOn(text);
     StringBuilder out = new StringBuilder(text.length());
     for (int at = 0; at < text.length(); ) {
@@ -39,7 +40,7 @@ final class UnaccentFunctions {
       if (replacement == null) {
         out.appendCodePoint(c);
       } else {
-        Builtins.checkSize(a, out.append(replacement).length());
+        Builtins.checkSize(context, out.append(replacement).length());
       }
     }
     return out.toString();

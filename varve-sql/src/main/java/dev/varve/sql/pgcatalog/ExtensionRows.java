@@ -122,6 +122,9 @@ final class ExtensionRows {
           oid(rows, kind),
           "e");
     }
+    if (kind == ExtensionKind.EARTHDISTANCE && isInstalled(rows, ExtensionKind.CUBE)) {
+      rows.add(columns, own, oid(rows, kind), own, oid(rows, ExtensionKind.CUBE), "n");
+    }
     for (PgType type : TypeRows.OF_EXTENSIONS) {
       if (ExtensionKind.of(type.type()) == kind) {
         rows.add(columns, catalog("pg_type"), type.oid(), own, oid(rows, kind), "e");

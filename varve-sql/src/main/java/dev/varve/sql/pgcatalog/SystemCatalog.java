@@ -43,6 +43,7 @@ public final class SystemCatalog implements SystemRows {
     TypeRows.addTo(this);
     CollationRows.addTo(this);
     TextSearchRows.addTo(this);
+    OperatorRows.addTo(this);
     ExtensionRows.addTo(this);
     DependencyRows.addTo(this);
     FunctionRows.addTo(this, functions);

@@ -34,6 +34,7 @@ import dev.varve.sql.type.RowValue;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Strict;
 import dev.varve.sql.type.WorkMeter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -280,7 +281,7 @@ public final class RoutineRunner implements Routines {
     depth++;
     try {
       return WorkMeter.<@Nullable Object>run(
-          () -> on.context.checkCancelled(), () -> body.apply(on));
+          Strict.check(caller.isStrict(), () -> on.context.checkCancelled()), () -> body.apply(on));
     } finally {
       depth--;
       on.leave();

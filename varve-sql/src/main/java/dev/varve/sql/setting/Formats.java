@@ -56,15 +56,12 @@ final class Formats {
 
   private Formats() {}
 
-  static final Format<Language> LANGUAGE =
-      Format.of(Formats::language, language -> "pg_catalog." + language.name());
+  static final Format<String> LANGUAGE = Format.of(Formats::language, name -> name);
 
-  private static Language language(String text) {
+  /// A session checks the name of a user's configuration.
+  private static String language(String text) {
     Language language = Language.find(text, false);
-    if (language == null) {
-      throw new IllegalArgumentException("a name from pg_ts_config");
-    }
-    return language;
+    return language == null ? text : "pg_catalog." + language.name();
   }
 
   static Format<Double> real(int min, int max) {

@@ -23,7 +23,6 @@ import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.DateStyle;
 import dev.varve.sql.type.IntervalStyle;
 import dev.varve.sql.type.Zone;
-import dev.varve.sql.type.textsearch.Language;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -104,8 +103,8 @@ public final class SettingTable {
       add("ivfflat.probes", 1, integer(1, 32_768));
 
   /// The configuration of the full-text functions that are not given one.
-  public static final Setting<Language> TEXT_SEARCH_CONFIG =
-      add("default_text_search_config", Language.ENGLISH, Formats.LANGUAGE);
+  public static final Setting<String> TEXT_SEARCH_CONFIG =
+      add("default_text_search_config", "pg_catalog.english", Formats.LANGUAGE);
 
   /// The least similarity for the operator `%`.
   public static final Setting<Double> SIMILARITY_THRESHOLD =

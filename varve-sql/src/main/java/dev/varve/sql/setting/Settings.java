@@ -16,6 +16,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Zone;
+import dev.varve.sql.type.textsearch.Language;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -254,6 +255,9 @@ public final class Settings implements TypeContext {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED, setting.name() + " needs a connection to a server");
     }
+    if (setting == SettingTable.TEXT_SEARCH_CONFIG) {
+      requireConfiguration((String) value);
+    }
     boolean mode = setting.is(Trait.TRANSACTION_MODE);
     if (mode) {
       modeCheck.accept(setting, value);
@@ -268,6 +272,17 @@ public final class Settings implements TypeContext {
         new Mark(
             state.current.with(setting, value),
             local || mode ? state.lasting : state.lasting.with(setting, value).withDefaultModes());
+  }
+
+  private void requireConfiguration(String name) {
+    ObjectNames names = objectNames();
+    if (names != null
+        && Language.find(name, false) == null
+        && names.searchConfiguration(name) == 0) {
+      throw new SqlException(
+          SqlState.INVALID_PARAMETER_VALUE,
+          "text search configuration " + Names.quote(name) + " does not exist");
+    }
   }
 
   /// Changes a setting to the values of a `SET` statement.

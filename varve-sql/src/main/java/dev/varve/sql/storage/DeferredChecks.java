@@ -14,6 +14,7 @@ import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Strict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -54,6 +55,8 @@ public final class DeferredChecks implements Participant {
   /// A `SET CONSTRAINTS`. The name is null for `ALL`.
   private record Mode(int statement, int tableId, @Nullable String name, boolean deferred) {}
 
+  private static final int RECENT = 256;
+
   private final SqlTransaction transaction;
   private List<Pending> pending = Lazy.list();
   private List<Mode> modes = Lazy.list();
@@ -85,6 +88,17 @@ public final class DeferredChecks implements Participant {
       Consumer<StatementContext> check) {
     pending =
         Lazy.add(pending, new Pending(context.statement, table, other, name, deferral, check));
+  }
+
+  /// Notes that PostgreSQL would defer a check that has passed here, which keeps a strict session
+  /// from altering the table.
+  public void addSatisfied(StatementContext context, Table table, ForeignKey key) {
+    if (pending.reversed().stream()
+        .limit(RECENT)
+        .noneMatch(
+            each -> each.passed == 0 && each.table == table && each.name.equals(key.name()))) {
+      add(context, table, table, key.name(), key.deferral(), _ -> {});
+    }
   }
 
   /// Counts the waiting checks that are known to hold as passed.
@@ -189,6 +203,13 @@ public final class DeferredChecks implements Participant {
   public void settleBeforeAltering(StatementContext context, Table table) {
     for (int i = 0; i < pending.size(); i++) {
       Pending check = pending.get(i);
+      if (check.passed == 0 && check.table.id() == table.id()) {
+        Strict.reject(
+            SqlState.OBJECT_IN_USE,
+            "cannot ALTER TABLE "
+                + Names.quote(table.name())
+                + " because it has pending trigger events");
+      }
       try {
         if (check.table.id() == table.id() || check.other.id() == table.id()) {
 

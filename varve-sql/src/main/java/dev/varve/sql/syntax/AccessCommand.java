@@ -113,6 +113,9 @@ public sealed interface AccessCommand {
   /// A statement about an event trigger.
   record OfEventTrigger(Name name, EventTriggerCommand command) implements AccessCommand {}
 
+  /// A statement about an operator, a cast or a text search configuration.
+  record OfObject(ObjectCommand command) implements AccessCommand {}
+
   /// `REASSIGN OWNED`.
   record ReassignOwned(List<Name> roles, Name to) implements AccessCommand {}
 

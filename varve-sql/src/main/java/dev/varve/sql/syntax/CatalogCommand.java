@@ -74,7 +74,11 @@ public sealed interface CatalogCommand {
 
   /// `CREATE EXTENSION`.
   record CreateExtension(
-      Name name, boolean ifNotExists, @Nullable Name schema, @Nullable String version)
+      Name name,
+      boolean ifNotExists,
+      @Nullable Name schema,
+      @Nullable String version,
+      boolean cascade)
       implements CatalogCommand {
     @Override
     public String tag() {
@@ -107,9 +111,6 @@ public sealed interface CatalogCommand {
 
   /// A statement that cannot change any result.
   record Ignored(String tag, Name name, String reason) implements CatalogCommand {}
-
-  /// `CREATE CAST` or `DROP CAST`.
-  record Cast(String tag, Name name, TypeName source, TypeName target) implements CatalogCommand {}
 
   /// A statement about roles or privileges.
   record Access(String tag, Name name, AccessCommand command) implements CatalogCommand {}

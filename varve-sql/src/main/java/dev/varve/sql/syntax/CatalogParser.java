@@ -34,10 +34,7 @@ record CatalogParser(Tokens in, QueryParser queries) {
     if (ofDump != null) {
       return new Ddl.OfCatalog(ofDump);
     }
-    CatalogCommand cast = new CastParser(in).statement();
-    if (cast != null) {
-      return new Ddl.OfCatalog(cast);
-    }
+
     if (in.at("create")) {
       return create();
     }

@@ -39,7 +39,15 @@ public sealed interface Expr {
 
   /// An operator, named by its symbol or lower-case keywords. `and` and `or` take any number of
   /// operands; `in` takes the tested value followed by the list; `row` is a row constructor.
-  record Operation(String operator, List<Expr> operands, int position) implements Expr {}
+  ///
+  /// @param schema the one in `OPERATOR(schema.symbol)`
+  record Operation(String operator, List<Expr> operands, int position, @Nullable String schema)
+      implements Expr {
+    /// Creates an operation without a schema.
+    public Operation(String operator, List<Expr> operands, int position) {
+      this(operator, operands, position, null);
+    }
+  }
 
   /// A call of a scalar, aggregate or window function. `order` holds an aggregate's `ORDER BY` or
   /// `WITHIN GROUP`.

@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Parses operators and literals, with PostgreSQL's precedence.
 final class ExprParser {
@@ -39,11 +40,7 @@ final class ExprParser {
       Tokens.words(
           "date time timestamp timestamptz datetime uuid json jsonb vector bytea numeric decimal"
               + " boolean point text");
-  private static final Set<String> OPERATORS =
-      Tokens.words(
-          "|| <-> <=> <#> -> ->> & | # #> #>> #- << >> <<= >>= && ~ ~* !~ !~* ~~ ~~* !~~ !~~* @> <@"
-              + " @@ @? ^@ ~<~ ~<=~ ~>~ ~>=~ &< &> -|- %> %>> <% <%> <+> <~> <<% <<-> <<<-> <->>"
-              + " <->>> @@@ ~= #= #<# #<=# #># #>=# ? ?| ?& @");
+  private static final Set<String> ONLY_INFIX = Tokens.words("* / % ^ = <> < <= > >=");
 
   private final Tokens in;
   private boolean inDefault;
@@ -82,9 +79,10 @@ final class ExprParser {
 
   private Expr expression(int minimum) {
     int outer = in.enter();
-    Expr left = prefixed();
+    Expr left = prefixed(in.operatorSchema());
     for (int level = precedence(0); level >= minimum; level = precedence(0)) {
-      left = infix(left, level);
+      String schema = in.operatorSchema();
+      left = qualified(infix(left, level), schema);
       if (level == COMPARISON
           && precedence(0) == COMPARISON
           && left instanceof Expr.Operation plain
@@ -135,7 +133,7 @@ final class ExprParser {
       case "::" -> CAST;
       case "collate" ->
           !inDefault && (in.isName(ahead + 1) || in.peek(ahead + 1).is("default")) ? CAST : 0;
-      default -> token.kind() == Kind.SYMBOL && OPERATORS.contains(token.text()) ? OTHER : 0;
+      default -> token.isOperator() ? OTHER : 0;
     };
   }
 
@@ -272,6 +270,16 @@ final class ExprParser {
     return new Expr.Operation(operator, operands, at);
   }
 
+  private static Expr qualified(Expr expr, @Nullable String schema) {
+    return schema != null && expr instanceof Expr.Operation plain
+        ? new Expr.Operation(plain.operator(), plain.operands(), plain.position(), schema)
+        : expr;
+  }
+
+  private Expr prefixed(@Nullable String schema) {
+    return qualified(prefixed(), schema);
+  }
+
   private Expr prefixed() {
     int at = in.position();
     if (in.accept("not")) {
@@ -286,7 +294,7 @@ final class ExprParser {
     if (in.at("+") || in.at("~")) {
       return operation(in.next().text(), at, expression(CAST));
     }
-    if (in.at("@") || in.at("!!") || in.at("|/") || in.at("||/") || in.at("%%") || in.at("%#")) {
+    if (in.peek().isOperator() && !ONLY_INFIX.contains(in.peek().text()) && !in.at("~~")) {
       return operation(in.next().text(), at, expression(SUM));
     }
     if (in.accept("~~")) {

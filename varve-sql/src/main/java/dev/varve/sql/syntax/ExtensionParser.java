@@ -34,13 +34,16 @@ record ExtensionParser(Tokens in) {
     in.accept("with");
     Name schema = null;
     String version = null;
+    boolean cascade = false;
     while (true) {
       if (schema == null && in.accept("schema")) {
         schema = in.name();
       } else if (version == null && in.accept("version")) {
         version = version();
-      } else if (!in.accept("cascade")) {
-        return new CatalogCommand.CreateExtension(name, ifNotExists, schema, version);
+      } else if (in.accept("cascade")) {
+        cascade = true;
+      } else {
+        return new CatalogCommand.CreateExtension(name, ifNotExists, schema, version, cascade);
       }
     }
   }

@@ -173,6 +173,11 @@ public final class Identifiers {
     for (Map.Entry<Integer, String> name : new TreeMap<>(names).entrySet()) {
       Lexer lexer = new Lexer(sql, name.getKey());
       Token last = lexer.next();
+      if (last.kind() == Token.Kind.SYMBOL
+          && name.getKey() > 0
+          && Character.isJavaIdentifierPart(sql.charAt(name.getKey() - 1))) {
+        name.setValue(" " + name.getValue());
+      }
       boolean literal = last.kind() == Token.Kind.STRING;
       while (!literal && lexer.next().is(".")) {
         last = lexer.next();

@@ -3,8 +3,10 @@ package dev.varve.sql.syntax;
 import dev.varve.sql.syntax.Token.Kind;
 import dev.varve.sql.type.NumberText;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Splits text into tokens. It never fails: the parser rejects tokens that it cannot use.
 final class Lexer {
@@ -16,7 +18,14 @@ final class Lexer {
           .split(" ", -1);
 
   private static final Pattern QUALIFIED =
-      Pattern.compile(" ?\\((?:\\w{1,63}\\.)?([-+*/<>=~!|@#%^&?]{1,5})\\)");
+      Pattern.compile(
+          " ?\\((?:([\\w$]{1,128}|\"(?:[^\"]|\"\"){1,128}\")\\.)?([-+*/<>=~!|@#%^&?]{1,63})\\)");
+
+  /// The prefix operators that may follow another operator without a space.
+  private static final Set<String> PREFIXES =
+      Set.of("+", "-", "~", "~~", "@", "!!", "|/", "||/", "%%", "%#");
+
+  private static final int OPERATOR_LENGTH_MAX = 63;
 
   private final String sql;
   private int at;
@@ -80,17 +89,56 @@ final class Lexer {
     return c == '$' ? dollarQuoted(start) : symbol(start);
   }
 
-  /// Reads `OPERATOR(schema.=)` as the plain operator, since all operators are built in.
+  /// Reads `OPERATOR(schema.=)` as the plain operator. [#schemaOf] has the rest.
   private Token qualifiedOperator(int start) {
     Matcher rest = QUALIFIED.matcher(sql).region(at, sql.length());
     if (!rest.lookingAt()) {
       return new Token(Kind.WORD, "operator", start, at);
     }
     at = rest.end();
-    return new Token(Kind.SYMBOL, rest.group(1).replace("!=", "<>"), start, at);
+    return new Token(Kind.SYMBOL, rest.group(2).equals("!=") ? "<>" : rest.group(2), start, at);
   }
 
+  /// Returns the schema with which an operator is written, or null.
+  @Nullable String schemaOf(Token symbol) {
+    if (symbol.kind() != Kind.SYMBOL || !isLetter(sql.charAt(symbol.start()))) {
+      return null;
+    }
+    Matcher rest =
+        QUALIFIED.matcher(sql).region(symbol.start() + "operator".length(), symbol.end());
+    return rest.matches() && rest.group(1) != null
+        ? Identifiers.split(rest.group(1), '.').getFirst()
+        : null;
+  }
+
+  static boolean isOperator(char c) {
+    return "+-*/<>=~!@#%^&|".indexOf(c) >= 0;
+  }
+
+  /// Adjacent symbols form one operator, as in PostgreSQL. But built-in prefix operators at the end
+  /// stay apart, so that `a%-1` needs no space.
   private Token symbol(int start) {
+    Token first = builtInSymbol(start);
+    int end = at;
+    boolean joins =
+        isOperator(sql.charAt(start))
+            && !first.is("@?")
+            && !(first.is("*") && start > 0 && sql.charAt(start - 1) == '.');
+    while (joins
+        && isOperator(peek(0))
+        && at - start < OPERATOR_LENGTH_MAX
+        && !sql.startsWith("--", at)
+        && !sql.startsWith("/*", at)) {
+      Token next = builtInSymbol(at);
+      end = PREFIXES.contains(next.text()) && !(first.is("~") && next.is("@")) ? end : at;
+    }
+    at = end;
+    return end == first.end()
+        ? first
+        : new Token(Kind.SYMBOL, sql.substring(start, end), start, end);
+  }
+
+  private Token builtInSymbol(int start) {
     boolean single = "(),;".indexOf(peek(0)) >= 0 || peek(1) == ' ';
     for (int i = 0; !single && i < LONG_SYMBOLS.length; i++) {
       String symbol = LONG_SYMBOLS[i];

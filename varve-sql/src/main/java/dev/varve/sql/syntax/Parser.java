@@ -194,6 +194,7 @@ public final class Parser {
     statement = statement == null ? new PolicyParser(in, queries).statement() : statement;
     statement = statement == null ? new ReplicationParser(in, queries).statement() : statement;
     statement = statement == null ? new EventTriggerParser(in).statement() : statement;
+    statement = statement == null ? new ObjectParser(in, queries).statement() : statement;
     statement = statement == null ? new AccessParser(in).statement() : statement;
     statement = statement == null ? new CatalogParser(in, queries).statement() : statement;
     statement = statement == null ? new DdlParser(in, queries).statement() : statement;

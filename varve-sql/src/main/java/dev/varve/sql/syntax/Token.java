@@ -17,6 +17,13 @@ record Token(Kind kind, String text, int start, int end) {
     END
   }
 
+  /// Returns whether this is an operator, which may be a user's.
+  boolean isOperator() {
+    return kind == Kind.SYMBOL
+        && (Lexer.isOperator(text.charAt(0)) || text.charAt(0) == '?')
+        && !text.equals("=>");
+  }
+
   /// Returns whether this is the given keyword or symbol.
   boolean is(String expected) {
     return (kind == Kind.WORD || kind == Kind.SYMBOL) && text.equals(expected);

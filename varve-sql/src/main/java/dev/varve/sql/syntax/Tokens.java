@@ -239,6 +239,11 @@ system_user tablesample to user variadic verbose\
     }
   }
 
+  /// Returns the schema with which the current operator is written, or null.
+  @Nullable String operatorSchema() {
+    return lexer.schemaOf(current);
+  }
+
   boolean atName() {
     return isName(0);
   }

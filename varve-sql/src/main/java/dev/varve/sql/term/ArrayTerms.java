@@ -14,18 +14,34 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// `array_ops`: each element that is not null is a term. An empty array has the empty term.
-final class ArrayTerms implements TermClass {
+///
+/// @param className `array_ops`, or one of the classes of `intarray`, which start with their method
+record ArrayTerms(String className) implements TermClass {
   private static final Set<String> OPERATORS = Set.of("@>", "<@", "&&", "=");
   private static final byte[] EMPTY = {};
 
   @Override
   public @Nullable String name(String method) {
-    return method.equals("gin") ? "array_ops" : null;
+    return (isGeneral() ? method.equals("gin") : className.startsWith(method + "__"))
+        ? className
+        : null;
+  }
+
+  private boolean isGeneral() {
+    return className.equals("array_ops");
+  }
+
+  @Override
+  public boolean isDefault() {
+    return isGeneral() || className.equals("gist__int_ops");
   }
 
   @Override
   public boolean accepts(SqlType type) {
-    return type.isArray() && type.element().kind() != SqlType.Kind.VECTOR;
+    return type.isArray()
+        && (isGeneral()
+            ? type.element().kind() != SqlType.Kind.VECTOR
+            : type.element().isSame(SqlType.INTEGER));
   }
 
   @Override

@@ -19,7 +19,11 @@ public final class TermClasses {
         Stream.concat(
                 Stream.of(
                     // One on each line.
-                    new ArrayTerms(),
+                    new ArrayTerms("array_ops"),
+                    new ArrayTerms("gin__int_ops"),
+                    new ArrayTerms("gist__int_ops"),
+                    new ArrayTerms("gist__intbig_ops"),
+                    new CubeTerms(),
                     new HstoreTerms(),
                     new JsonbTerms(true),
                     new JsonbTerms(false),

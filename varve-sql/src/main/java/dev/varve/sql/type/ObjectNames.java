@@ -9,4 +9,11 @@ public interface ObjectNames {
 
   /// Returns the name of an object as SQL text, or null if there is none.
   @Nullable String name(ObjectIdType kind, long oid);
+
+  /// Returns the identifier of a user's text search configuration, or 0 if there is none.
+  long searchConfiguration(String name);
+
+  /// Returns the name of a user's text search configuration or of an extension's dictionary as SQL
+  /// text, or null.
+  @Nullable String searchObject(long oid);
 }

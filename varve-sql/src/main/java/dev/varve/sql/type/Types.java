@@ -1,10 +1,12 @@
 package dev.varve.sql.type;
 
 import dev.varve.sql.type.SqlType.Kind;
+import dev.varve.sql.type.cube.CubeType;
 import dev.varve.sql.type.geography.GeographyType;
 import dev.varve.sql.type.geometry.BoxType;
 import dev.varve.sql.type.geometry.GeometryType;
 import dev.varve.sql.type.hstore.HstoreType;
+import dev.varve.sql.type.intarray.IntQuery;
 import dev.varve.sql.type.jsonpath.JsonPathType;
 import dev.varve.sql.type.ltree.LtreeType;
 import dev.varve.sql.type.plane.FigureType;
@@ -46,6 +48,7 @@ public final class Types {
             BoxType.BOX3D,
             InetType.CIDR,
             CitextType.CITEXT,
+            CubeType.CUBE,
             FigureType.BOX.type(),
             FigureType.CIRCLE.type(),
             FigureType.LINE.type(),
@@ -57,6 +60,7 @@ public final class Types {
             HalfVectorType.HALFVEC,
             HstoreType.HSTORE,
             InetType.INET,
+            IntQuery.TYPE,
             LtreeType.LQUERY,
             LtreeType.LTREE,
             LtreeType.LTXTQUERY,

@@ -3,15 +3,20 @@ package dev.varve.sql.function.textsearch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.sql.function.FunctionContext;
+import dev.varve.sql.function.UnaccentFunctions;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.textsearch.Language;
+import dev.varve.sql.type.textsearch.LanguageType;
 import dev.varve.sql.type.textsearch.TsQuery;
 import dev.varve.sql.type.textsearch.TsVector;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -39,19 +44,39 @@ public final class Analyzer {
     void accept(Tokenizer.Token token, @Nullable String lexeme, int position);
   }
 
-  private final Language language;
+  private final Map<Integer, List<Integer>> mappings;
   private final FunctionContext context;
-  private final Set<String> stopWords;
-  private final UnaryOperator<String> stemmer;
+  private final Map<Integer, Function<String, @Nullable String>> dictionaries = new HashMap<>(4);
 
-  /// Creates an analyzer, or throws if the language is not installed.
-  public Analyzer(Language language, FunctionContext context) {
-    this.language = language;
+  /// Creates an analyzer for the result of [Mappings#of].
+  public Analyzer(Map<Integer, List<Integer>> mappings, FunctionContext context) {
+    this.mappings = mappings;
     this.context = context;
-    if (language.equals(Language.SIMPLE) || language.equals(Language.ENGLISH)) {
-      stopWords = Set.of();
-      stemmer = UnaryOperator.identity();
-      return;
+  }
+
+  /// Returns the object identifiers of the dictionaries for a kind of token.
+  public List<Integer> dictionaries(TokenKind kind) {
+    return mappings.getOrDefault((int) kind.number(), List.of());
+  }
+
+  /// Returns a word's lexeme in a language's dictionary, or null for a stop word. Throws if the
+  /// language is not installed.
+  public @Nullable String lexeme(int dictionary, String token) {
+    String word = Characters.lower(token);
+    return word.isEmpty()
+        ? null
+        : exceeds(token, STEMMED_BYTES_MAX)
+            ? word
+            : dictionaries.computeIfAbsent(dictionary, Analyzer::load).apply(word);
+  }
+
+  private static Function<String, @Nullable String> load(int dictionary) {
+    Language language = new LanguageType.Value(LanguageType.REGDICTIONARY, dictionary).language();
+    if (language.equals(Language.SIMPLE)) {
+      return word -> word;
+    }
+    if (language.equals(Language.ENGLISH)) {
+      return stemming(EnglishStemmer.STOP_WORDS, EnglishStemmer::stem);
     }
     Stemmers installed = Installed.STEMMERS;
     if (installed == null) {
@@ -59,24 +84,17 @@ public final class Analyzer {
           SqlState.FEATURE_NOT_SUPPORTED,
           "text search in " + language.name() + " needs dev.varve:varve-search on the class path");
     }
-    stopWords = language.hasStopWords() ? installed.stopWords(language.name()) : Set.of();
-    stemmer = installed.stemmer(language.name());
+    return stemming(
+        language.hasStopWords() ? installed.stopWords(language.name()) : Set.of(),
+        installed.stemmer(language.name()));
   }
 
-  /// Returns a word's lexeme, or null for a stop word.
-  ///
-  /// @param dictionary this analyzer's language, English or the simple one
-  public @Nullable String lexeme(Language dictionary, String token) {
-    String word = Characters.lower(token);
-    boolean english = dictionary.equals(Language.ENGLISH);
-    if (dictionary.equals(Language.SIMPLE) || exceeds(token, STEMMED_BYTES_MAX)) {
-      return word.isEmpty() ? null : word;
-    }
-    if (word.isEmpty() || (english ? EnglishStemmer.STOP_WORDS : stopWords).contains(word)) {
-      return null;
-    }
-    String stem = english ? EnglishStemmer.stem(word) : stemmer.apply(word);
-    return stem.isEmpty() ? word : stem;
+  private static Function<String, @Nullable String> stemming(
+      Set<String> stopWords, UnaryOperator<String> stemmer) {
+    return word -> {
+      String stem = stopWords.contains(word) ? null : stemmer.apply(word);
+      return "".equals(stem) ? word : stem;
+    };
   }
 
   private static boolean exceeds(String text, int bytes) {
@@ -88,15 +106,25 @@ public final class Analyzer {
     int position = after;
     for (Tokenizer tokens = new Tokenizer(text); tokens.hasNext(); ) {
       Tokenizer.Token token = tokens.next();
-      Language dictionary = token.kind().dictionary(language);
+      List<Integer> chain = dictionaries(token.kind());
+      // `unaccent` passes its result on, and any other dictionary knows every word.
+      int filters = 0;
+      while (filters < chain.size() && chain.get(filters) == LanguageType.UNACCENT.oid()) {
+        filters++;
+      }
       if (exceeds(token.text(), TsVector.LEXEME_BYTES_MAX)) {
         context.notice(
             Notice.of(SqlState.PROGRAM_LIMIT_EXCEEDED, "word is too long to be indexed"));
-      } else if (dictionary == null) {
+      } else if (filters == chain.size()) {
         sink.accept(token, null, position);
       } else {
         position = Math.min(position + 1, TsVector.POSITION_MAX);
-        sink.accept(token, lexeme(dictionary, token.text()), position);
+        sink.accept(
+            token,
+            lexeme(
+                chain.get(filters),
+                filters == 0 ? token.text() : UnaccentFunctions.unaccent(context, token.text())),
+            position);
       }
     }
     return position;

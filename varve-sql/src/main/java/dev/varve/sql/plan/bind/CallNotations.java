@@ -78,7 +78,7 @@ record CallNotations(Binder binder, Scope scope) {
     for (Expr argument : arguments) {
       int at = placed.size();
       Expr value = argument;
-      if (argument instanceof Expr.Operation(String operator, List<Expr> parts, int _)
+      if (argument instanceof Expr.Operation(String operator, List<Expr> parts, int _, _)
           && operator.equals("=>")) {
         String name = String.valueOf(((Expr.Literal) parts.getFirst()).value());
         at = names.indexOf(name);

@@ -12,6 +12,7 @@ import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.plan.typing.Coercion;
 import dev.varve.sql.plan.typing.SessionTime;
 import dev.varve.sql.syntax.Expr;
+import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Reparsed;
@@ -20,10 +21,13 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Binds comparisons of values and of row constructors, `IN`, and `ANY` with a subquery.
-record Comparisons(Binder binder, Scope scope) {
+///
+/// @param written the operator, if the text has it as a symbol
+record Comparisons(Binder binder, Scope scope, @Nullable Name written) {
   private ExprBinder exprs() {
     return new ExprBinder(binder, scope);
   }
@@ -46,8 +50,15 @@ record Comparisons(Binder binder, Scope scope) {
   }
 
   private Scalar test(Op op, Scalar left, Scalar right) {
-    check(op, left, right);
-    return SessionTime.onColumn(binder.functions, binder.types.compare(op, left, right));
+    Function<List<Scalar>, Scalar> builtIn =
+        pair -> {
+          check(op, pair.getFirst(), pair.getLast());
+          return SessionTime.onColumn(
+              binder.functions, binder.types.compare(op, pair.getFirst(), pair.getLast()));
+        };
+    Name symbol =
+        written != null && written.text().equals(op.symbol()) ? written : new Name(op.symbol(), -1);
+    return new UserOperations(binder, scope).operator(symbol, List.of(left, right), builtIn);
   }
 
   private void check(Op op, Scalar left, Scalar right) {
@@ -110,6 +121,11 @@ record Comparisons(Binder binder, Scope scope) {
       return lazy;
     }
     List<Scalar> given = exprs().bindAll(operands);
+    if (given.size() > 1
+        && new UserOperations(binder, scope).concern(new Name("=", -1), given.subList(0, 2))) {
+      return Scalars.join(
+          Op.OR, given.stream().skip(1).map(each -> test(Op.EQ, given.getFirst(), each)).toList());
+    }
     given.stream().skip(1).forEach(each -> check(Op.EQ, given.getFirst(), each));
     List<Scalar> values = binder.types.comparable(given, "IN");
     if (values.size() > 2 && values.getFirst().type().kind() == SqlType.Kind.REAL) {

@@ -18,6 +18,7 @@ import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.plan.typing.Coercion;
 import dev.varve.sql.plan.typing.SearchOperators;
 import dev.varve.sql.syntax.Expr;
+import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.RowValue;
@@ -35,7 +36,9 @@ import org.jspecify.annotations.Nullable;
 /// function that has no name in the registry.
 record Composites(Binder binder, Scope scope) {
   /// Binds one of the operations that `CompositeParser` produces; returns null for any other.
-  @Nullable Scalar bind(String operator, List<Expr> operands) {
+  @Nullable Scalar bind(Expr.Operation operation) {
+    String operator = operation.operator();
+    List<Expr> operands = operation.operands();
     return switch (operator) {
       case "array" -> array(operands, null);
       case "array query" -> arrayOf(((Expr.Subquery) operands.getFirst()).query());
@@ -52,7 +55,10 @@ record Composites(Binder binder, Scope scope) {
       case "any", "all" ->
           quantified(
               operator.equals("all"),
-              (String) requireNonNull(((Expr.Literal) operands.getFirst()).value()),
+              new Name(
+                  operation.schema(),
+                  (String) requireNonNull(((Expr.Literal) operands.getFirst()).value()),
+                  operation.schema() == null ? -1 : operation.position()),
               operands.get(1),
               operands.get(2));
       default -> null;
@@ -224,9 +230,18 @@ record Composites(Binder binder, Scope scope) {
   }
 
   /// Binds `value operator ANY (array)`, or the same with `ALL`.
-  private Scalar quantified(boolean all, String operator, Expr left, Expr right) {
+  private Scalar quantified(boolean all, Name symbol, Expr left, Expr right) {
+    String operator = symbol.text();
     Scalar value = exprs().bind(left);
     Scalar array = exprs().bind(right);
+    if (array.type().isArray()) {
+      List<Scalar> pair =
+          List.of(
+              Scalars.placeholder(0, value.type()), Scalars.placeholder(1, array.type().element()));
+      if (new UserOperations(binder, scope).concern(symbol, List.of(value, pair.getLast()))) {
+        return quantified(all, value, array, exprs().written(symbol, pair));
+      }
+    }
     binder.strict.quantified(operator, value, array);
     boolean identifier = Coercion.isSystemName(value);
     if (Coercion.isUntyped(array) || array.type().kind() == SqlType.Kind.TEXT) {
@@ -257,6 +272,10 @@ record Composites(Binder binder, Scope scope) {
                 Scalars.placeholder(
                     0, identifier && element.isSame(SqlType.TEXT) ? element : value.type()),
                 Scalars.placeholder(1, element));
+    return quantified(all, value, array, test);
+  }
+
+  private static Scalar quantified(boolean all, Scalar value, Scalar array, Scalar test) {
     if (!test.type().isSame(SqlType.BOOLEAN)) {
       throw new SqlException(
           SqlState.WRONG_OBJECT_TYPE, "ANY and ALL need an operator that yields boolean");

@@ -17,6 +17,7 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.compose.EagerDefaults;
+import dev.varve.sql.plan.compose.Projection;
 import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Name;
@@ -284,9 +285,15 @@ final class DmlBinder {
     if (expr instanceof Expr.Default) {
       return defaultOf(ordinal);
     }
-    Scalar value = assigned(expr, visible);
+    Scalar value = converted(assigned(expr, visible), ordinal);
     checkAssignable(value, ordinal, expr.position());
     return value;
+  }
+
+  /// Applies a user's cast to the type of a column, if there is one.
+  private Scalar converted(Scalar value, int ordinal) {
+    return new UserOperations(binder, outer)
+        .cast(value, target.table().columns().get(ordinal).type(), CastContext.ASSIGNMENT);
   }
 
   private Scalar assigned(Expr expr, Scope visible) {
@@ -366,16 +373,18 @@ final class DmlBinder {
     List<Integer> ordinals = insertColumns(insert, rows.columns().size());
     int at = insert.target().name().position();
     List<Integer> taken = new ArrayList<>();
+    Projection casts = new Projection(rows.plan());
     List<Var> values = new ArrayList<>();
     for (int i = 0; i < ordinals.size(); i++) {
-      checkAssignable(rows.definition(i), ordinals.get(i), at);
+      Scalar value = converted(rows.definition(i), ordinals.get(i));
+      checkAssignable(value, ordinals.get(i), at);
       if (GeneratedColumns.takesInserted(
           target.table().columns().get(ordinals.get(i)), insert.overriding(), at)) {
         taken.add(ordinals.get(i));
-        values.add(rows.columns().get(i));
+        values.add(value == rows.definition(i) ? rows.columns().get(i) : casts.add(value));
       }
     }
-    return insertion(rows.plan(), taken, values, upsert);
+    return insertion(casts.over(rows.plan()), taken, values, upsert);
   }
 
   /// Returns the columns of an insert whose list has subscripts or fields, each once.

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.function.BoundFunction;
+import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.function.ScalarFunction;
 import dev.varve.sql.plan.Effect;
 import dev.varve.sql.plan.Op;
@@ -27,6 +28,7 @@ import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.TypeName;
+import dev.varve.sql.type.CastContext;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -83,7 +85,7 @@ final class ExprBinder {
 
   Scalar typed(Expr expr, SqlType type, String what) {
     try {
-      Scalar value = bind(expr);
+      Scalar value = users().cast(bind(expr), type, CastContext.ASSIGNMENT);
       return types.require(
           type.equals(SqlType.BOOLEAN) ? SearchCalls.asCondition(binder, value) : value,
           type,
@@ -120,7 +122,7 @@ final class ExprBinder {
                 : column(e);
         case Expr.Operation e when e.operator().equals("collate") ->
             new Collating(binder, scope).bind(e);
-        case Expr.Operation e -> operation(e.operator(), e.operands());
+        case Expr.Operation e -> operation(e);
         case Expr.Parameter e -> binder.parameter(e.index());
         case Expr.Call e -> routineOrBuiltIn(e);
         case Expr.Cast e -> cast(e);
@@ -181,7 +183,7 @@ final class ExprBinder {
   }
 
   private Comparisons comparisons() {
-    return new Comparisons(binder, scope);
+    return new Comparisons(binder, scope, null);
   }
 
   private Scalar compare(Op op, Expr left, Expr right) {
@@ -200,8 +202,11 @@ final class ExprBinder {
         binder.resolver.literal(e.position(), value));
   }
 
-  private Scalar operation(String operator, List<Expr> operands) {
-    Scalar composite = new Composites(binder, scope).bind(operator, operands);
+  private Scalar operation(Expr.Operation operation) {
+    String operator = operation.operator();
+    List<Expr> operands = operation.operands();
+    Name symbol = new Name(operation.schema(), operator, operation.position());
+    Scalar composite = new Composites(binder, scope).bind(operation);
     if (composite != null) {
       return composite;
     }
@@ -215,7 +220,8 @@ final class ExprBinder {
         yield Scalars.join(Op.of(operator), conditions);
       }
       case "not" -> Scalars.not(condition(first));
-      case "=", "<>", "<", "<=", ">", ">=" -> compare(Op.of(operator), first, operands.get(1));
+      case "=", "<>", "<", "<=", ">", ">=" ->
+          new Comparisons(binder, scope, symbol).compare(Op.of(operator), first, operands.get(1));
       case "is" -> compare(Op.SAME, first, operands.get(1));
       case "is null", "is not null" -> {
         Scalar value = bind(first);
@@ -228,17 +234,26 @@ final class ExprBinder {
               List.of(
                   compare(Op.GE, first, operands.get(1)), compare(Op.LE, first, operands.get(2))));
       case "in" -> comparisons().in(operands);
-      case "like", "ilike" -> written(operator.equals("like") ? "~~" : "~~*", bindAll(operands));
+      case "like", "ilike" ->
+          written(new Name(operator.equals("like") ? "~~" : "~~*", -1), bindAll(operands));
       case "fields" -> bind(first);
       case "=>", "variadic" ->
           throw new SqlException(
               SqlState.FEATURE_NOT_SUPPORTED, "this function takes only positional arguments");
-      default -> written(operator, bindAll(operands));
+      default -> written(symbol, bindAll(operands));
     };
   }
 
   /// Applies an operator of the statement's text. A third operand is the `ESCAPE` of `LIKE`.
-  private Scalar written(String symbol, List<Scalar> operands) {
+  Scalar written(Name symbol, List<Scalar> operands) {
+    return users().operator(symbol, operands, each -> builtIn(symbol.text(), each));
+  }
+
+  private UserOperations users() {
+    return new UserOperations(binder, scope);
+  }
+
+  private Scalar builtIn(String symbol, List<Scalar> operands) {
     binder.strict.operator(symbol, operands.subList(0, Math.min(2, operands.size())));
     if (operands.size() == 2) {
       return symbol.equals("||") && TextOperands.merges(operands)
@@ -268,6 +283,11 @@ final class ExprBinder {
   }
 
   private Scalar arithmetic(String operator, List<Scalar> operands) {
+    if (operator.matches("[-+]")
+        && operands.getFirst().type().isSame(SqlType.INTEGER.array())
+        && ExtensionKind.INTARRAY.find(binder.schema()) != null) {
+      return function(operator, operands);
+    }
     // Arithmetic reads an array of numbers as a vector.
     operands.replaceAll(
         each ->
@@ -342,7 +362,10 @@ final class ExprBinder {
 
   private Scalar cast(Scalar value, TypeName name) {
     SqlType type = binder.resolver.type(name);
-    return types.castExplicitly(Composites.asAncestor(binder.schema(), value, type), type);
+    return types.castExplicitly(
+        Composites.asAncestor(
+            binder.schema(), users().cast(value, type, CastContext.EXPLICIT), type),
+        type);
   }
 
   private Scalar choice(Expr.Case expr) {
@@ -453,7 +476,14 @@ final class ExprBinder {
     if (!arguments.isEmpty() && Composites.is(arguments.getLast(), "variadic")) {
       return SetReturning.lift(new CallNotations(binder, scope).variadic(name, arguments), scope);
     }
-    List<Scalar> args = bindAll(CallNotations.positional(name, arguments));
+    return users()
+        .withImplicitCasts(
+            bindAll(CallNotations.positional(name, arguments)), args -> call(call, builtIn, args));
+  }
+
+  private Scalar call(Expr.Call call, boolean builtIn, List<Scalar> given) {
+    String name = call.name();
+    List<Scalar> args = given;
     if (builtIn) {
       binder.strict.function(name, args);
     }
@@ -506,7 +536,8 @@ final class ExprBinder {
       List<String> known = Rels.concat(List.of("coalesce", "ifnull"), binder.functions.names());
       throw new SqlException(
           SqlState.UNDEFINED_FUNCTION,
-          "function " + Names.quote(name) + " does not exist" + Names.suggest(name, known));
+          FunctionRegistry.describeMissing(name, types.argumentTypes(args))
+              + Names.suggest(name, known));
     }
     if (name.equals("timezone")
         && binder.schema().isForStoredText()

@@ -1,11 +1,15 @@
 package dev.varve.sql.plan.bind;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.CounterSequence;
+import dev.varve.sql.catalog.Definition;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.SearchConfiguration;
 import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.catalog.ShortenedNames;
 import dev.varve.sql.catalog.StoredQuery;
@@ -13,7 +17,9 @@ import dev.varve.sql.catalog.StoredQuery.Binding;
 import dev.varve.sql.catalog.StoredQuery.BoundColumn;
 import dev.varve.sql.catalog.StoredQuery.Form;
 import dev.varve.sql.catalog.StoredQuery.Mention;
+import dev.varve.sql.catalog.UserCast;
 import dev.varve.sql.catalog.UserCollation;
+import dev.varve.sql.catalog.UserOperator;
 import dev.varve.sql.catalog.UserRange;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.plan.Scalar;
@@ -28,6 +34,8 @@ import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Types;
+import dev.varve.sql.type.textsearch.Language;
+import dev.varve.sql.type.textsearch.LanguageType;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -123,7 +131,8 @@ final class Resolver {
         .toList();
   }
 
-  void noteRoutine(Name name, Routine routine) {
+  /// Notes a routine, an operator or a cast. The position is negative if the text does not name it.
+  void noteRoutine(Name name, Definition routine) {
     note(name, Form.ROUTINE, binder.schema().entry(routine.id()), List.of());
   }
 
@@ -201,6 +210,11 @@ final class Resolver {
   /// Like [#objectId(String, int, SqlType)], for a [#literal] without a cast.
   @Nullable Scalar objectId(Scalar value, SqlType target) {
     Integer position = strings.get(value);
+    if (target.definition() instanceof LanguageType) {
+      return value instanceof Scalar.Constant(String text, SqlType _)
+          ? configuration(text, position == null ? -1 : position)
+          : null;
+    }
     try {
       return position != null && value instanceof Scalar.Constant(String text, SqlType _)
           ? objectId(text, position, target)
@@ -209,6 +223,54 @@ final class Resolver {
       // The conversion reports a wrong name when it runs.
       return null;
     }
+  }
+
+  /// Binds the name of a user's text search configuration, or returns null.
+  private @Nullable Scalar configuration(String text, int position) {
+    if (text.isBlank() || Language.find(text, false) != null) {
+      return null;
+    }
+    Name parsed = Name.parse(text);
+    // A table or a type may have the same name.
+    Name name = new Name(parsed.schema(), "regconfig " + parsed.text(), position);
+    Binding binding = binding(false, name);
+    Entry entry =
+        binding != null
+            ? binder.schema().entry(binding.id())
+            : SearchConfiguration.find(binder.schema(), parsed);
+    if (entry == null) {
+      return null;
+    }
+    note(false, name, Form.LITERAL, entry, List.of());
+    return new Scalar.Constant(
+        new LanguageType.Value(LanguageType.REGCONFIG, (int) Oids.of(entry)),
+        LanguageType.REGCONFIG.type());
+  }
+
+  /// Returns the users' operators that a symbol can mean.
+  List<UserOperator> operators(Name symbol) {
+    return pinned == null
+        ? UserOperator.named(binder.schema(), symbol)
+        : binder.schema().catalog().operators(symbol.text()).stream()
+            .filter(
+                operator ->
+                    requireNonNull(pinned).bindings().stream()
+                        .anyMatch(
+                            each ->
+                                each.id() == operator.id()
+                                    && Objects.equals(each.schema(), symbol.schema())))
+            .toList();
+  }
+
+  /// Returns the users' casts from a type. A stored query has only those that it has always used.
+  List<UserCast> casts(SqlType source) {
+    List<UserCast> all = UserCast.from(binder.schema(), source);
+    StoredQuery query = pinned;
+    return query == null
+        ? all
+        : all.stream()
+            .filter(cast -> query.bindings().stream().anyMatch(each -> each.id() == cast.id()))
+            .toList();
   }
 
   /// Binds a string that is cast to `regclass` or `regtype`, so that a stored text depends on the
@@ -280,7 +342,9 @@ final class Resolver {
               _ ->
                   new Found(
                       entry.id(), new ArrayList<>(), new LinkedHashSet<>(), new ArrayList<>()));
-      found.mentions.add(new Mention(name.position(), form));
+      if (name.position() >= 0) {
+        found.mentions.add(new Mention(name.position(), form));
+      }
       if (!columns.isEmpty()) {
         // A view's own query has mentioned its result columns.
         columns.forEach(Var::clearUsed);

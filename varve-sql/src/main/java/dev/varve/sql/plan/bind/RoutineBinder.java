@@ -32,6 +32,7 @@ import dev.varve.sql.type.UnsignedType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Binds the calls of users' functions, procedures and aggregates.
@@ -77,12 +78,29 @@ record RoutineBinder(Binder binder, Scope scope) {
               SqlState.WRONG_OBJECT_TYPE, routine.signature(binder.schema()) + " is a procedure")
           .withHint("To call a procedure, use CALL.");
     }
+    return call(call.name(), match, args);
+  }
+
+  /// Calls the function of an operator or a cast, whose parameters the arguments fit.
+  Scalar call(Routine routine, List<Scalar> args) {
+    binder.callsRoutines = true;
+    return call(
+        routine.name(),
+        new Match(
+            routine,
+            IntStream.range(0, args.size()).boxed().toList(),
+            routine.inputs().stream().map(Routine.Parameter::type).toList(),
+            false),
+        args);
+  }
+
+  private Scalar call(String name, Match match, List<Scalar> args) {
+    Routine routine = match.routine();
     Polymorphism placeholders = new Polymorphism();
     List<Scalar> values = complete(match, args, placeholders);
     List<SqlType> types = parameterTypes(routine, values, placeholders);
     return SetReturning.lift(
-        new Scalar.Call(call.name(), RoutineFunctions.plain(routine, types, placeholders), values),
-        scope);
+        new Scalar.Call(name, RoutineFunctions.plain(routine, types, placeholders), values), scope);
   }
 
   /// Binds a call of the name of a user's range or multirange type, or returns null.
@@ -210,7 +228,14 @@ record RoutineBinder(Binder binder, Scope scope) {
     List<Match> matches = overloads.choose(candidates, (_, _) -> false);
     boolean yields = !builtIn || FunctionRegistry.yields(call.name());
     if (matches.isEmpty() && yields) {
-      matches = overloads.choose(candidates, (i, type) -> adapts(args.get(i), type));
+      matches =
+          overloads.choose(
+              candidates,
+              (i, type) ->
+                  adapts(args.get(i), type)
+                      || new UserOperations(binder, scope)
+                              .find(args.get(i), type, CastContext.IMPLICIT)
+                          != null);
     }
     if (builtIn
         && (matches.isEmpty()
@@ -315,7 +340,12 @@ record RoutineBinder(Binder binder, Scope scope) {
         if (positions.get(i) == at) {
           SqlType type = placeholders.resolve(wanted.get(i));
           own.add(
-              type.equals(RowType.RECORD) ? given.get(i) : binder.types.cast(given.get(i), type));
+              type.equals(RowType.RECORD)
+                  ? given.get(i)
+                  : binder.types.cast(
+                      new UserOperations(binder, scope)
+                          .cast(given.get(i), type, CastContext.IMPLICIT),
+                      type));
         }
       }
       values.add(

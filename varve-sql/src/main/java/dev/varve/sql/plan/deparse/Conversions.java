@@ -19,6 +19,7 @@ import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.SqlType.Kind;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.cube.CubeType;
 import dev.varve.sql.type.textsearch.LanguageType;
 import java.util.List;
 import java.util.Objects;
@@ -71,12 +72,24 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
         && symbol.matches("[~?@]|@>|<@" + (left.isArray() || right.isArray() ? "" : "|\\|\\|"))) {
       return operator(symbol, ExtensionKind.LTREE);
     }
+    if (left.isSame(SqlType.INTEGER.array())
+        && symbol.matches("[-+|&#]|@@")
+        && ExtensionKind.INTARRAY.find(schema) != null) {
+      return operator(symbol, ExtensionKind.INTARRAY);
+    }
+    if (symbol.equals("<@>") || left.isSame(CubeType.CUBE)) {
+      owner = symbol.equals("<@>") ? ExtensionKind.EARTHDISTANCE : ExtensionKind.CUBE;
+    }
     return symbol.startsWith("IS") || left.isArray() ? symbol : operator(symbol, owner);
   }
 
   /// Returns a prefix operator, with the schema of its extension if needed.
   String operator(String symbol) {
-    return operator(symbol, symbol.startsWith("%") ? ExtensionKind.HSTORE : null);
+    return operator(
+        symbol,
+        symbol.startsWith("%")
+            ? ExtensionKind.HSTORE
+            : symbol.equals("#") ? ExtensionKind.INTARRAY : null);
   }
 
   private String operator(String symbol, @Nullable ExtensionKind owner) {

@@ -1,5 +1,7 @@
 package dev.varve.sql.plan.deparse;
 
+import dev.varve.sql.catalog.StoredQuery;
+import dev.varve.sql.catalog.UserOperator;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
@@ -8,6 +10,7 @@ import dev.varve.sql.plan.deparse.Term.Form;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Reparsed;
 import dev.varve.sql.syntax.Spelling;
+import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +41,12 @@ record OperatorWriter(ExprWriter exprs) {
   private Term write(Expr.Operation operation, boolean negated) {
     String operator = operation.operator();
     List<Expr> operands = operation.operands();
+    StoredQuery.Binding binding = exprs.meanings.binding(operation.position());
+    if (binding != null
+        && binding.isRoutine()
+        && types().schema().entry(binding.id()).definition() instanceof UserOperator own) {
+      return ofUser(operation, own);
+    }
     Expr first = operands.getFirst();
     return switch (operator) {
       case "and", "or" -> junction(operator.equals("and"), conditions(operation));
@@ -68,6 +77,27 @@ record OperatorWriter(ExprWriter exprs) {
             : binary(operation, negated ? "!" + operator : operator);
       }
     };
+  }
+
+  private Term ofUser(Expr.Operation operation, UserOperator operator) {
+    if (!operation.operator().equals(operator.name())) {
+      throw new Unwritable();
+    }
+    List<String> parts = new ArrayList<>();
+    for (Term operand : exprs.writeAll(operation.operands())) {
+      SqlType type = operator.operands().get(parts.size());
+      parts.add(
+          layout()
+              .operand(
+                  type.definition() instanceof PseudoType
+                      ? operand
+                      : types().implicit(operand, type),
+                  Form.OPERATOR,
+                  false));
+    }
+    parts.add(
+        parts.size() - 1, types().schema().displayName(types().schema().entry(operator.id())));
+    return layout().operation(String.join(" ", parts), exprs.type(operation), Form.OPERATOR);
   }
 
   /// A junction that starts with another of its kind continues that one.

@@ -23,6 +23,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TimeArithmetic;
 import dev.varve.sql.type.plane.FigureType;
+import dev.varve.sql.type.textsearch.LanguageType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -105,7 +106,9 @@ public final class Coercion {
     }
     expect(value, type);
     Scalar named =
-        type.definition() instanceof ObjectIdType && !declaredText.contains(value)
+        (type.definition() instanceof ObjectIdType
+                    || type.definition().equals(LanguageType.REGCONFIG))
+                && !declaredText.contains(value)
             ? objectIds.apply(value, type)
             : null;
     if (named != null) {

@@ -68,7 +68,7 @@ public final class Polymorphism {
         && ranges.computeIfAbsent(isCompatible(placeholder), _ -> range).equals(range);
   }
 
-  static boolean isUnknown(SqlType type) {
+  public static boolean isUnknown(SqlType type) {
     return type.kind() == SqlType.Kind.NULL || type.equals(PseudoType.LITERAL);
   }
 

@@ -152,7 +152,8 @@ public record RoutineOverloads(List<SqlType> types, List<String> names, boolean 
     return true;
   }
 
-  private static boolean isImplicit(SqlType from, SqlType to) {
+  /// Returns whether an argument of one type fits a parameter of another.
+  public static boolean isImplicit(SqlType from, SqlType to) {
     if (from.isArray() && to.isArray()) {
       return isImplicit(from.element(), to.element());
     }

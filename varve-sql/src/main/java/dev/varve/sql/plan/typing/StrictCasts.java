@@ -1,6 +1,7 @@
 package dev.varve.sql.plan.typing;
 
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.UserCast;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Parser;
@@ -18,8 +19,8 @@ import dev.varve.sql.type.jsonpath.JsonPathType;
 import dev.varve.sql.type.plane.FigureType;
 import org.jspecify.annotations.Nullable;
 
-/// The conversions that PostgreSQL has, with those that users have added to a database. Varve's own
-/// types keep all of theirs, except the silent ones from text.
+/// The conversions that PostgreSQL has. Varve's own types keep all of theirs, except the silent
+/// ones from text.
 public record StrictCasts(Schema schema) {
   /// Returns a type's name in the [Signatures], or null if it is not there.
   static @Nullable String nameOf(SqlType given) {
@@ -41,6 +42,17 @@ public record StrictCasts(Schema schema) {
         || (type.isArray()
             ? covers(type.element())
             : type.definition() instanceof EnumType || type.definition() instanceof RowType);
+  }
+
+  /// Returns whether PostgreSQL has a cast between two types, other than through text.
+  public static boolean isListed(SqlType from, SqlType to) {
+    String source = nameOf(from);
+    String target = nameOf(to);
+    return source != null
+        && target != null
+        && from.domain() == null
+        && to.domain() == null
+        && (source.equals(target) || Signatures.cast(source, target) != null);
   }
 
   /// Returns whether a value of one type converts to another.
@@ -75,8 +87,13 @@ public record StrictCasts(Schema schema) {
 
   /// Returns whether a column of one type takes values of another in this session.
   public boolean assigns(SqlType from, SqlType to) {
+    UserCast own = UserCast.find(schema, from.base(), to.base());
     return Casts.canCast(from, to)
-        && (!schema.isStrict() || converts(from, to, CastContext.ASSIGNMENT));
+        && (!schema.isStrict()
+            || (own != null
+                && own.function() == null
+                && own.context().appliesIn(CastContext.ASSIGNMENT))
+            || converts(from, to, CastContext.ASSIGNMENT));
   }
 
   /// Like [#assigns(SqlType, SqlType)], for an expression, which may be a literal of any type.

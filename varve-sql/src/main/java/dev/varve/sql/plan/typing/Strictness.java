@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.UserTypes;
+import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Parser;
@@ -110,6 +111,31 @@ public final class Strictness {
     }
   }
 
+  /// Returns whether PostgreSQL has an operator that takes these operands, or with `exactly` one
+  /// that is declared for them.
+  public boolean hasOperator(String symbol, List<SqlType> given, boolean exactly) {
+    List<List<String>> all = candidates(symbol, given);
+    return exactly
+        ? all.contains(
+            given.stream()
+                .map(
+                    type ->
+                        type.equals(SqlType.VARCHAR) || type.domain() != null
+                            ? ""
+                            : String.valueOf(StrictCasts.nameOf(type)))
+                .toList())
+        : new StrictOverloads(casts, given, true).choose(all) > 0;
+  }
+
+  private List<List<String>> candidates(String name, List<SqlType> given) {
+    return Signatures.of(name).stream()
+        .filter(each -> isAvailable(each.extension(), given))
+        .map(each -> each.forArguments(given.size()))
+        .filter(Objects::nonNull)
+        .distinct()
+        .toList();
+  }
+
   /// Checks `value symbol ANY (array)`.
   public void quantified(String symbol, Scalar value, Scalar array) {
     if (isOn()) {
@@ -142,7 +168,7 @@ public final class Strictness {
         && !symbol.equals("||")
         && PgType.of(declared.getFirst().base()).oid()
             != PgType.of(declared.getLast().base()).oid()) {
-      throw unresolved(symbol, declared, true, 0);
+      throw unresolved(symbol, declared, 0);
     }
   }
 
@@ -153,7 +179,7 @@ public final class Strictness {
     }
     List<SqlType> given = arguments.stream().map(this::typeOf).toList();
     if (FOREIGN_FUNCTIONS.matcher(name).matches()) {
-      throw unresolved(name, given, false, 0);
+      throw unresolved(name, given, 0);
     }
     // The name of a type is also a cast.
     if (given.size() != 1 || Types.find(name) == null) {
@@ -179,17 +205,9 @@ public final class Strictness {
             .allMatch(type -> Polymorphism.isUnknown(type) || StrictCasts.covers(type))) {
       return;
     }
-    StrictOverloads overloads = new StrictOverloads(casts, given, operator);
-    int found =
-        overloads.choose(
-            all.stream()
-                .filter(each -> isAvailable(each.extension(), given))
-                .map(each -> each.forArguments(given.size()))
-                .filter(Objects::nonNull)
-                .distinct()
-                .toList());
+    int found = new StrictOverloads(casts, given, operator).choose(candidates(name, given));
     if (found != 1) {
-      SqlException error = unresolved(name, given, operator, found);
+      SqlException error = unresolved(name, given, found);
       ExtensionKind owner = operator ? null : all.getFirst().extension();
       throw owner == null || isAvailable(owner, given) ? error : error.withHint(installing(owner));
     }
@@ -206,21 +224,12 @@ public final class Strictness {
     return "Run CREATE EXTENSION " + Parser.quote(extension.sqlName()) + " first.";
   }
 
-  private static SqlException unresolved(
-      String name, List<SqlType> given, boolean operator, int found) {
-    List<String> names = given.stream().map(SqlType::standardName).toList();
-    String problem = found == 0 ? "does not exist" : "is not unique";
-    return new SqlException(
-            found == 0 ? SqlState.UNDEFINED_FUNCTION : SqlState.AMBIGUOUS_FUNCTION,
-            operator
-                ? "operator "
-                    + problem
-                    + ": "
-                    + (names.size() == 2 ? names.getFirst() + " " : "")
-                    + name
-                    + " "
-                    + names.getLast()
-                : "function " + name + "(" + String.join(", ", names) + ") " + problem)
+  private static SqlException unresolved(String name, List<SqlType> given, int found) {
+    String missing = FunctionRegistry.describeMissing(name, given);
+    return (found == 0
+            ? new SqlException(SqlState.UNDEFINED_FUNCTION, missing)
+            : new SqlException(
+                SqlState.AMBIGUOUS_FUNCTION, missing.replace("does not exist", "is not unique")))
         .withHint("You might need to add explicit type casts.");
   }
 

@@ -107,7 +107,7 @@ public final class ShardSchema {
         || entry.kind() == EntryKind.TRIGGER
         || entry.kind() == EntryKind.POLICY
         || entry.kind() == EntryKind.PUBLICATION_MEMBER
-        || entry.definition() instanceof DatabaseObject
+        || (entry.definition() instanceof DatabaseObject && entry.kind() != EntryKind.CAST)
         || (home != null
             && home.definition() instanceof Namespace schema
             && schema.isTemporary())) {

@@ -148,6 +148,9 @@ final class ForeignKeys {
       if (!enforces(rows.table, key) || (same && !moved)) {
         continue;
       }
+      if (!same && key.deferral().deferrable() && context.isStrict()) {
+        context.transaction().deferred().addSatisfied(context, rows.table, key);
+      }
       if (Keys.hasNull(row, key.columns())) {
         if (ParentKeys.mixesNulls(key, row)) {
           checkMixedNulls(key, row);

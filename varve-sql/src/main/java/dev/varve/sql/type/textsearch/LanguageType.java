@@ -5,6 +5,7 @@ import dev.varve.sql.type.Conversion;
 import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.Datum;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.ObjectNames;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -12,7 +13,7 @@ import dev.varve.sql.type.TypeContext;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// `regconfig` and `regdictionary`. Both name a [Language], so neither needs the catalog.
+/// `regconfig` and `regdictionary`. Both name a [Language], unless a configuration is a user's.
 public final class LanguageType extends DataType {
   public static final LanguageType REGCONFIG = new LanguageType("regconfig", 3734, 3735);
   public static final LanguageType REGDICTIONARY = new LanguageType("regdictionary", 3769, 3770);
@@ -91,7 +92,12 @@ public final class LanguageType extends DataType {
       return UNACCENT;
     }
     if (!text.matches("-|\\d{1,18}")) {
-      throw missing(text);
+      ObjectNames names = dictionary ? null : context.objectNames();
+      long own = names == null ? 0 : names.searchConfiguration(text);
+      if (own == 0) {
+        throw missing(text);
+      }
+      return of(own);
     }
     return of(text.equals("-") ? 0 : Long.parseLong(text));
   }
@@ -127,5 +133,12 @@ public final class LanguageType extends DataType {
         ? Conversion.implicit(
             (value, _) -> Casts.convert(Integer.toUnsignedLong(((Value) value).oid), target))
         : null;
+  }
+
+  @Override
+  public String text(Object value, TypeContext context) {
+    ObjectNames names = ((Value) value).find() == null ? context.objectNames() : null;
+    String name = names == null ? null : names.searchObject(((Value) value).oid);
+    return name != null ? name : value.toString();
   }
 }

@@ -1,0 +1,5 @@
+/// The extension `earthdistance`.
+@NullMarked
+package dev.varve.sql.function.earthdistance;
+
+import org.jspecify.annotations.NullMarked;
