@@ -39,6 +39,13 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- Brings spring-test and spring-context, which only @VarveTest needs. -->
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <version>${springBoot.version}</version>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -72,7 +79,7 @@
               <arguments combine.children="append">
                 <argument>--module</argument>
                 <argument>dev.varve.junit</argument>
-                <argument>dev.varve.server,org.junit.jupiter.api</argument>
+                <argument>dev.varve.server,org.junit.jupiter.api,spring.beans?,spring.context?,spring.core?,spring.test?</argument>
               </arguments>
             </configuration>
           </execution>

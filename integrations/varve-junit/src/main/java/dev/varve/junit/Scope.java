@@ -33,10 +33,14 @@ final class Scope {
     return database != null ? database : parent != null ? parent.nearest() : template.get();
   }
 
-  synchronized void close() {
+  synchronized void close(IdBlocks ids) {
     closed = true;
     if (database != null) {
-      database.close();
+      try {
+        ids.leave(database);
+      } finally {
+        database.close();
+      }
     }
   }
 }

@@ -18,18 +18,21 @@ import org.jspecify.annotations.Nullable;
 public final class TestDatabase {
   private final Database database;
   private final DatabaseUrl url;
+  private final boolean pgjdbc;
   private @Nullable VarveServer server;
   private boolean closed;
 
-  TestDatabase(Database database) {
+  TestDatabase(Database database, boolean pgjdbc) {
+    this.pgjdbc = pgjdbc;
     this.database = database;
     url = new DatabaseUrl(database);
   }
 
-  /// Returns a URL for Varve's embedded driver. Its connections report PostgreSQL as their product,
-  /// and an error aborts their transaction.
+  /// Returns a URL that needs no port. Its connections are those of pgJDBC if the extension is
+  /// [VarveExtension#throughPgJdbc]. Otherwise they report PostgreSQL as their product, and an
+  /// error aborts their transaction.
   public String jdbcUrl() {
-    return url.asPostgreSql() + "?abort-on-error=true";
+    return pgjdbc ? url.throughPgJdbc() : url.asPostgreSql() + "?abort-on-error=true";
   }
 
   /// Returns a source of connections to [#jdbcUrl].
@@ -83,7 +86,7 @@ public final class TestDatabase {
   }
 
   TestDatabase openClone() {
-    return new TestDatabase(database.openClone());
+    return new TestDatabase(database.openClone(), pgjdbc);
   }
 
   synchronized void stopServer() {

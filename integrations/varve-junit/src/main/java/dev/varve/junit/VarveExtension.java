@@ -3,16 +3,15 @@ package dev.varve.junit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.session.Session;
+import java.io.ByteArrayInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -53,44 +52,60 @@ public final class VarveExtension
   private final List<Setup> steps;
   private final Template template;
 
-  /// By the unique id of their context, in order of start.
-  private final Map<String, Scope> running = new LinkedHashMap<>();
+  /// By the unique id of their context.
+  private final Scopes running;
 
-  /// Creates an extension whose database starts empty.
+  /// Creates an extension with the direct driver, whose database starts empty and is not strict.
   public VarveExtension() {
-    this(null, List.of());
+    this(null, List.of(), false);
   }
 
-  private VarveExtension(@Nullable Path directory, List<Setup> steps) {
+  /// Creates an extension with the connections of pgJDBC, which must be on the class path. Its
+  /// database starts empty, and rejects what PostgreSQL rejects.
+  public static VarveExtension throughPgJdbc() {
+    return new VarveExtension(null, List.of(), true);
+  }
+
+  private VarveExtension(@Nullable Path directory, List<Setup> steps, boolean pgjdbc) {
     this.directory = directory;
     this.steps = steps;
-    template = new Template(directory, steps);
+    template = new Template(directory, steps, pgjdbc);
+    running = new Scopes(template);
   }
 
   /// Returns a copy whose database starts with the data of a store on disk. The store is opened
   /// read-only, and neither changed nor copied.
   public VarveExtension withStore(Path directory) {
-    return new VarveExtension(directory, steps);
+    return new VarveExtension(directory, steps, template.pgjdbc);
   }
 
   /// Returns a copy with a further step.
   public VarveExtension withSetup(Setup step) {
-    return new VarveExtension(directory, Stream.concat(steps.stream(), Stream.of(step)).toList());
+    return new VarveExtension(
+        directory, Stream.concat(steps.stream(), Stream.of(step)).toList(), template.pgjdbc);
   }
 
-  /// Returns a copy with a further step, which runs a SQL script in UTF-8 from the class path.
+  /// Returns a copy with a further step, which runs a SQL script in UTF-8 from the class path. It
+  /// can be the output of `pg_dump`.
   public VarveExtension withScript(String resource) {
     return withSetup(database -> runScript(database, resource));
   }
 
-  private static void runScript(TestDatabase database, String resource)
-      throws IOException, SQLException {
+  static void runScript(TestDatabase database, String resource) throws IOException, SQLException {
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
     try (InputStream in = loader.getResourceAsStream(resource.replaceFirst("^/", ""))) {
       if (in == null) {
         throw new FileNotFoundException(resource + " is not on the class path");
       }
-      database.execute(new String(in.readAllBytes(), UTF_8).replaceFirst("^\uFEFF", ""));
+      byte[] bytes = in.readAllBytes();
+      String script = new String(bytes, UTF_8).replaceFirst("^\uFEFF", "");
+      if (DumpScript.isDump(script)) {
+        try (Session session = database.database().session()) {
+          new DumpScript(session, new ByteArrayInputStream(bytes)).run();
+        }
+      } else {
+        database.execute(script);
+      }
     } catch (SQLException e) {
       throw new SQLException(resource + ": " + e.getMessage(), e.getSQLState(), e);
     }
@@ -101,51 +116,31 @@ public final class VarveExtension
   /// @throws IllegalStateException if none is running, or if several are and this is not the thread
   ///   of one
   public TestDatabase current() {
-    return currentScope().database();
+    return running.current();
   }
 
   /// Returns a source whose connections go to the [#current] database. It suits an object that
   /// outlives a test, such as a Spring context. Do not pool its connections.
   public DataSource dataSource() {
-    return new UrlDataSource(() -> current().jdbcUrl());
-  }
-
-  private synchronized Scope currentScope() {
-    List<Scope> innermost = new ArrayList<>(running.values());
-    running.values().forEach(scope -> innermost.remove(scope.parent));
-    for (Scope scope : innermost.reversed()) {
-      if (scope.thread == Thread.currentThread() || innermost.size() == 1) {
-        return scope;
-      }
-    }
-    throw new IllegalStateException(
-        innermost.isEmpty()
-            ? "no test of this extension is running; register it with @RegisterExtension"
-            : "several tests are running; pass the test's TestDatabase to this thread");
+    return new UrlDataSource(running::sharedUrl);
   }
 
   private synchronized Scope scope(ExtensionContext context) {
     String id = context.getUniqueId();
-    if (!running.containsKey(id)) {
+    if (running.find(id) == null) {
       Scope parent = enclosing(context);
       // An extension in an instance field sees only one test.
       boolean single = parent == null && context.getTestMethod().isPresent();
       onEnd(single ? context : context.getRoot(), template, template::close);
-      Scope scope = new Scope(template, parent);
-      running.put(id, scope);
-      onEnd(context, scope, () -> remove(id).close());
+      onEnd(context, running.start(id, parent), () -> running.end(id));
     }
-    return requireNonNull(running.get(id));
+    return requireNonNull(running.find(id));
   }
 
   private @Nullable Scope enclosing(ExtensionContext context) {
     ExtensionContext parent = context.getParent().orElse(null);
-    Scope scope = parent == null ? null : running.get(parent.getUniqueId());
+    Scope scope = parent == null ? null : running.find(parent.getUniqueId());
     return parent == null || scope != null ? scope : enclosing(parent);
-  }
-
-  private synchronized Scope remove(String id) {
-    return requireNonNull(running.remove(id));
   }
 
   private static void onEnd(ExtensionContext context, Object key, Runnable action) {

@@ -4,6 +4,7 @@ import dev.varve.sql.jdbc.VarveDriver;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -25,6 +26,8 @@ final class EmbeddedDefaults implements BeanFactoryPostProcessor {
           "spring.quartz.jdbc.initialize-schema",
           "spring.session.jdbc.initialize-schema");
 
+  private static final String POOL = "spring.datasource.hikari.";
+  private static final String IN_MEMORY = "jdbc:varve:(postgresql:|pg:)?mem:.*";
   private static final String LOCATIONS = "spring.flyway.locations";
   private static final String JPA_ACTION =
       "spring.jpa.properties.jakarta.persistence.schema-generation.database.action";
@@ -38,7 +41,15 @@ final class EmbeddedDefaults implements BeanFactoryPostProcessor {
   @Override
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
     Map<String, Object> defaults = new HashMap<>();
-    String url = environment.getProperty("spring.datasource.url", "");
+    // Unless a property has the prefix, Spring Boot takes a variable named VARVE for their record.
+    defaults.put("varve.in-memory", false);
+    environment
+        .getPropertySources()
+        .addLast(new MapPropertySource("varveDefaults", new HashMap<>(defaults)));
+    String url =
+        Binder.get(environment)
+            .bind(POOL + "jdbc-url", String.class)
+            .orElseGet(() -> environment.getProperty("spring.datasource.url", ""));
     if (url.startsWith("jdbc:varve:")) {
       defaults.put("spring.datasource.driver-class-name", VarveDriver.class.getName());
     }
@@ -56,7 +67,8 @@ final class EmbeddedDefaults implements BeanFactoryPostProcessor {
     environment.getPropertySources().addLast(new MapPropertySource("varveDefaults", defaults));
     if (replaced
         || url.startsWith("jdbc:varve:")
-        || isDefinedBy(beans, "dataSource", VarveAutoConfiguration.class.getName())) {
+        || (!poolNamesDatabase(environment)
+            && isDefinedBy(beans, "dataSource", VarveAutoConfiguration.class.getName()))) {
       resolveVendor();
     }
   }
@@ -80,9 +92,12 @@ final class EmbeddedDefaults implements BeanFactoryPostProcessor {
       return false;
     }
     if (!isDefinedBy(beans, sources[0], VarveAutoConfiguration.class.getName())) {
-      return url.matches("jdbc:varve:(postgresql:)?mem:.*")
+      return url.matches(IN_MEMORY)
           && isDefinedBy(beans, sources[0], "org.springframework.boot.jdbc.autoconfigure.")
           && beans.containsBeanDefinition("jdbcConnectionDetails");
+    }
+    if (poolNamesDatabase(environment)) {
+      return url.matches(IN_MEMORY);
     }
     VarveProperties properties =
         Binder.get(environment).bindOrCreate("varve", VarveProperties.class);
@@ -99,5 +114,11 @@ final class EmbeddedDefaults implements BeanFactoryPostProcessor {
     return beans.containsBeanDefinition(name)
         && beans.getBeanDefinition(name) instanceof AnnotatedBeanDefinition definition
         && definition.getMetadata().getClassName().startsWith(prefix);
+  }
+
+  /// Returns whether HikariCP's own properties say where its connections go.
+  static boolean poolNamesDatabase(ConfigurableEnvironment environment) {
+    return Stream.of("jdbc-url", "data-source-class-name", "data-source-j-n-d-i")
+        .anyMatch(name -> Binder.get(environment).bind(POOL + name, String.class).isBound());
   }
 }

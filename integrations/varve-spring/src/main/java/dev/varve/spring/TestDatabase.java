@@ -21,8 +21,9 @@ final class TestDatabase extends HikariDataSource {
 
   private final Database database = Database.owning(Varve.inMemory());
 
-  private TestDatabase() {
-    setDataSource(VarveDataSource.asPostgreSql(database));
+  private TestDatabase(boolean pgjdbc) {
+    setDataSource(
+        pgjdbc ? VarveDataSource.throughPgJdbc(database) : VarveDataSource.asPostgreSql(database));
   }
 
   /// Spring Boot decides whether a test's data source is replaced, but can only supply H2, HSQLDB
@@ -41,7 +42,13 @@ final class TestDatabase extends HikariDataSource {
             != EmbeddedDatabaseConnection.NONE) {
           return false;
         }
-        RootBeanDefinition own = new RootBeanDefinition(TestDatabase.class, TestDatabase::new);
+        boolean pgjdbc =
+            environment.getProperty("varve.pgjdbc", Boolean.class, false)
+                || environment
+                    .getProperty("spring.datasource.url", "")
+                    .startsWith("jdbc:varve:pg:");
+        RootBeanDefinition own =
+            new RootBeanDefinition(TestDatabase.class, () -> new TestDatabase(pgjdbc));
         own.setPrimary(found.isPrimary());
         ((BeanDefinitionRegistry) beans).removeBeanDefinition(name);
         ((BeanDefinitionRegistry) beans).registerBeanDefinition(name, own);

@@ -20,12 +20,12 @@ import javax.sql.DataSource;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionEvaluationReport;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -41,7 +41,6 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
-import org.springframework.util.ClassUtils;
 
 /// Opens a store and provides the beans that use it. Each yields to one that the application
 /// defines.
@@ -110,13 +109,23 @@ public final class VarveAutoConfiguration {
   @Conditional(NoOtherDatabase.class)
   @ConfigurationProperties("spring.datasource.hikari")
   HikariDataSource dataSource(
-      Database database, VarveProperties properties, ConfigurableListableBeanFactory beans) {
+      Database database,
+      VarveProperties properties,
+      ConfigurableListableBeanFactory beans,
+      ConfigurableEnvironment environment) {
     boolean ownStore = !EmbeddedDefaults.isDefinedBy(beans, "varveStore", getClass().getName());
     HikariDataSource pool = new HikariDataSource();
+    if (EmbeddedDefaults.poolNamesDatabase(environment)) {
+      pool.setUsername(environment.getProperty("spring.datasource.username"));
+      pool.setPassword(environment.getProperty("spring.datasource.password"));
+      return pool;
+    }
     pool.setDataSource(
-        properties.reportsPostgreSql(ownStore, beans.getBeanClassLoader())
-            ? VarveDataSource.asPostgreSql(database)
-            : new VarveDataSource(database));
+        properties.pgjdbc()
+            ? VarveDataSource.throughPgJdbc(database)
+            : properties.reportsPostgreSql(ownStore, beans.getBeanClassLoader())
+                ? VarveDataSource.asPostgreSql(database)
+                : new VarveDataSource(database));
     return pool;
   }
 
@@ -133,22 +142,10 @@ public final class VarveAutoConfiguration {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
       return !context.getEnvironment().containsProperty("spring.datasource.url")
-          && !context.getEnvironment().containsProperty("spring.datasource.jndi-name");
-    }
-  }
-
-  /// An application that only replaces its embedded database keeps Spring Boot's caches, whose
-  /// values need not be serializable.
-  static final class NoOtherCache implements Condition {
-    @Override
-    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-      ConfigurableListableBeanFactory beans = requireNonNull(context.getBeanFactory());
-      boolean configured =
-          Binder.get(context.getEnvironment()).bind("varve", VarveProperties.class).isBound()
-              || !EmbeddedDefaults.isDefinedBy(
-                  beans, "varveStore", VarveAutoConfiguration.class.getName());
-      return (configured || !ClassUtils.isPresent(BOOT_CACHES, context.getClassLoader()))
-          && !context.getEnvironment().containsProperty("spring.cache.type");
+          && !context.getEnvironment().containsProperty("spring.datasource.jndi-name")
+          && !ConditionEvaluationReport.get(requireNonNull(context.getBeanFactory()))
+              .getExclusions()
+              .contains(DataSourceAutoConfiguration.class.getName());
     }
   }
 

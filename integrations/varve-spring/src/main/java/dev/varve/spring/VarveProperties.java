@@ -19,6 +19,8 @@ import org.springframework.util.ClassUtils;
 /// @param keyProvider the source of the encryption key, such as `file:PATH` or `env:VARIABLE`
 /// @param options store options by name; if there are none, a store uses its saved ones
 /// @param product the product that the data source reports; null to choose by the application
+/// @param pgjdbc whether the data source has the connections of pgJDBC, as a `jdbc:varve:pg:` URL
+///   has
 @ConfigurationProperties(prefix = "varve", ignoreUnknownFields = false)
 public record VarveProperties(
     @Nullable Path directory,
@@ -26,7 +28,8 @@ public record VarveProperties(
     @Nullable String keyProvider,
     @DefaultValue Map<String, String> options,
     @DefaultValue Caches cache,
-    @Nullable Product product) {
+    @Nullable Product product,
+    boolean pgjdbc) {
   /// Libraries that choose their SQL by the product's name.
   private static final List<String> NEED_POSTGRESQL =
       List.of(
@@ -51,6 +54,17 @@ public record VarveProperties(
   @ConstructorBinding
   public VarveProperties {}
 
+  /// Creates properties for the direct driver.
+  public VarveProperties(
+      @Nullable Path directory,
+      boolean inMemory,
+      @Nullable String keyProvider,
+      Map<String, String> options,
+      Caches cache,
+      @Nullable Product product) {
+    this(directory, inMemory, keyProvider, options, cache, product, false);
+  }
+
   /// Creates properties that leave the product to the starter.
   public VarveProperties(
       @Nullable Path directory,
@@ -72,6 +86,9 @@ public record VarveProperties(
 
   /// An application that worked with release 0.1.1 keeps the product name that it had.
   boolean reportsPostgreSql(boolean ownStore, @Nullable ClassLoader loader) {
+    if (pgjdbc) {
+      return true;
+    }
     return product != null
         ? product == Product.POSTGRESQL
         : !(ownStore || namesStore())

@@ -1,10 +1,9 @@
 package dev.varve.cli.sql;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.varve.cli.console.Console;
 import dev.varve.cli.text.Amounts;
-import dev.varve.sql.function.Encodings;
+import dev.varve.sql.script.ScriptCopy;
+import dev.varve.sql.script.ScriptLines;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.setting.Notice;
@@ -18,6 +17,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Executors;
@@ -72,13 +72,14 @@ public final class ScriptRunner implements AutoCloseable {
     while (!script.isAtEnd() && !commands.quit && (first == null || goesOn())) {
       String line = script.next();
       SqlState failure;
-      if (line.stripLeading().startsWith("\\") && isBlank(pending.toString())) {
+      if (line.stripLeading().startsWith("\\") && ScriptLines.isBlank(pending.toString())) {
         failure = commands.run(line, script.number());
       } else {
         if (pending.append(line).length() > Parser.MAX_LENGTH) {
           throw ScriptLines.tooLong(firstLine);
         }
-        if (!script.isAtEnd() && !(mayEnd(line) && Parser.isComplete(standard(pending)))) {
+        if (!script.isAtEnd()
+            && !(ScriptLines.mayEnd(line) && Parser.isComplete(standard(pending)))) {
           continue;
         }
         failure = run(standard(pending), firstLine, script);
@@ -94,22 +95,8 @@ public final class ScriptRunner implements AutoCloseable {
     return continues && !console.interruption().isAsked();
   }
 
-  private static boolean mayEnd(String line) {
-    return line.stripTrailing().endsWith(";")
-        || (line.contains(";") && (line.contains("--") || line.contains("*/")));
-  }
-
   private String standard(StringBuilder text) {
     return backslashEscapes ? Spelling.withEscapeStrings(text.toString()) : text.toString();
-  }
-
-  /// Returns whether the text has only white space and complete comments.
-  private static boolean isBlank(String text) {
-    try {
-      return Parser.split(text).isEmpty();
-    } catch (SqlException _) {
-      return false;
-    }
   }
 
   /// Names the file of the script that is about to run, for `\ir`.
@@ -144,8 +131,7 @@ public final class ScriptRunner implements AutoCloseable {
     }
     String value = set.values().getFirst();
     switch (set.name().text()) {
-      case "client_encoding" ->
-          script.encoding(value.equalsIgnoreCase("sql_ascii") ? UTF_8 : Encodings.charset(value));
+      case "client_encoding" -> script.clientEncoding(value);
       case "standard_conforming_strings" ->
           backslashEscapes = !(Boolean) Casts.convert(value, SqlType.BOOLEAN);
       default -> {
@@ -163,7 +149,10 @@ public final class ScriptRunner implements AutoCloseable {
     Command command = Command.parse(sql);
     try {
       if (command.statement() instanceof Statement.Copy copy && copy.in()) {
-        done(true, ScriptCopy.load(session, sql, copy, script));
+        done(
+            true,
+            ScriptCopy.load(
+                data -> session.copy(sql, data, OutputStream.nullOutputStream()), copy, script));
       } else if (setsNotation(command.statement(), script)) {
         done(false, 0);
       } else {

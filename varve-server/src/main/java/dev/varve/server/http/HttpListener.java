@@ -5,13 +5,12 @@ import dev.varve.server.auth.Tls;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.forward.Tunnels;
+import dev.varve.server.resp.EventLoops;
 import dev.varve.server.session.Service;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpServerCodec;
@@ -49,10 +48,8 @@ public final class HttpListener implements AutoCloseable {
     SslContext tls = Tls.serverContext(service.config());
     routes = new Routes(service);
     loop =
-        new MultiThreadIoEventLoopGroup(
-            1,
-            service.vitals().watching(new DefaultThreadFactory("varve-http"), () -> stopping),
-            NioIoHandler.newFactory());
+        EventLoops.create(
+            1, service.vitals().watching(new DefaultThreadFactory("varve-http"), () -> stopping));
     var _ =
         loop.scheduleAtFixedRate(
             () -> workers.execute(routes::tick), 0, History.STEP_SECONDS, TimeUnit.SECONDS);

@@ -16,10 +16,8 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
@@ -51,10 +49,9 @@ public final class RespListener implements AutoCloseable {
     SslContext tls = Tls.serverContext(config);
     int threads = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8);
     loops =
-        new MultiThreadIoEventLoopGroup(
+        EventLoops.create(
             threads,
-            service.vitals().watching(new DefaultThreadFactory("varve-resp"), () -> stopping),
-            NioIoHandler.newFactory());
+            service.vitals().watching(new DefaultThreadFactory("varve-resp"), () -> stopping));
     try {
       if (!config.text(Setting.PORT).equals("off")) {
         listen(config, tls);

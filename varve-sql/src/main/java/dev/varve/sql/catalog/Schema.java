@@ -319,7 +319,7 @@ public final class Schema {
     }
     throw new SqlException(
             SqlState.UNDEFINED_TABLE,
-            "table " + Names.quote(name.qualified()) + " does not exist" + suggest(name))
+            "relation " + Names.quote(name.qualified()) + " does not exist" + suggest(name))
         .at(name.position());
   }
 

@@ -64,6 +64,9 @@ record CatalogExecutor(DdlContext ddl) {
       }
       case CatalogCommand.OfRoutine routine ->
           new RoutineDefinitions(ddl).execute(routine.command());
+      case CatalogCommand.ChangeComments change -> {
+        return new Comments(ddl).change(change);
+      }
       case CatalogCommand.Comment comment -> new Comments(ddl).set(comment);
       case CatalogCommand.DiscardTemporary _ ->
           TemporaryObjects.drop(ddl, ddl.schema().path().temporary());

@@ -115,7 +115,7 @@ record ColumnDefinitions(TableDraft draft) {
                 + " in column generation expression");
       }
     }
-    if (!(value.isConstant() || value.isImmutableAs(column.type()))) {
+    if (!(value.isConstant() || value.isImmutable())) {
       throw new SqlException(
           SqlState.INVALID_OBJECT_DEFINITION, "generation expression is not immutable");
     }

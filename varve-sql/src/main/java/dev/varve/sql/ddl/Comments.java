@@ -2,16 +2,23 @@ package dev.varve.sql.ddl;
 
 import static dev.varve.sql.ddl.DdlContext.error;
 
+import dev.varve.sql.catalog.CommentKey;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.setting.Notice;
 import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +52,73 @@ record Comments(DdlContext ddl) {
                 ? targets.tableOfIndex(comment.name())
                 : targets.owned(comment.kind(), comment.name());
     ddl.put(entry.withComment(part(entry, comment), comment.text()));
+  }
+
+  /// Changes or moves comments, and returns their number. A comment is stored with its object, so
+  /// one that is moved to no object is dropped.
+  long change(CatalogCommand.ChangeComments change) {
+    if (!ddl.statement().rights().isSuperuser(ddl.statement().caller().user())) {
+      throw new SqlException(
+          SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for table pg_description");
+    }
+    List<SqlType> types = new ArrayList<>(Collections.nCopies(6, SqlType.BIGINT));
+    types.add(SqlType.TEXT);
+    Set<CommentKey> removed = new HashSet<>();
+    Map<CommentKey, String> added = new HashMap<>();
+    ddl.statement()
+        .query(
+            change.query(),
+            types,
+            row -> {
+              removed.add(key(row, 0));
+              if (change.tag().equals("UPDATE")
+                  && added.put(key(row, 3), (String) required(row[6])) != null) {
+                throw commentedTwice();
+              }
+            });
+    for (Entry entry : List.copyOf(ddl.schema().catalog().entries())) {
+      CommentKey.partsOf(entry)
+          .forEach(
+              (key, part) -> {
+                String text = added.remove(key);
+                if (text != null && !removed.contains(key) && entry.comments().containsKey(part)) {
+                  throw commentedTwice();
+                }
+                if (text != null || removed.contains(key)) {
+                  checkLength(text);
+                  ddl.put(ddl.schema().entry(entry.id()).withComment(part, text));
+                }
+              });
+    }
+    added
+        .values()
+        .forEach(
+            text ->
+                ddl.statement()
+                    .notice(
+                        Notice.warning(
+                            SqlState.WARNING,
+                            "the comment "
+                                + Values.describe(text)
+                                + " belongs to no object, and is dropped")));
+    return removed.size();
+  }
+
+  private static CommentKey key(@Nullable Object[] row, int at) {
+    return new CommentKey(
+        (Long) required(row[at]), (Long) required(row[at + 1]), (Long) required(row[at + 2]));
+  }
+
+  private static Object required(@Nullable Object value) {
+    if (value == null) {
+      throw new SqlException(
+          SqlState.NOT_NULL_VIOLATION, "pg_description cannot hold a null value");
+    }
+    return value;
+  }
+
+  private static SqlException commentedTwice() {
+    return new SqlException(SqlState.UNIQUE_VIOLATION, "an object can have only one comment");
   }
 
   private String part(Entry entry, CatalogCommand.Comment comment) {

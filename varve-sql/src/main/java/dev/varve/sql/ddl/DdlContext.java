@@ -245,7 +245,7 @@ record DdlContext(
             && (!statement().caller().isAdministrator()
                 || RESERVED_NAME.matcher(name.text()).matches())
             && schema().findTable(new Name("pg_catalog", name.text(), 0)) != null)) {
-      throw error(SqlState.DUPLICATE_TABLE, "a table, view or index named", name, "already exists");
+      throw error(SqlState.DUPLICATE_TABLE, "relation", name, "already exists");
     }
     if (schema().catalog().find(new Catalog.Key(namespace, true, name.text())) != null) {
       throw error(SqlState.DUPLICATE_OBJECT, "type", name, "already exists");

@@ -100,8 +100,10 @@ final class Drops {
     if (!cascade && !cascaded.isEmpty()) {
       throw new SqlException(
               SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
-              "cannot drop %s, because %s depends on it; drop that first or use CASCADE"
-                  .formatted(subject, cascaded.getFirst()))
+              "cannot drop "
+                  + subject.replaceAll("\"([a-z_][a-z0-9_]*)\"", "$1")
+                  + " because other objects depend on it")
+          .withHint("Use DROP ... CASCADE to drop the dependent objects too.")
           .withDetail(lines("", " depends on it"));
     }
     if (!silent && !cascaded.isEmpty()) {

@@ -189,7 +189,10 @@ record IndexDefinitions(TableDraft draft) {
   /// A time series stores its rows in time order, so its primary key is a unique constraint.
   private Index.Origin origin(boolean primary, Name at) {
     if (primary && draft.build().declaredPrimaryKey() != null) {
-      throw draft.invalid("can have only one primary key").at(at.position());
+      throw new SqlException(
+              SqlState.INVALID_TABLE_DEFINITION,
+              "multiple primary keys for table " + Names.quote(draft.name) + " are not allowed")
+          .at(at.position());
     }
     return primary && draft.series == null ? Index.Origin.PRIMARY_KEY : Index.Origin.UNIQUE;
   }

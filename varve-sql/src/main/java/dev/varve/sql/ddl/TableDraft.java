@@ -237,7 +237,10 @@ final class TableDraft {
           SqlState.UNDEFINED_COLUMN,
           "column",
           column,
-          "does not exist in table " + Names.quote(name) + Names.suggest(column.text(), names));
+          "of relation "
+              + Names.quote(name)
+              + " does not exist"
+              + Names.suggest(column.text(), names));
     }
     return names.indexOf(column.text());
   }

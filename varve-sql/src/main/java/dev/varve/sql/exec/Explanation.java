@@ -167,6 +167,11 @@ final class Explanation {
   private PlanDocument node(PlanText.Line line) {
     PlanDocument node = new PlanDocument();
     node.fields.put("Node Type", line.title());
+    if (line.operator() instanceof Rel.Scan scan) {
+      node.fields.put("Relation Name", scan.table().name().replaceFirst("^pg_catalog\\.", ""));
+    } else if (line.operator() == null && line.title().matches("(Insert|Update|Delete|Merge) .*")) {
+      node.fields.put("Operation", line.title().substring(0, line.title().indexOf(' ')));
+    }
     if (line.operator() != null && options.costs()) {
       node.fields.put("Plan Rows", estimate(line.operator()));
     }

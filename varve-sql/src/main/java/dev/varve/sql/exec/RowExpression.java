@@ -102,11 +102,6 @@ public final class RowExpression implements RowRules.Expression {
         || value.equals(Scalars.cast(layout.get(position), type));
   }
 
-  /// Like [#isImmutable], for the value converted to a type.
-  public boolean isImmutableAs(SqlType type) {
-    return Immutability.holds(Scalars.cast(value, type));
-  }
-
   /// Returns the positions of the columns that the expression reads.
   public Set<Integer> columns() {
     return read.stream().map(layout::indexOf).collect(Collectors.toSet());

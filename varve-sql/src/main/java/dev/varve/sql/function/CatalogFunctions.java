@@ -2,13 +2,20 @@ package dev.varve.sql.function;
 
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Spelling;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +35,15 @@ final class CatalogFunctions {
     table.add(
         "pg_is_in_recovery() boolean",
         a -> a.context().settings().show(SettingTable.IN_HOT_STANDBY).equals("on"),
+        STABLE);
+    table.add("pg_is_wal_replay_paused() boolean", CatalogFunctions::isReplayPaused, STABLE);
+    table.add(
+        "pg_show_all_settings() text",
+        TableFunction.rows(
+            SystemTable.named("pg_settings").table().columns().stream()
+                .map(column -> column.name() + " " + column.type().name())
+                .collect(Collectors.joining(", ")),
+            CatalogFunctions::settings),
         STABLE);
     table.add("quote_ident(text) text", a -> Spelling.name(a.text(0)));
 
@@ -67,5 +83,24 @@ final class CatalogFunctions {
     return Parser.quote(word).equals(word)
         ? new Object[] {word, "U", true, "unreserved", "can be bare label"}
         : new Object[] {word, "R", false, "reserved", "requires AS"};
+  }
+
+  /// A follower never pauses.
+  private static boolean isReplayPaused(Arguments a) {
+    if (!a.context().settings().show(SettingTable.IN_HOT_STANDBY).equals("on")) {
+      throw new SqlException(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "recovery is not in progress");
+    }
+    return false;
+  }
+
+  private static Iterator<@Nullable Object[]> settings(Arguments a) {
+    List<@Nullable Object[]> rows = new ArrayList<>();
+    a.context()
+        .query(
+            "TABLE pg_catalog.pg_settings",
+            SystemTable.named("pg_settings").table().columns().stream().map(Column::type).toList(),
+            row -> rows.add(row.clone()));
+    return rows.iterator();
   }
 }

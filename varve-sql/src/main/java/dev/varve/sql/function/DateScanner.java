@@ -265,7 +265,7 @@ final class DateScanner {
     if (get(Code.TZH) < 0 || get(Code.TZH) > 15 || get(Code.TZM) < 0 || get(Code.TZM) > 59) {
       throw new SqlException(
           SqlState.INVALID_TIME_ZONE_DISPLACEMENT_VALUE,
-          "time zone displacement out of range: " + Values.describe(text));
+          "time zone displacement out of range: " + Values.quoteInput(text));
     }
     return DateTimes.checked(
         local - offsetSign * (get(Code.TZH) * 60L + get(Code.TZM)) * 60_000_000);
@@ -388,13 +388,13 @@ final class DateScanner {
 
   private SqlException invalid(Part part) {
     return error(
-        "invalid value " + Values.describe(text.substring(at)) + " for \"" + part.text() + "\"");
+        "invalid value " + Values.quoteInput(text.substring(at)) + " for \"" + part.text() + "\"");
   }
 
   private SqlException outOfRange() {
     return new SqlException(
         SqlState.DATETIME_FIELD_OVERFLOW,
-        "date/time field value out of range: " + Values.describe(text));
+        "date/time field value out of range: " + Values.quoteInput(text));
   }
 
   private static SqlException error(String message) {

@@ -111,7 +111,11 @@ final class FigureFunctions {
           a -> contains(figure(a, 0), figure(a, 1)) && contains(figure(a, 1), figure(a, 0)));
       f.add("<<" + pair, a -> precedes(a, 0, 0));
       f.add(">>" + pair, a -> precedes(a, 1, 0));
+      f.add("<<|" + pair, a -> precedes(a, 0, 1));
+      f.add("|>>" + pair, a -> precedes(a, 1, 1));
     }
+    f.add("<<| <^(point, point) bool", a -> a.point(0).y() + EPSILON < a.point(1).y());
+    f.add("|>> >^(point, point) bool", a -> a.point(0).y() > a.point(1).y() + EPSILON);
   }
 
   private static Figure figure(Arguments a, int index) {

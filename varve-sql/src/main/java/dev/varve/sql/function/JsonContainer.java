@@ -9,6 +9,7 @@ import dev.varve.sql.type.RowValue;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Strict;
 import dev.varve.sql.type.UnsignedType;
 import dev.varve.sql.type.Values;
 import java.math.BigDecimal;
@@ -119,6 +120,11 @@ final class JsonContainer {
       throw new SqlException(
           binary == null ? SqlState.NULL_VALUE_NOT_ALLOWED : SqlState.INVALID_PARAMETER_VALUE,
           "null value not allowed for object key");
+    }
+    if (type.isJson()) {
+      Strict.reject(
+          SqlState.INVALID_PARAMETER_VALUE,
+          "key value must be scalar, not array, composite, or json");
     }
     if (key instanceof ArrayValue || key instanceof RowValue) {
       throw Builtins.invalid("key value must be scalar, not array or composite");

@@ -11,6 +11,7 @@ import dev.varve.sql.type.RowValue;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Strict;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -31,7 +32,14 @@ final class JsonRecords {
     JsonFunctions.addBoth(
         f,
         "JSON_populate_recordset(any, JSON) any",
-        TableFunction.values(a -> JsonFunctions.each(objects(a), object -> populate(a, object))),
+        TableFunction.values(
+            a -> {
+              if (a.values()[0] == null && a.types().getFirst().equals(RowType.RECORD)) {
+                Strict.reject(
+                    SqlState.FEATURE_NOT_SUPPORTED, "could not determine row type for the result");
+              }
+              return JsonFunctions.each(objects(a), object -> populate(a, object));
+            }),
         ACCEPTS_NULL);
     JsonFunctions.addBoth(
         f,

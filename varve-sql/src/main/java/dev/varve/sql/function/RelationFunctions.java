@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgRelation;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.syntax.RoutineCommand;
 import dev.varve.sql.type.ObjectId;
 import dev.varve.sql.type.TextCase;
 import java.util.List;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Functions that system views and clients call on the identifier of a relation.
 final class RelationFunctions {
-  private static final long UPDATE_AND_INSERT = 4 | 8;
+  private static final long UPDATE = 4;
+  private static final long INSERT = 8;
   private static final long DELETE = 16;
 
   private RelationFunctions() {}
@@ -77,10 +79,36 @@ final class RelationFunctions {
 
   private static Object events(Arguments a) {
     List<Boolean> columns = assignable(a, find(a));
-    return columns == null ? 0 : DELETE | (columns.contains(true) ? UPDATE_AND_INSERT : 0);
+    return triggered(a)
+        | (columns == null ? 0 : DELETE | (columns.contains(true) ? UPDATE | INSERT : 0));
+  }
+
+  /// Returns the events of the relation's `INSTEAD OF` triggers, if the last argument includes
+  /// them.
+  private static long triggered(Arguments a) {
+    PgRelation relation = find(a);
+    if (relation == null || !(Boolean) a.get(a.count() - 1)) {
+      return 0;
+    }
+    return a.context().schema().catalog().triggers(relation.entry().id()).stream()
+        .filter(trigger -> trigger.timing() == RoutineCommand.Timing.INSTEAD_OF)
+        .flatMap(trigger -> trigger.events().stream())
+        .distinct()
+        .mapToLong(
+            event ->
+                switch (event) {
+                  case INSERT -> INSERT;
+                  case UPDATE -> UPDATE;
+                  case DELETE -> DELETE;
+                  default -> 0;
+                })
+        .sum();
   }
 
   private static Object isUpdatable(Arguments a) {
+    if ((triggered(a) & (UPDATE | DELETE)) == (UPDATE | DELETE)) {
+      return a.integer(1) > 0;
+    }
     PgRelation relation = find(a);
     List<Boolean> columns = assignable(a, relation);
     if (relation == null || columns == null) {

@@ -3,6 +3,7 @@ package dev.varve.sql.function;
 import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 
+import dev.varve.sql.catalog.Enumeration;
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.EnumType;
@@ -11,6 +12,7 @@ import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Strict;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +22,10 @@ final class TypeFunctions {
   private TypeFunctions() {}
 
   static void addTo(Builtins table) {
-    table.add("enum_first(anyenum) anyenum", a -> labels(a).getFirst(), ACCEPTS_NULL, STABLE);
-    table.add("enum_last(anyenum) anyenum", a -> labels(a).getLast(), ACCEPTS_NULL, STABLE);
+    table.add(
+        "enum_first(anyenum) anyenum", a -> usable(a, labels(a).getFirst()), ACCEPTS_NULL, STABLE);
+    table.add(
+        "enum_last(anyenum) anyenum", a -> usable(a, labels(a).getLast()), ACCEPTS_NULL, STABLE);
     table.add("enum_range(anyenum) anyarray", a -> range(a, null, null), ACCEPTS_NULL, STABLE);
     table.add(
         "enum_range(anyenum, anyenum) anyarray",
@@ -67,6 +71,13 @@ final class TypeFunctions {
     return labels;
   }
 
+  private static EnumValue usable(Arguments a, EnumValue label) {
+    if (Strict.isOn()) {
+      Enumeration.requireCommitted(a.context().schema(), label);
+    }
+    return label;
+  }
+
   private static Object range(Arguments a, @Nullable Object from, @Nullable Object to) {
     EnumType type = (EnumType) a.resultType().element().definition();
     return ArrayValue.of(
@@ -74,6 +85,7 @@ final class TypeFunctions {
         type.values().stream()
             .filter(label -> from == null || type.compare(label, from) >= 0)
             .filter(label -> to == null || type.compare(label, to) <= 0)
+            .map(label -> usable(a, label))
             .toArray());
   }
 

@@ -13,14 +13,21 @@ import java.sql.SQLException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// A copy of a binary value. Changing it does not change the row.
+/// A copy of a binary value. Only the changes of a large object are stored.
 final class BytesBlob implements Blob {
   private byte @Nullable [] content;
 
   /// The array has spare capacity after a write.
   private int size;
 
+  private final LargeObjects.@Nullable Origin origin;
+
   BytesBlob(byte[] content) {
+    this(content, null);
+  }
+
+  BytesBlob(byte[] content, LargeObjects.@Nullable Origin origin) {
+    this.origin = origin;
     this.content = content.clone();
     size = content.length;
   }
@@ -133,6 +140,9 @@ final class BytesBlob implements Blob {
     int source = offset(from + 1L, length, bytes.length);
     int offset = offset(position, (int) length());
     requireFits((long) offset + length);
+    if (origin != null) {
+      origin.write(offset, Arrays.copyOfRange(bytes, source, source + length));
+    }
     size = Math.max(size, offset + length);
     if (size > content().length) {
       content = Arrays.copyOf(content(), size + size / 2);
@@ -150,6 +160,9 @@ final class BytesBlob implements Blob {
   @Override
   public void truncate(long length) throws SQLException {
     offset(1, length, (int) length());
+    if (origin != null) {
+      origin.truncate(length);
+    }
     size = (int) length;
   }
 

@@ -3,11 +3,14 @@ package dev.varve.sql.jdbc;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.session.Command;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.syntax.Statement.Dml;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
@@ -63,14 +66,28 @@ interface GeneratedKeys {
     return position;
   }
 
-  /// Collects the keys of one execution.
-  record Collector(Table table, List<Integer> columns, List<Object[]> written) {
-    SqlResult result() {
-      List<ResultColumn> header =
+  /// Returns whether a statement names its keys itself, with `RETURNING`.
+  static boolean areReturnedBy(Command command) {
+    return command.returnsRows() && command.statement() instanceof Dml;
+  }
+
+  /// Collects the keys of one execution: the values at `columns` of each row.
+  record Collector(List<ResultColumn> header, List<Integer> columns, List<Object[]> written) {
+    Collector(Table table, List<Integer> columns) {
+      this(
           columns.stream()
               .map(table.columns()::get)
               .map(c -> new ResultColumn(c.name(), c.type(), table.name(), !c.notNull()))
-              .toList();
+              .toList(),
+          columns,
+          new ArrayList<>());
+    }
+
+    Collector(List<ResultColumn> returned) {
+      this(returned, IntStream.range(0, returned.size()).boxed().toList(), new ArrayList<>());
+    }
+
+    SqlResult result() {
       return SqlResult.of(
           header,
           columns.isEmpty()

@@ -1,6 +1,7 @@
 package dev.varve.sql.jdbc;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.function.ArrayAccess;
@@ -28,26 +29,40 @@ final class JdbcArray implements Array {
   private final JdbcConnection connection;
   private @Nullable ArrayValue value;
 
+  /// Whether this is the null of an array type, which [#value] then only supplies.
+  private boolean isNull;
+
   JdbcArray(JdbcConnection connection, ArrayValue value) {
     this.connection = connection;
     this.value = value;
   }
 
   /// Evaluates `createArrayOf`.
-  static JdbcArray create(JdbcConnection connection, String typeName, Object elements)
+  static JdbcArray create(JdbcConnection connection, String typeName, @Nullable Object elements)
       throws SQLException {
-    // A type that the user defined is sent as text, which converts where it is used.
+
     TypeName name = Errors.call(() -> Parser.parseType(typeName));
     SqlType type =
         name.schema() == null && dev.varve.sql.type.Types.find(name.name()) != null
             ? Errors.call(name::builtIn)
-            : SqlType.TEXT;
-    return new JdbcArray(connection, convert(elements, type.isArray() ? type.element() : type));
+            : requireNonNullElse(connection.parameterType(typeName), SqlType.TEXT);
+    JdbcArray array =
+        new JdbcArray(
+            connection,
+            convert(
+                requireNonNullElse(elements, new Object[0]),
+                type.isArray() ? type.element() : type));
+    array.isNull = elements == null;
+    return array;
   }
 
   /// Converts a parameter, which may come from another driver.
-  static ArrayValue valueOf(Array array) throws SQLException {
-    return array instanceof JdbcArray own ? own.value() : convert(array.getArray(), null);
+  static @Nullable ArrayValue valueOf(Array array) throws SQLException {
+    if (array instanceof JdbcArray own) {
+      return own.isNull ? null : own.value();
+    }
+    Object elements = array.getArray();
+    return elements == null ? null : convert(elements, null);
   }
 
   /// Converts a Java array whose elements have JDBC's classes.
@@ -85,16 +100,20 @@ final class JdbcArray implements Array {
   }
 
   @Override
-  public Object getArray() throws SQLException {
-    return toJava(value());
+  public @Nullable Object getArray() throws SQLException {
+    return isNull ? null : toJava(value());
   }
 
   /// Returns a Java array with one level for each dimension.
-  static Object toJava(ArrayValue array) throws SQLException {
+  private Object toJava(ArrayValue array) throws SQLException {
     SqlType element = array.type().element();
     // pgJDBC returns smallint elements as Short, although it returns such a column as Integer.
     Class<?> target =
-        element.kind() == SqlType.Kind.SMALLINT ? Short.class : JdbcTypes.javaClass(element);
+        element.kind() == SqlType.Kind.SMALLINT
+            ? Short.class
+            : JdbcTypes.code(element) == java.sql.Types.OTHER
+                ? JdbcTypes.javaClass(element)
+                : connection.product.javaClass(element);
     int[] lengths = array.size() == 0 ? new int[1] : array.lengths();
     return toJava(array, target, lengths);
   }
@@ -205,7 +224,7 @@ final class JdbcArray implements Array {
   }
 
   @Override
-  public Object getArray(Map<String, Class<?>> map) throws SQLException {
+  public @Nullable Object getArray(Map<String, Class<?>> map) throws SQLException {
     requireEmpty(map);
     return getArray();
   }

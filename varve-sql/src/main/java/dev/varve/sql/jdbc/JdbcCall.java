@@ -40,6 +40,7 @@ final class JdbcCall implements InvocationHandler {
   private JdbcCall(JdbcPreparedStatement statement, Escapes.@Nullable Call function) {
     this.statement = statement;
     this.function = function;
+    statement.isCall = true;
     offset = function != null && function.hasResult() ? 1 : 0;
   }
 

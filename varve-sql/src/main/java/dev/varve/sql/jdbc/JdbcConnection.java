@@ -3,6 +3,8 @@ package dev.varve.sql.jdbc;
 import dev.varve.kv.Isolation;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.VarveException;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
@@ -11,7 +13,9 @@ import dev.varve.sql.syntax.Escapes;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Splitter;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
 import java.sql.Array;
 import java.sql.Blob;
 import java.sql.CallableStatement;
@@ -481,5 +485,17 @@ final class JdbcConnection extends Unwrappable implements Connection {
   @Override
   public Struct createStruct(String typeName, Object[] attributes) throws SQLException {
     throw Errors.unsupported("createStruct");
+  }
+
+  /// Returns the type that an application names for a value, or null if such a value must stay text
+  /// until a statement converts it: the type is unknown, or has domains to check.
+  @Nullable SqlType parameterType(String name) throws SQLException {
+    Schema schema = open().schema();
+    try {
+      SqlType type = schema.type(Parser.parseType(name)).base();
+      return UserTypes.anyPart(type, part -> part.domain() != null) ? null : type;
+    } catch (SqlException _) {
+      return null;
+    }
   }
 }

@@ -12,6 +12,7 @@ import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableSql;
+import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.syntax.Identifiers;
@@ -308,14 +309,14 @@ final class JdbcDatabaseMetaData extends RoutineMetaData {
               null,
               product.scale(c.type()),
               10,
-              c.notNull() ? columnNoNulls : columnNullable,
+              isRequired(c) ? columnNoNulls : columnNullable,
               r.comment(c),
               c.defaultSql(),
               null,
               null,
               null,
               i + 1,
-              yes(!c.notNull()),
+              yes(!isRequired(c)),
               null,
               null,
               null,
@@ -514,5 +515,13 @@ final class JdbcDatabaseMetaData extends RoutineMetaData {
         TABLE
             + "COLUMN_NAME #DATA_TYPE #COLUMN_SIZE #DECIMAL_DIGITS #NUM_PREC_RADIX COLUMN_USAGE"
             + " REMARKS #CHAR_OCTET_LENGTH IS_NULLABLE");
+  }
+
+  private boolean isRequired(Column column) throws SQLException {
+    return column.notNull()
+        || (column.type().domain() != null
+            && connection.open().schema().entry(UserTypes.id(column.type())).definition()
+                instanceof Domain domain
+            && domain.notNull() != null);
   }
 }

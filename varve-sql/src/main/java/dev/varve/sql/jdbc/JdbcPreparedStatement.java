@@ -50,6 +50,13 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
 
   private final @Nullable GeneratedKeys keys;
   private final @Nullable Object[] values;
+
+  /// The types that pgJDBC would declare, which a strict session checks.
+  private final SqlType[] declared;
+
+  /// Whether the statement calls a routine, whose rows a batch drops.
+  boolean isCall;
+
   private final List<Object[]> rows = new ArrayList<>();
   private long held;
   private @Nullable Schema describedSchema;
@@ -68,6 +75,7 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
     }
     this.keys = keys;
     values = new Object[count];
+    declared = new SqlType[count];
     Arrays.fill(values, UNSET);
     setPoolable(true);
   }
@@ -78,8 +86,14 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
   }
 
   private void set(int index, @Nullable Object value) throws SQLException {
+    set(index, value, value);
+  }
+
+  /// @param given the application's object, or null if the statement decides the type
+  private void set(int index, @Nullable Object value, @Nullable Object given) throws SQLException {
     requireOpen();
     values[Errors.index("parameter", index, values.length)] = value;
+    declared[index - 1] = session.settings().isStrict() ? JdbcTypes.declared(given) : SqlType.NULL;
   }
 
   private List<SqlType> parameterTypes() throws SQLException {
@@ -103,6 +117,9 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
       throws SQLException {
     if (value instanceof Blob || value instanceof Clob) {
       return lob(index, JdbcValues.in(value, zone, this::admit));
+    }
+    if (value != null && PgObjects.isPgObject(value.getClass())) {
+      return PgObjects.typed(value, connection);
     }
     if (value instanceof Calendar calendar) {
       return convert(index, calendar.getTime(), calendar);
@@ -160,6 +177,9 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
     Object[] copy = new Object[values.length];
     for (int i = 0; i < copy.length; i++) {
       copy[i] = value(i + 1);
+    }
+    if (session.settings().isStrict() && commands.size() == 1 && copy.length > 0) {
+      var _ = aborts.call(() -> session.describe(commands.getFirst(), List.of(declared)));
     }
     return copy;
   }
@@ -223,7 +243,8 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
   @Override
   public long[] executeLargeBatch() throws SQLException {
     Cancellation execution = start();
-    if (commands.size() != 1) {
+    if (commands.size() != 1
+        || (keys != null && GeneratedKeys.areReturnedBy(commands.getFirst()))) {
       return runBatch(
           counts -> session.atomically(() -> rows.forEach(row -> counts.accept(batchEntry(row)))));
     }
@@ -231,14 +252,19 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
     return runBatch(
         counts ->
             session.executeBatch(
-                requireUpdate(command), rows, execution, collect(command, keys), counts));
+                isCall ? command : requireUpdate(command),
+                rows,
+                execution,
+                collect(command, keys),
+                counts));
   }
 
   private long batchEntry(Object[] row) {
     long count = 0;
     int from = 0;
     for (Command command : commands) {
-      count += batchEntry(command, Arrays.copyOfRange(row, from, from + command.parameterCount()));
+      count +=
+          batchEntry(command, Arrays.copyOfRange(row, from, from + command.parameterCount()), keys);
       from += command.parameterCount();
     }
     return count;
@@ -268,7 +294,7 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
 
   @Override
   public void setObject(int index, @Nullable Object value) throws SQLException {
-    set(index, convert(index, value, null));
+    set(index, convert(index, value, null), value);
   }
 
   @Override
@@ -281,8 +307,8 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
             ? converted
             : Errors.call(
                 () ->
-                    Casts.assign(
-                        converted, JdbcTypes.target(type, converted), session.settings())));
+                    Casts.assign(converted, JdbcTypes.target(type, converted), session.settings())),
+        type == java.sql.Types.VARCHAR ? "" : null);
   }
 
   @Override
@@ -319,17 +345,17 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
 
   @Override
   public void setByte(int index, byte x) throws SQLException {
-    set(index, (long) x);
+    set(index, (long) x, x);
   }
 
   @Override
   public void setShort(int index, short x) throws SQLException {
-    set(index, (long) x);
+    set(index, (long) x, x);
   }
 
   @Override
   public void setInt(int index, int x) throws SQLException {
-    set(index, (long) x);
+    set(index, (long) x, x);
   }
 
   @Override
@@ -349,7 +375,7 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
 
   @Override
   public void setString(int index, @Nullable String x) throws SQLException {
-    set(index, x);
+    set(index, x, "");
   }
 
   @Override
@@ -359,18 +385,18 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
 
   @Override
   public void setDate(int index, @Nullable Date x, @Nullable Calendar cal) throws SQLException {
-    set(index, convert(index, x, cal));
+    set(index, convert(index, x, cal), null);
   }
 
   @Override
   public void setTime(int index, @Nullable Time x, @Nullable Calendar cal) throws SQLException {
-    set(index, convert(index, x, cal));
+    set(index, convert(index, x, cal), null);
   }
 
   @Override
   public void setTimestamp(int index, @Nullable Timestamp x, @Nullable Calendar cal)
       throws SQLException {
-    set(index, convert(index, x, cal));
+    set(index, convert(index, x, cal), null);
   }
 
   @Override
@@ -381,7 +407,7 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
   @Override
   public void setBlob(int index, @Nullable InputStream inputStream, long length)
       throws SQLException {
-    set(index, lob(index, JdbcValues.bytes(inputStream, length, this::admit)));
+    set(index, lob(index, JdbcValues.bytes(inputStream, length, this::admit)), null);
   }
 
   @Override
@@ -403,7 +429,7 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
 
   @Override
   public void setClob(int index, @Nullable Reader reader, long length) throws SQLException {
-    set(index, lob(index, JdbcValues.text(reader, length, this::admit)));
+    set(index, lob(index, JdbcValues.text(reader, length, this::admit)), null);
   }
 
   @Override

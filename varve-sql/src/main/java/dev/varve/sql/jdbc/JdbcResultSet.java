@@ -14,7 +14,6 @@ import java.io.InputStream;
 import java.io.Reader;
 import java.math.BigDecimal;
 import java.net.URL;
-import java.nio.charset.StandardCharsets;
 import java.sql.Array;
 import java.sql.Blob;
 import java.sql.Clob;
@@ -127,9 +126,8 @@ final class JdbcResultSet extends LabelledResultSet {
     } else if ((target == Blob.class || target == Clob.class || target == NClob.class)
         && LargeObjects.isReference(type)) {
       byte[] content = LargeObjects.read(connection, value);
-      return target == Blob.class
-          ? new BytesBlob(content)
-          : new TextClob(new String(content, StandardCharsets.UTF_8));
+      LargeObjects.Origin origin = new LargeObjects.Origin(connection, value);
+      return target == Blob.class ? new BytesBlob(content, origin) : new TextClob(content, origin);
     }
     return JdbcValues.out(value, type, chosen, zone, statement.session.settings());
   }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.session.Command;
+import dev.varve.sql.session.FixedResult;
 import dev.varve.sql.session.ScrollableResult;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
@@ -134,11 +135,11 @@ class JdbcStatement extends StatementSettings {
 
   /// Returns the list that collects written rows, if keys were requested.
   final @Nullable List<Object[]> collect(Command command, @Nullable GeneratedKeys keys) {
-    if (keys == null || !(command.statement() instanceof Dml dml)) {
+    if (keys == null || command.returnsRows() || !(command.statement() instanceof Dml dml)) {
       return null;
     }
     Table table = session.schema().table(dml.target().name());
-    generated = new GeneratedKeys.Collector(table, keys.columns(table), new ArrayList<>());
+    generated = new GeneratedKeys.Collector(table, keys.columns(table));
     return generated.written();
   }
 
@@ -146,13 +147,35 @@ class JdbcStatement extends StatementSettings {
       throws SQLException {
     try {
       Command admitted = aborts.admit(command);
-      pending.add(session.execute(admitted, values, cancellation, collect(admitted, keys)));
+      pending.add(
+          keepReturned(
+              admitted,
+              keys,
+              session.execute(admitted, values, cancellation, collect(admitted, keys))));
       aborts.recovered();
     } catch (RuntimeException e) {
       discard();
       throw aborts.failed(e);
     } finally {
       collectWarnings();
+    }
+  }
+
+  /// Adds the rows of `RETURNING` to the keys, if those were requested.
+  private SqlResult keepReturned(Command command, @Nullable GeneratedKeys keys, SqlResult result) {
+    if (keys == null || !GeneratedKeys.areReturnedBy(command)) {
+      return result;
+    }
+    try (result) {
+      List<Object[]> rows = new ArrayList<>();
+      for (Object[] row = result.next(); row != null; row = result.next()) {
+        rows.add(row.clone());
+      }
+      if (generated == null || !generated.header().equals(result.columns())) {
+        generated = new GeneratedKeys.Collector(result.columns());
+      }
+      generated.written().addAll(rows);
+      return new FixedResult(result.columns(), rows.iterator(), result.updateCount());
     }
   }
 
@@ -312,17 +335,19 @@ class JdbcStatement extends StatementSettings {
 
   private long batchEntry(String sql) {
     if (Splitter.isSingle(sql)) {
-      return batchEntry(session.prepare(sql), NO_VALUES);
+      return batchEntry(session.prepare(sql), NO_VALUES, null);
     }
     long count = 0;
     for (Splitter script = new Splitter(sql); script.hasNext(); ) {
-      count += batchEntry(session.prepare(script.next()), NO_VALUES);
+      count += batchEntry(session.prepare(script.next()), NO_VALUES, null);
     }
     return count;
   }
 
-  final long batchEntry(Command command, Object[] values) {
-    try (SqlResult result = session.execute(requireUpdate(command), values, cancellation, null)) {
+  final long batchEntry(Command command, Object[] values, @Nullable GeneratedKeys keys) {
+    try (SqlResult result =
+        keepReturned(
+            command, keys, session.execute(requireUpdate(command), values, cancellation, null))) {
       return result.updateCount();
     } finally {
       collectWarnings();

@@ -1,12 +1,20 @@
 package dev.varve.sql.jdbc;
 
+
 import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.RoutineType;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TimeArithmetic;
 import dev.varve.sql.type.TimeTzType;
 import dev.varve.sql.type.Values;
+import java.math.BigDecimal;
 import java.sql.Types;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// How each SQL type appears through JDBC.
 final class JdbcTypes {
@@ -54,6 +62,29 @@ final class JdbcTypes {
       case Types.TIMESTAMP -> SqlType.TIMESTAMP;
       case Types.TIMESTAMP_WITH_TIMEZONE -> SqlType.TIMESTAMPTZ;
       default -> Values.typeOf(value);
+    };
+  }
+
+  /// Returns the type that pgJDBC declares for a parameter, or [SqlType#NULL] if the statement
+  /// decides.
+  static SqlType declared(@Nullable Object given) {
+    return switch (given) {
+      case String _, Character _ -> SqlType.VARCHAR;
+      case Byte _, Short _ -> SqlType.SMALLINT;
+      case Integer _ -> SqlType.INTEGER;
+      case Float _ -> SqlType.REAL;
+      case Long _,
+          Double _,
+          BigDecimal _,
+          Boolean _,
+          UUID _,
+          byte[] _,
+          LocalDate _,
+          LocalTime _,
+          LocalDateTime _ ->
+          Values.typeOf(given);
+      case OffsetDateTime _ -> SqlType.TIMESTAMPTZ;
+      case null, default -> SqlType.NULL;
     };
   }
 }

@@ -25,4 +25,22 @@ final class LargeObjects {
   static byte[] read(JdbcConnection connection, Object id) throws SQLException {
     return (byte[]) requireNonNull(connection.query("SELECT lo_get(?)", id).getFirst().get(0));
   }
+
+  /// The large object that receives the changes of a `Blob` or `Clob`.
+  record Origin(JdbcConnection connection, Object id) {
+    private static final int WRITE = 0x20000;
+
+    void write(long offset, byte[] bytes) throws SQLException {
+      var _ = connection.query("SELECT lo_put(?, ?, ?)", id, offset, bytes);
+    }
+
+    void truncate(long length) throws SQLException {
+      var _ =
+          connection.query(
+              "SELECT lo_close(fd + lo_truncate64(fd, ?)) FROM lo_open(?, ?) AS fd",
+              length,
+              id,
+              WRITE);
+    }
+  }
 }

@@ -6,6 +6,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Types;
+import java.sql.SQLException;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -50,8 +51,8 @@ final class PgObjects {
     return Objects.requireNonNullElse(found, otherwise);
   }
 
-  /// Converts a parameter. JSON keeps its type, since several operators also take text; any other
-  /// value is text that takes the type of its place in the statement.
+  /// Converts a value without a catalog. JSON keeps its type, since several operators also take
+  /// text; any other value is text that takes the type of its place in the statement.
   static @Nullable Object in(Object object) {
     try {
       Object text = object.getClass().getMethod("getValue").invoke(object);
@@ -82,5 +83,25 @@ final class PgObjects {
         SqlState.CANNOT_COERCE,
         "cannot convert a " + type.getName() + ": " + cause.getMessage(),
         cause);
+  }
+
+  /// Converts a parameter to the type that it names. Text that is not valid by itself is left to
+  /// the statement, which reports the error or has the catalog that the type needs.
+  static @Nullable Object typed(Object object, JdbcConnection connection) throws SQLException {
+    Object value = JdbcValues.in(object, null, _ -> {});
+    try {
+      Object name = object.getClass().getMethod("getType").invoke(object);
+      SqlType type =
+          name != null && value instanceof String
+              ? connection.parameterType(name.toString())
+              : null;
+      return type == null || value == null
+          ? value
+          : Casts.convert(value, SqlType.TEXT, type, false, connection.session.settings());
+    } catch (SqlException _) {
+      return value;
+    } catch (ReflectiveOperationException e) {
+      throw Errors.of(failure(object.getClass(), e));
+    }
   }
 }

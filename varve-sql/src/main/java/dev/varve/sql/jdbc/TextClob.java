@@ -1,6 +1,7 @@
 package dev.varve.sql.jdbc;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.sql.type.SqlState;
 import java.io.ByteArrayInputStream;
@@ -15,12 +16,38 @@ import java.sql.NClob;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/// A copy of a text value. Changing it does not change the row.
+/// A copy of a text value. Only the changes of a large object are stored.
 final class TextClob implements NClob {
   private @Nullable StringBuilder content;
+  private LargeObjects.@Nullable Origin origin;
+  private long storedBytes;
 
   TextClob(String content) {
     this.content = new StringBuilder(content);
+  }
+
+  TextClob(byte[] stored, LargeObjects.Origin origin) {
+    this(new String(stored, UTF_8));
+    this.origin = origin;
+    storedBytes = stored.length;
+  }
+
+  /// Characters differ in their number of bytes, so the text after a change is stored again.
+  private void replace(int from, int to, String text) throws SQLException {
+    StringBuilder all = content();
+    if (origin != null) {
+      int start = from > 0 && Character.isHighSurrogate(all.charAt(from - 1)) ? from - 1 : from;
+      long offset = storedBytes - all.substring(start).getBytes(UTF_8).length;
+      byte[] rest =
+          (all.substring(start, from) + text + all.substring(Math.min(to, all.length())))
+              .getBytes(UTF_8);
+      origin.write(offset, rest);
+      if (offset + rest.length < storedBytes) {
+        origin.truncate(offset + rest.length);
+      }
+      storedBytes = offset + rest.length;
+    }
+    all.replace(from, to, text);
   }
 
   private StringBuilder content() throws SQLException {
@@ -80,7 +107,7 @@ final class TextClob implements NClob {
     int source = BytesBlob.offset(from + 1L, length, text.length());
     int offset = BytesBlob.offset(position, content().length());
     BytesBlob.requireFits((long) offset + length);
-    content().replace(offset, offset + length, text.substring(source, source + length));
+    replace(offset, offset + length, text.substring(source, source + length));
     return length;
   }
 
@@ -118,7 +145,7 @@ final class TextClob implements NClob {
   @Override
   public void truncate(long length) throws SQLException {
     BytesBlob.offset(1, length, content().length());
-    content().setLength((int) length);
+    replace((int) length, content().length(), "");
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.varve.sql.pgcatalog;
 
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.CommentKey;
 import dev.varve.sql.catalog.DatabaseObject;
 import dev.varve.sql.catalog.Definition;
 import dev.varve.sql.catalog.Dependency;
@@ -102,28 +103,14 @@ final class DependencyRows {
     if (entry.comments().isEmpty()) {
       return;
     }
-    comment(self, Entry.SELF);
-    List<Column> columns = entry.definition().columns();
-    for (int i = 0; i < columns.size(); i++) {
-      comment(column(entry.definition(), i), Entry.part(columns.get(i)));
-    }
-    if (entry.definition() instanceof Table table) {
-      table.indexes().forEach(i -> comment(new Address("pg_class", Oids.of(i)), Entry.part(i)));
-    }
-    for (PgConstraint each : PgConstraint.of(entry)) {
-      comment(new Address("pg_constraint", each.oid()), Entry.constraintPart(each.name()));
-    }
+    CommentKey.partsOf(entry).forEach(this::comment);
   }
 
-  private void comment(Address object, String part) {
+  private void comment(CommentKey key, String part) {
     String text = entry.comments().get(part);
     if (text != null) {
       rows.add(
-          "objoid classoid objsubid description",
-          object.oid,
-          object.catalogOid(),
-          object.column,
-          text);
+          "objoid classoid objsubid description", key.object(), key.catalog(), key.column(), text);
     }
   }
 

@@ -102,7 +102,8 @@ final class SqlBody implements Body {
   /// Returns whether the only column is the result, and not its first field.
   private boolean isWhole(@Nullable RowType columns) {
     if (columns == null) {
-      throw mismatch("The last statement must be SELECT, or have RETURNING.");
+      throw mismatch(
+          "Function's final statement must be SELECT or INSERT/UPDATE/DELETE/MERGE RETURNING.");
     }
     List<RowType.Field> given = columns.fields();
     boolean single = given.size() == 1 && routine.routineKind() != RoutineCommand.Kind.PROCEDURE;

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A result that holds no resources.
-record FixedResult(List<ResultColumn> columns, Iterator<Object[]> rows, long updateCount)
+public record FixedResult(List<ResultColumn> columns, Iterator<Object[]> rows, long updateCount)
     implements SqlResult {
   static FixedResult count(long count) {
     return new FixedResult(List.of(), Collections.emptyIterator(), count);

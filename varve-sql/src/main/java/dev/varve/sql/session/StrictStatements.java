@@ -28,6 +28,7 @@ final class StrictStatements {
       throw new SqlException(
           SqlState.ACTIVE_SQL_TRANSACTION, solitary + " cannot run inside a transaction block");
     }
+    new StrictTables(session.schema()).check(statement);
     for (Name name : altered(statement)) {
       Table table = session.schema().findTable(name);
       if (table != null && session.cursors.anyReads(table)) {

@@ -387,8 +387,12 @@ public final class Settings implements TypeContext {
 
   /// Returns whether the client has set a value other than the built-in one.
   public boolean isChosen(Setting<?> setting) {
-    return chosen.contains(setting.name().toLowerCase(Locale.ROOT))
-        && !get(setting).equals(setting.initial);
+    return isSetByClient(setting) && !get(setting).equals(setting.initial);
+  }
+
+  /// Returns whether the client has set any value.
+  public boolean isSetByClient(Setting<?> setting) {
+    return chosen.contains(setting.name().toLowerCase(Locale.ROOT));
   }
 
   /// Returns the source of the session's random numbers.
@@ -593,7 +597,7 @@ public final class Settings implements TypeContext {
   private static SqlException unknown(String name) {
     return new SqlException(
         SqlState.UNDEFINED_OBJECT,
-        "unknown setting "
+        "unrecognized configuration parameter "
             + Names.quote(name)
             + Names.suggest(name, SettingTable.all().stream().map(Setting::name).toList()));
   }

@@ -213,8 +213,11 @@ public final class SpaceState extends SharedSpace {
   /// segment fills in the columns that were added to its table, and empties the dropped ones.
   boolean isSameValue(ReadView view, byte @Nullable [] a, byte @Nullable [] b) {
     boolean identical = Arrays.equals(a, b);
-    if (identical || a == null || b == null || !space.columnar()) {
+    if (identical || a == null || b == null) {
       return identical;
+    }
+    if (!space.columnar()) {
+      return RowCodec.differOnlyInWriter(a, b) && view.tableOf(space) != null;
     }
     Table table = view.tableOf(space);
     return table != null && RowCodec.isSame(table, a, b);

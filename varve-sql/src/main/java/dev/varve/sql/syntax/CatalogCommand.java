@@ -179,6 +179,11 @@ public sealed interface CatalogCommand {
   /// `SET SCHEMA`.
   record SetSchema(ObjectKind kind, Name name, boolean ifExists, Name schema) implements Alter {}
 
+  /// `UPDATE` or `DELETE` on `pg_description`.
+  ///
+  /// @param query returns the three columns of each row's key, and then its four new values
+  record ChangeComments(String tag, Name name, String query) implements CatalogCommand {}
+
   /// `SET LOGGED` or `SET UNLOGGED`.
   record SetLogged(ObjectKind kind, Name name, boolean ifExists, boolean logged) implements Alter {}
 

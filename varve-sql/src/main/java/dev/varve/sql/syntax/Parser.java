@@ -2,6 +2,7 @@ package dev.varve.sql.syntax;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Strict;
 import java.util.ArrayList;
 import java.util.List;
@@ -168,16 +169,23 @@ public final class Parser {
   }
 
   private <T> T finish(T result) {
+    boolean ended = in.at(";");
     while (in.at(";")) {
       in.next();
     }
     if (in.peek().kind() != Token.Kind.END) {
-      throw in.expected("the end of the statement");
+      throw ended && result instanceof Statement
+          ? in.error(
+              SqlState.SYNTAX_ERROR, "cannot insert multiple commands into a prepared statement")
+          : in.expected("the end of the statement");
     }
     return result;
   }
 
   private Statement statement() {
+    if (DescriptionParser.isNext(in)) {
+      return new Ddl.OfCatalog(DescriptionParser.parse(in));
+    }
     if (in.at("select") || in.at("insert") || in.at("update") || in.at("delete") || in.at("with")) {
       return queryOrDml(true);
     }

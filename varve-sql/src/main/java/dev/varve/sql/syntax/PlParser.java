@@ -140,8 +140,13 @@ public final class PlParser {
     } else {
       boolean constant = in.accept("constant");
       RoutineCommand.TypeReference type = RoutineParser.type(in);
-      if (in.accept("collate")) {
-        throw in.unsupported("COLLATE in a declaration");
+      if (in.at("collate")) {
+        if (!type.path().isEmpty()) {
+          throw in.unsupported("COLLATE after %TYPE");
+        }
+        type =
+            new RoutineCommand.TypeReference(
+                new CollationParser(in).collated(type.name()), List.of(), false);
       }
       boolean notNull = in.accept("not", "null");
       Pl.Sql initial = in.acceptAny(":=", "=", "default") ? body.expression(";") : null;

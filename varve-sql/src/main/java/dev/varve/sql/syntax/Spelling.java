@@ -72,4 +72,15 @@ public final class Spelling {
     }
     return false;
   }
+
+  /// Returns whether the text has a string of the form `U&'...'`.
+  public static boolean hasUnicodeString(String sql) {
+    Lexer lexer = new Lexer(sql);
+    for (Token token = lexer.next(); token.kind() != Token.Kind.END; token = lexer.next()) {
+      if (sql.regionMatches(true, token.start(), "U&'", 0, 3)) {
+        return true;
+      }
+    }
+    return false;
+  }
 }

@@ -160,7 +160,7 @@ final class ArrayText {
     if (!condition) {
       throw new SqlException(
           SqlState.INVALID_TEXT_REPRESENTATION,
-          "malformed array literal " + Values.describe(text) + ": " + otherwise);
+          "malformed array literal: " + Values.quoteInput(text) + ": " + otherwise);
     }
   }
 

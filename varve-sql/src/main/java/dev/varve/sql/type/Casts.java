@@ -119,7 +119,7 @@ public final class Casts {
     } catch (IllegalArgumentException _) {
       throw new SqlException(
           SqlState.INVALID_TEXT_REPRESENTATION,
-          "invalid input for type " + type + ": " + Values.describe(text));
+          "invalid input syntax for type " + type + ": " + Values.quoteInput(text));
     }
   }
 

@@ -177,11 +177,11 @@ final class DateTimeParser {
     } catch (DateTimeException | ArithmeticException _) {
       throw new SqlException(
           SqlState.DATETIME_FIELD_OVERFLOW,
-          "date/time field value out of range: " + Values.describe(text));
+          "date/time field value out of range: " + Values.quoteInput(text));
     } catch (IllegalArgumentException _) {
       throw new SqlException(
           SqlState.INVALID_DATETIME_FORMAT,
-          "invalid input syntax for type " + type + ": " + Values.describe(text));
+          "invalid input syntax for type " + type + ": " + Values.quoteInput(text));
     }
   }
 
@@ -413,7 +413,7 @@ final class DateTimeParser {
   private static SqlException displacement(String text) {
     return new SqlException(
         SqlState.INVALID_TIME_ZONE_DISPLACEMENT_VALUE,
-        "time zone displacement out of range: " + Values.describe(text));
+        "time zone displacement out of range: " + Values.quoteInput(text));
   }
 
   private void word(String word) {

@@ -80,7 +80,7 @@ public final class EnumType extends DataType {
           "invalid input value for enum "
               + this
               + ": "
-              + Values.describe(text)
+              + Values.quoteInput(text)
               + Names.suggest(text, byLabel.keySet()));
     }
     return value;

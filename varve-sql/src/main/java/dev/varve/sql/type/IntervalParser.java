@@ -58,11 +58,11 @@ final class IntervalParser {
     } catch (ArithmeticException _) {
       throw new SqlException(
           SqlState.INTERVAL_FIELD_OVERFLOW,
-          "interval field value out of range: " + Values.describe(text));
+          "interval field value out of range: " + Values.quoteInput(text));
     } catch (IllegalArgumentException _) {
       throw new SqlException(
           SqlState.INVALID_DATETIME_FORMAT,
-          "invalid input syntax for type interval: " + Values.describe(text));
+          "invalid input syntax for type interval: " + Values.quoteInput(text));
     }
     if (parser.months != (int) parser.months) {
       throw DateTimes.outOfRange("interval");

@@ -40,7 +40,8 @@ final class JsonText {
   }
 
   private static SqlException invalid(String reason) {
-    return new SqlException(SqlState.INVALID_TEXT_REPRESENTATION, "invalid JSON: " + reason);
+    return new SqlException(
+        SqlState.INVALID_TEXT_REPRESENTATION, "invalid input syntax for type json: " + reason);
   }
 
   /// Applies a reader to a text that must hold exactly one value.

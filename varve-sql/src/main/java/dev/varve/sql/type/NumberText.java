@@ -190,13 +190,13 @@ public final class NumberText {
   private static SqlException invalid(String text, SqlType type) {
     return new SqlException(
         SqlState.INVALID_TEXT_REPRESENTATION,
-        "invalid input syntax for type " + type.name() + ": " + Values.describe(text));
+        "invalid input syntax for type " + type.name() + ": " + Values.quoteInput(text));
   }
 
   private static SqlException outOfRange(String text, SqlType type) {
     return new SqlException(
         SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
-        "value " + Values.describe(text) + " is out of range for type " + type.name());
+        "value " + Values.quoteInput(text) + " is out of range for type " + type.name());
   }
 
   /// Returns the text of a float. If `extraDigits` is positive, it is the shortest that reads back

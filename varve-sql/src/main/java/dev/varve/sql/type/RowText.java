@@ -51,7 +51,7 @@ final class RowText {
     if (!condition) {
       throw new SqlException(
           SqlState.INVALID_TEXT_REPRESENTATION,
-          "malformed record literal " + Values.describe(text) + ": " + otherwise);
+          "malformed record literal: " + Values.quoteInput(text) + ": " + otherwise);
     }
   }
 

@@ -240,7 +240,8 @@ public final class RowType extends DataType {
     Members.sendInt(out, row.fields().length);
     for (int i = 0; i < row.fields().length; i++) {
       SqlType field = row.definition().fields.get(i).type();
-      Members.sendInt(out, field.definition().oid(field));
+      Members.sendInt(
+          out, field.domain() != null ? field.domain().oid() : field.definition().oid(field));
       Members.send(out, field, row.fields()[i], context);
     }
     return out.toByteArray();

@@ -206,6 +206,11 @@ public final class Values {
         : value;
   }
 
+  /// Returns rejected input for an error message: shortened, and in PostgreSQL's double quotes.
+  public static String quoteInput(String text) {
+    return '"' + (text.length() > 80 ? text.substring(0, 77) + "..." : text) + '"';
+  }
+
   /// Returns a shortened form for error messages.
   public static String describe(@Nullable Object value) {
     String text = value == null ? "NULL" : toText(shortened(value, 40));

@@ -17,6 +17,7 @@ import dev.varve.sql.txn.Activity;
 import dev.varve.sql.txn.Channels;
 import dev.varve.sql.txn.Notification;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.time.Duration;
 import java.util.List;
@@ -161,6 +162,12 @@ public abstract class Client implements Caller, SqlCalls, AutoCloseable {
 
   /// Rewrites a client's text so that its strings mean what `standard_conforming_strings` says.
   public String standard(String sql) {
+    if (!settings().get(SettingTable.STANDARD_STRINGS)
+        && settings().isStrict()
+        && Spelling.hasUnicodeString(sql)) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED, "unsafe use of string constant with Unicode escapes");
+    }
     return settings().get(SettingTable.STANDARD_STRINGS) ? sql : Spelling.withEscapeStrings(sql);
   }
 

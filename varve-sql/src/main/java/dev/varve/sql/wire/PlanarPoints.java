@@ -23,7 +23,8 @@ final class PlanarPoints {
   static boolean applyTo(SqlType type, TypeContext context) {
     return type.kind() == SqlType.Kind.POINT
         && context instanceof Settings settings
-        && settings.get(SettingTable.PLANAR_POINTS);
+        && (settings.get(SettingTable.PLANAR_POINTS)
+            || (settings.isStrict() && !settings.isSetByClient(SettingTable.PLANAR_POINTS)));
   }
 
   /// Returns the type that a client is told.

@@ -29,6 +29,9 @@ public sealed interface ReplicationRequest {
 
   /// The parser. SQL's tokens would split a position.
   final class Words {
+    /// PostgreSQL cuts a longer name, and clients rely on that.
+    private static final int NAME_LENGTH_MAX = 63;
+
     private static final Pattern TOKEN =
         Pattern.compile("\\s*+([\\w$/]++|(?:\"[^\"]*+\")++|(?:'[^']*+')++|\\S|)");
 
@@ -118,7 +121,8 @@ public sealed interface ReplicationRequest {
     }
 
     private String name() {
-      return text("\"");
+      String name = text("\"");
+      return name.substring(0, Math.min(name.length(), NAME_LENGTH_MAX));
     }
 
     private String text(String quote) {

@@ -74,6 +74,9 @@ public final class Tags {
   /// Returns the tag for a number of rows. It does not keep the syntax tree.
   public static LongFunction<String> counting(Statement statement) {
     Ddl ddl = definition(statement);
+    if (ddl instanceof Ddl.OfCatalog(CatalogCommand.ChangeComments change)) {
+      return count -> change.tag() + " " + count;
+    }
     if (ddl instanceof Ddl.OfCatalog(CatalogCommand.CreateFromQuery create)) {
       String empty = create.kind() == Ddl.ObjectKind.TABLE ? "CREATE TABLE AS" : create.tag();
       return create.withData() ? count -> "SELECT " + count : _ -> empty;

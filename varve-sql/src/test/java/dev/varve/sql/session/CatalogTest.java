@@ -81,7 +81,7 @@ class CatalogTest {
         assertEquals("2", run(as(database, "ann"), "SELECT * FROM w"));
         check(database, "BEGIN\nDROP VIEW w\nROLLBACK");
       }
-      assertEquals("cghtv", keyKinds(store));
+      assertEquals("cghtvx", keyKinds(store));
       try (Database database = Database.on(store)) {
         run(as(database, "ann"), "CREATE TABLE own (n INT)");
       }

@@ -142,7 +142,7 @@ final class SubqueryEvaluator extends Evaluator {
         if (batch != null && (batch.size > 1 || plan.next() != null)) {
           throw new SqlException(
               SqlState.CARDINALITY_VIOLATION,
-              "a subquery used as an expression returned more than one row");
+              "more than one row returned by a subquery used as an expression");
         }
       }
       case ANY -> {

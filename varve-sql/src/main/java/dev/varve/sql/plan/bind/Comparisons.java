@@ -164,12 +164,19 @@ record Comparisons(Binder binder, Scope scope, @Nullable Name written) {
     List<Scalar> operands = elements(expr.operand());
     Op op = Op.of(expr.operator());
     Relation rows = exprs().subquery(expr.query(), operands.size());
-    if (operands.size() == 1 || op == Op.EQ) {
+    Name symbol = new Name(expr.operator(), -1);
+    List<Scalar> first = List.of(operands.getFirst(), rows.columns().getFirst());
+    boolean own = operands.size() == 1 && new UserOperations(binder, scope).concern(symbol, first);
+    if (!own && (operands.size() == 1 || op == Op.EQ)) {
       return any(op, operands, rows);
     }
     // Other comparisons of rows are true for any row, or else unknown if they are for any.
     Projection projection = new Projection(rows.plan());
-    Var holds = projection.add(compare(op, operands, List.copyOf(rows.columns())));
+    Var holds =
+        projection.add(
+            own
+                ? exprs().written(symbol, first)
+                : compare(op, operands, List.copyOf(rows.columns())));
     return new Subquery(
         Subquery.Kind.ANY,
         projection.over(rows.plan()),

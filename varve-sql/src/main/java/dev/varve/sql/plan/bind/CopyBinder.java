@@ -11,6 +11,7 @@ import dev.varve.sql.copy.CopySource;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.syntax.Ddl;
@@ -106,8 +107,14 @@ record CopyBinder(Binder binder, Statement.Copy copy, CopyInput input) {
           SqlState.FEATURE_NOT_SUPPORTED, "COPY cannot have both DEFAULT and WHERE");
     }
     try {
-      return new ExprBinder(binder, new Scope(null, Scope.fields(table.text(), rows)))
-          .conditions(Parser.parseExpression(where.text()));
+      List<Scalar> conditions =
+          new ExprBinder(binder, new Scope(null, Scope.fields(table.text(), rows)))
+              .conditions(Parser.parseExpression(where.text()));
+      if (!Scalars.subqueries(conditions).isEmpty()) {
+        binder.strict.reject(
+            SqlState.FEATURE_NOT_SUPPORTED, "cannot use subquery in COPY FROM WHERE condition");
+      }
+      return conditions;
     } catch (SqlException e) {
       throw e.movedBy(where.position());
     }

@@ -510,7 +510,9 @@ final class DmlBinder {
     if (width != ordinals.size()) {
       throw new SqlException(
               SqlState.SYNTAX_ERROR,
-              "INSERT has " + width + " values for " + ordinals.size() + " columns")
+              width > ordinals.size()
+                  ? "INSERT has more expressions than target columns"
+                  : "INSERT has more target columns than expressions")
           .at(position);
     }
   }

@@ -155,6 +155,7 @@ final class FromBinder {
             named.stream().map(Field::column).toList(),
             named.stream().map(Field::name).toList());
     Source source = source(from.alias(), rows.renamed(from.columns()));
+    binder.locking.joins.add(from.alias().text());
     return from.onlyUsing()
         ? new Source(
             join.plan, Rels.concat(join.fields, source.fields.stream().map(Field::hide).toList()))

@@ -112,7 +112,7 @@ final class Grouping {
                   SqlState.GROUPING_ERROR,
                   "column "
                       + Names.quote(column.toString())
-                      + " must appear in GROUP BY or in an aggregate function")
+                      + " must appear in the GROUP BY clause or be used in an aggregate function")
               .at(scope.mentions.getOrDefault(column, -1));
         }
         keys.put(column, column);

@@ -31,6 +31,10 @@ final class RowLocking {
 
   private final IdentityHashMap<Rel, String> aliases = new IdentityHashMap<>(4);
   private final IdentityHashMap<Rel, List<Use>> uses = new IdentityHashMap<>(4);
+
+  /// The aliases that name a join.
+  final Set<String> joins = new HashSet<>();
+
   private final RowPolicies policies;
   private final Binder binder;
   private boolean used;
@@ -153,6 +157,10 @@ final class RowLocking {
       return;
     }
     seen.add(alias);
+    if (wanted.contains(alias) && !(rel instanceof Rel.Scan) && joins.contains(alias)) {
+      binder.strict.reject(
+          SqlState.FEATURE_NOT_SUPPORTED, "FOR UPDATE cannot be applied to a join");
+    }
     int before = scans.size();
     if (wanted.isEmpty() || wanted.contains(alias)) {
       Rels.visit(

@@ -223,9 +223,8 @@ final class Scope {
   private SqlException unknownTable(String table, int position) {
     return new SqlException(
             SqlState.UNDEFINED_TABLE,
-            "table "
+            "missing FROM-clause entry for table "
                 + Names.quote(table)
-                + " is not in the FROM clause"
                 + Names.suggest(
                     table, visible().stream().map(Field::table).filter(t -> !t.isEmpty()).toList()))
         .at(position);
@@ -235,7 +234,9 @@ final class Scope {
     return new SqlException(
             SqlState.UNDEFINED_COLUMN,
             "column "
-                + Names.quote(name.name())
+                + (name.table() == null
+                    ? Names.quote(name.name())
+                    : name.table() + "." + name.name())
                 + " does not exist"
                 + Names.suggest(name.name(), candidates.stream().map(Field::name).toList()))
         .at(name.position());

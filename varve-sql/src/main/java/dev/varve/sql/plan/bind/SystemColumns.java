@@ -21,6 +21,7 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Strict;
 import dev.varve.sql.type.TidType;
 import dev.varve.sql.type.UnsignedType;
 import java.util.HashMap;
@@ -141,6 +142,13 @@ public final class SystemColumns {
       return transactionId("<xmin>", List.of(), a -> a.context().session().writerOf(table, null));
     }
     Rel.Scan scan = requireNonNull(field.scan());
+    if (name.startsWith("xm")
+        && scan.table().isPartitioned()
+        && scope.replacedKey != null
+        && scan.columns().getLast() == scope.writtenKey) {
+      Strict.reject(
+          SqlState.FEATURE_NOT_SUPPORTED, "cannot retrieve a system column in this context");
+    }
     // An address reveals the primary key, so it needs the privilege to read that.
     Index primary = scan.table().alone().primaryKey();
     (primary == null ? List.of(0) : primary.columns())

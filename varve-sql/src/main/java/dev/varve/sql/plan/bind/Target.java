@@ -202,17 +202,27 @@ final class Target {
 
   /// Returns the position in the table of a column that is assigned to.
   int ordinal(Name column) {
-    Scope scope = new Scope(null, fields());
-    Expr.ColumnName reference = new Expr.ColumnName(null, column.text(), column.position());
-    Scope.Field field = scope.find(reference);
-    if (field != null && !isStored(field)) {
+    Scope.Field field =
+        new Scope(null, fields()).find(new Expr.ColumnName(null, column.text(), column.position()));
+    if (field == null) {
+      throw new SqlException(
+              SqlState.UNDEFINED_COLUMN,
+              "column "
+                  + Names.quote(column.text())
+                  + " of relation "
+                  + Names.quote(name.text())
+                  + " does not exist"
+                  + Names.suggest(column.text(), fields().stream().map(Scope.Field::name).toList()))
+          .at(column.position());
+    }
+    if (!isStored(field)) {
       throw new SqlException(
               SqlState.FEATURE_NOT_SUPPORTED,
               "cannot change column " + Names.quote(column.text()) + ", which the view computes")
           .at(column.position());
     }
     // Assigning to a column is no mention of it, which would need the SELECT privilege.
-    return (field == null ? scope.resolve(reference) : field.column()).ordinal();
+    return field.column().ordinal();
   }
 
   /// Rewrites an expression so that it follows a row that was not read through the views.

@@ -1,6 +1,5 @@
 package dev.varve.sql.plan.typing;
 
-import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Enumeration;
 import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.PgType;
@@ -297,16 +296,7 @@ public final class Strictness {
       return;
     }
     if (Casts.convert(text, type.unconstrained()) instanceof EnumValue value) {
-      Entry committed = schema.catalog().base().find(UserTypes.id(type.base()));
-      if (committed != null
-          && ((Enumeration) committed.definition())
-              .labels().values().stream()
-                  .noneMatch(each -> each.rank().compareTo(value.rank()) == 0)) {
-        throw new SqlException(
-                SqlState.UNSAFE_NEW_ENUM_VALUE_USAGE,
-                "unsafe use of new value " + Names.quote(text) + " of enum type " + type)
-            .withHint("New enum values must be committed before they can be used.");
-      }
+      Enumeration.requireCommitted(schema, value);
     }
   }
 

@@ -83,6 +83,20 @@ public final class RowCodec {
         : TransactionIds.FROZEN;
   }
 
+  /// Returns whether two values, if they are rows, have the same fields.
+  public static boolean differOnlyInWriter(byte[] a, byte[] b) {
+    return isRow(a)
+        && isRow(b)
+        && Arrays.equals(a, firstField(a, 0), a.length, b, firstField(b, 0), b.length);
+  }
+
+  private static boolean isRow(byte[] value) {
+    return value.length > 0
+        && value[0] >= VERSION
+        && value[0] <= VERSION_WITH_PIECES + WITH_WRITER
+        && firstField(value, 0) <= value.length;
+  }
+
   private void appendVersion() {
     reserve(1 + Integer.BYTES);
     buffer[size++] = writer == 0 ? VERSION : VERSION + WITH_WRITER;

@@ -50,7 +50,8 @@ final class PathParser {
   static JsonPath parse(String text, boolean stored) {
     if (text.isBlank()) {
       throw new SqlException(
-          SqlState.INVALID_TEXT_REPRESENTATION, "invalid input for type jsonpath: it is empty");
+          SqlState.INVALID_TEXT_REPRESENTATION,
+          "invalid input syntax for type jsonpath: it is empty");
     }
     PathParser parser = new PathParser(text, stored ? 3 * DEPTH_MAX : DEPTH_MAX);
     boolean strict = !parser.accept("lax") && parser.accept("strict");

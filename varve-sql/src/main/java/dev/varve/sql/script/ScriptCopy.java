@@ -1,4 +1,4 @@
-package dev.varve.cli.sql;
+package dev.varve.sql.script;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -7,12 +7,18 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Map;
 
 /// The lines that follow `COPY ... FROM stdin` in a script, up to the line `\.`.
-final class ScriptCopy extends InputStream {
+public final class ScriptCopy extends InputStream {
+  /// Runs the statement.
+  @FunctionalInterface
+  public interface Loader {
+    /// Returns the number of rows.
+    long load(InputStream data) throws IOException;
+  }
+
   private static final int NONE = 256;
 
   private final ScriptLines script;
@@ -35,7 +41,7 @@ final class ScriptCopy extends InputStream {
 
   /// Loads all rows or none, and returns their number. After an error the rest of the data has been
   /// skipped.
-  static long load(SqlTarget session, String sql, Statement.Copy copy, ScriptLines script)
+  public static long load(Loader loader, Statement.Copy copy, ScriptLines script)
       throws IOException {
     ScriptCopy data = new ScriptCopy(script, copy.options());
     try {
@@ -44,7 +50,7 @@ final class ScriptCopy extends InputStream {
             SqlState.FEATURE_NOT_SUPPORTED,
             "COPY in a script takes the format text or csv; use \\copy for a binary file");
       }
-      return session.copy(sql, data, OutputStream.nullOutputStream());
+      return loader.load(data);
     } catch (SqlException e) {
       while (!data.ended) {
         var _ = data.nextLine();

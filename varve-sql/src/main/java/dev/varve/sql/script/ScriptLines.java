@@ -1,18 +1,20 @@
-package dev.varve.cli.sql;
+package dev.varve.sql.script;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.varve.cli.text.Amounts;
 import dev.varve.kv.UsageException;
+import dev.varve.sql.function.Encodings;
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.type.SqlException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
+import java.util.Locale;
 
 /// Reads a script line by line, in an encoding that the script can change as it goes.
-final class ScriptLines {
+public final class ScriptLines {
   /// A character has at most three bytes in UTF-8.
   private static final int LINE_BYTES_MAX = 3 * Parser.MAX_LENGTH;
 
@@ -24,13 +26,14 @@ final class ScriptLines {
   private long number;
   private boolean atEnd;
 
-  ScriptLines(InputStream in) {
+  /// Starts in UTF-8.
+  public ScriptLines(InputStream in) {
     this.in = in;
   }
 
   /// Returns the next line with its ending, which may be part of a string, or else the empty
   /// string.
-  String next() throws IOException {
+  public String next() throws IOException {
     String text = decode(nextBytes());
     return number == 1 && text.length() > 1 && text.charAt(0) == 0xFEFF ? text.substring(1) : text;
   }
@@ -57,12 +60,13 @@ final class ScriptLines {
     return line.toByteArray();
   }
 
-  static UsageException tooLong(long line) {
+  /// Returns the error for a statement that is too long.
+  public static UsageException tooLong(long line) {
     return new UsageException(
         "the statement at line "
             + line
             + " exceeds "
-            + Amounts.count(Parser.MAX_LENGTH, "character"));
+            + String.format(Locale.ROOT, "%,d characters", Parser.MAX_LENGTH));
   }
 
   private boolean fill() throws IOException {
@@ -74,12 +78,12 @@ final class ScriptLines {
   }
 
   /// Returns the number of the last line, from 1.
-  long number() {
+  public long number() {
     return number;
   }
 
   /// Returns whether [#next] found no further line.
-  boolean isAtEnd() {
+  public boolean isAtEnd() {
     return atEnd;
   }
 
@@ -87,7 +91,23 @@ final class ScriptLines {
     return encoding;
   }
 
-  void encoding(Charset value) {
-    encoding = value;
+  /// Reads the following lines in the encoding of `SET client_encoding`.
+  public void clientEncoding(String name) {
+    encoding = name.equalsIgnoreCase("sql_ascii") ? UTF_8 : Encodings.charset(name);
+  }
+
+  /// Returns whether a statement can end with this line.
+  public static boolean mayEnd(String line) {
+    return line.stripTrailing().endsWith(";")
+        || (line.contains(";") && (line.contains("--") || line.contains("*/")));
+  }
+
+  /// Returns whether the text has only white space and complete comments.
+  public static boolean isBlank(String text) {
+    try {
+      return Parser.split(text).isEmpty();
+    } catch (SqlException _) {
+      return false;
+    }
   }
 }
