@@ -1,6 +1,6 @@
 package dev.varve.search;
 
-import dev.varve.sql.function.Distances;
+import dev.varve.sql.function.vector.Distances;
 import java.io.IOException;
 import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.util.hnsw.UpdateableRandomVectorScorer;

@@ -1,13 +1,13 @@
 package dev.varve.search;
 
-import dev.varve.sql.function.Distances;
+import dev.varve.sql.function.vector.Distances;
 import dev.varve.sql.type.BitType;
-import dev.varve.sql.type.HalfVectorType;
-import dev.varve.sql.type.SparseVector;
-import dev.varve.sql.type.SparseVectorType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.vector.HalfVectorType;
+import dev.varve.sql.type.vector.SparseVector;
+import dev.varve.sql.type.vector.SparseVectorType;
 import org.apache.lucene.index.VectorSimilarityFunction;
 import org.apache.lucene.util.VectorUtil;
 import org.jspecify.annotations.Nullable;

@@ -59,6 +59,7 @@ class ArchitectureTest {
           "session",
           "load",
           "ingest",
+          "script",
           "wire",
           "jdbc");
 

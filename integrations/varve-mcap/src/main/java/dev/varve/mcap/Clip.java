@@ -5,7 +5,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.syntax.Query;
-import dev.varve.sql.type.DateTimes;
+import dev.varve.sql.type.time.DateTimes;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

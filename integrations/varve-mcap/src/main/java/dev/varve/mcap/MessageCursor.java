@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.mcap.MessageTable.Message;
 import dev.varve.sql.ingest.Channel;
 import dev.varve.sql.session.SqlResult;
-import dev.varve.sql.type.SeriesTimes;
+import dev.varve.sql.type.time.SeriesTimes;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.varve.search;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.varve.sql.function.Distances;
+import dev.varve.sql.function.vector.Distances;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Values;
 import java.io.ByteArrayInputStream;

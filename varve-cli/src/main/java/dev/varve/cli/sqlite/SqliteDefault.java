@@ -1,8 +1,8 @@
 package dev.varve.cli.sqlite;
 
 import dev.varve.sql.type.SqlType;
-import dev.varve.sql.type.TimeTzType;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.time.TimeTzType;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;

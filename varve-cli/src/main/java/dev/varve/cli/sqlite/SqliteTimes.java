@@ -3,8 +3,8 @@ package dev.varve.cli.sqlite;
 import dev.varve.sql.load.FileValues;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlType;
-import dev.varve.sql.type.TimeTzType;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.time.TimeTzType;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.storage.SpooledBytes;
 import dev.varve.sql.type.ArrayValue;
-import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.RowValue;
@@ -14,6 +13,7 @@ import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.StreamedBytes;
 import dev.varve.sql.type.Utf8;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.time.DateTimes;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package dev.varve.server.arrow;
 
 import com.google.flatbuffers.FlatBufferBuilder;
-import dev.varve.sql.type.HalfVectorType;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.vector.HalfVectorType;
 import org.apache.arrow.flatbuf.Date;
 import org.apache.arrow.flatbuf.DateUnit;
 import org.apache.arrow.flatbuf.Decimal;

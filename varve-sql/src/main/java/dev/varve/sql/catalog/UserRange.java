@@ -1,8 +1,8 @@
 package dev.varve.sql.catalog;
 
 import dev.varve.sql.type.DataType;
-import dev.varve.sql.type.RangeType;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.range.RangeType;
 import java.util.List;
 
 /// A range type, or the multirange type that was created with it. Each is an entry, and describes

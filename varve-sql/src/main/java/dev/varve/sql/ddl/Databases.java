@@ -9,7 +9,7 @@ import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.catalog.Securable;
-import dev.varve.sql.function.ActivityFunctions;
+import dev.varve.sql.function.state.ActivityFunctions;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.syntax.AccessCommand;

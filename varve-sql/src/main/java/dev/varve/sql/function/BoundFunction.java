@@ -4,11 +4,30 @@ import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.WorkMeter;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A function resolved for the argument types of one call site.
 public final class BoundFunction {
+  /// The functions whose first argument may be `StreamedBytes`.
+  private static final Set<String> STREAMING =
+      Set.of(
+          "length",
+          "len",
+          "octet_length",
+          "bit_length",
+          "substr",
+          "substring",
+          "get_byte",
+          "md5",
+          "sha224",
+          "sha256",
+          "sha384",
+          "sha512",
+          "crc32",
+          "crc32c");
+
   private final ScalarFunction function;
   private final SqlType type;
   private final List<SqlType> parameterTypes;
@@ -71,7 +90,7 @@ public final class BoundFunction {
 
   /// Returns whether this function of a name reads its only `bytea` a piece at a time.
   public boolean streams(String name) {
-    return BytesFunctions.STREAMING.contains(name)
+    return STREAMING.contains(name)
         && parameterTypes.stream().skip(1).allMatch(SqlType::isInteger)
         && isBuiltIn(name);
   }

@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Collects the built-in functions of one [FunctionGroup].
 public final class Builtins {
-  final Map<String, List<ScalarFunction>> table = new HashMap<>();
+  public final Map<String, List<ScalarFunction>> table = new HashMap<>();
 
   /// Whether the functions get [ScalarFunction.Trait#SESSION] unless they are deterministic.
   private final boolean ofSession;
 
-  Builtins(boolean ofSession) {
+  public Builtins(boolean ofSession) {
     this.ofSession = ofSession;
   }
 
@@ -88,7 +88,7 @@ public final class Builtins {
     }
   }
 
-  static SqlType type(String name) {
+  public static SqlType type(String name) {
     if (name.equals("void")) {
       return RoutineType.VOID;
     }
@@ -105,7 +105,7 @@ public final class Builtins {
     return placeholder != null ? placeholder : SqlType.named(name, List.of());
   }
 
-  static Stream<Object> present(Arguments a) {
+  public static Stream<Object> present(Arguments a) {
     return Arrays.stream(a.values()).filter(Objects::nonNull);
   }
 
@@ -118,7 +118,7 @@ public final class Builtins {
     checkSize(a.context(), size);
   }
 
-  static void checkSize(FunctionContext context, long size) {
+  public static void checkSize(FunctionContext context, long size) {
     if (size > SqlType.VALUE_BYTES_MAX) {
       throw new SqlException(
           SqlState.PROGRAM_LIMIT_EXCEEDED,

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public record DropEvent(String tag, List<@Nullable Object[]> objects) {
   private static final ScopedValue<DropEvent> CURRENT = ScopedValue.newInstance();
 
-  static void addTo(Builtins table) {
+  public static void addTo(Builtins table) {
     table.add(
         "pg_event_trigger_dropped_objects() text",
         TableFunction.rows(

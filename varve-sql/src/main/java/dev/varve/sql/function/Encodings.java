@@ -15,7 +15,7 @@ import java.nio.charset.Charset;
 public final class Encodings {
   private Encodings() {}
 
-  static byte[] encode(Arguments a, String text, String encoding) {
+  public static byte[] encode(Arguments a, String text, String encoding) {
     a.context().chargeScratch(6L * text.length());
     try {
       ByteBuffer bytes = charset(encoding).newEncoder().encode(CharBuffer.wrap(text));
@@ -30,7 +30,7 @@ public final class Encodings {
     }
   }
 
-  static String decode(byte[] bytes, String encoding) {
+  public static String decode(byte[] bytes, String encoding) {
     try {
       return charset(encoding).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException _) {

@@ -1,16 +1,17 @@
 package dev.varve.sql.function;
 
 import dev.varve.sql.catalog.ExtensionKind;
+import dev.varve.sql.function.range.RangeFunctions;
 import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.PseudoType;
-import dev.varve.sql.type.RangeType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import dev.varve.sql.type.WorkMeter;
+import dev.varve.sql.type.range.RangeType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

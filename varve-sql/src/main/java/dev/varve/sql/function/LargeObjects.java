@@ -35,12 +35,12 @@ public interface LargeObjects {
 
   /// An open object, until its transaction ends.
   final class Descriptor {
-    final long oid;
+    public final long oid;
 
-    final boolean writable;
-    long position;
+    public final boolean writable;
+    public long position;
 
-    Descriptor(long oid, boolean writable) {
+    public Descriptor(long oid, boolean writable) {
       this.oid = oid;
 
       this.writable = writable;

@@ -1,10 +1,10 @@
 package dev.varve.sql.function;
 
 import dev.varve.sql.type.Casts;
-import dev.varve.sql.type.Inet;
-import dev.varve.sql.type.InetType;
-import dev.varve.sql.type.MacAddress8Type;
-import dev.varve.sql.type.MacAddressType.Address;
+import dev.varve.sql.type.network.Inet;
+import dev.varve.sql.type.network.InetType;
+import dev.varve.sql.type.network.MacAddress8Type;
+import dev.varve.sql.type.network.MacAddressType.Address;
 import java.math.BigInteger;
 import java.util.function.BinaryOperator;
 

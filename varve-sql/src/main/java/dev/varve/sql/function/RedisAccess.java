@@ -16,7 +16,7 @@ public interface RedisAccess {
     STREAM("id text, added_at timestamptz, fields jsonb"),
     JSON("value json");
 
-    final String columns;
+    public final String columns;
 
     Source(String columns) {
       this.columns = columns;

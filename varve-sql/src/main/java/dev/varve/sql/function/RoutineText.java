@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes the definitions of routines and triggers, for `pg_get_functiondef` and its relatives.
 public record RoutineText(Schema schema, SqlText text) {
-  static void addTo(Builtins table) {
+  public static void addTo(Builtins table) {
     add(table, "pg_get_functiondef", RoutineText::definition, null);
     add(
         table,

@@ -4,14 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
-import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
-import dev.varve.sql.type.TimeArithmetic;
 import dev.varve.sql.type.Values;
-import dev.varve.sql.type.Zone;
+import dev.varve.sql.type.time.DateTimes;
+import dev.varve.sql.type.time.TimeArithmetic;
+import dev.varve.sql.type.time.Zone;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;

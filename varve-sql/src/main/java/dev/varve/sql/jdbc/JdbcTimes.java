@@ -1,12 +1,12 @@
 package dev.varve.sql.jdbc;
 
 import dev.varve.sql.type.Casts;
-import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.SqlType;
-import dev.varve.sql.type.TimeTz;
-import dev.varve.sql.type.TimeTzType;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.time.DateTimes;
+import dev.varve.sql.type.time.TimeTz;
+import dev.varve.sql.type.time.TimeTzType;
 import java.sql.Date;
 import java.sql.Time;
 import java.sql.Timestamp;

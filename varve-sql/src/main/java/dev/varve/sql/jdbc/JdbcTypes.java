@@ -1,12 +1,11 @@
 package dev.varve.sql.jdbc;
 
-
 import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.RoutineType;
 import dev.varve.sql.type.SqlType;
-import dev.varve.sql.type.TimeArithmetic;
-import dev.varve.sql.type.TimeTzType;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.time.TimeArithmetic;
+import dev.varve.sql.type.time.TimeTzType;
 import java.math.BigDecimal;
 import java.sql.Types;
 import java.time.LocalDate;

@@ -1,11 +1,11 @@
 package dev.varve.sql.load;
 
 import dev.varve.sql.type.Casts;
-import dev.varve.sql.type.DateStyle;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;
+import dev.varve.sql.type.time.DateStyle;
 import java.time.Instant;
 
 /// Converts the values of a file, which mean the same whenever and wherever it is loaded: times are

@@ -3,8 +3,8 @@ package dev.varve.sql.pgcatalog;
 import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.storage.PreparedTransactions;
 import dev.varve.sql.storage.SqlTransaction;
-import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.time.DateTimes;
 
 /// The rows of `pg_prepared_xacts`.
 final class PreparedRows {

@@ -8,9 +8,9 @@ import dev.varve.sql.type.EnumType;
 import dev.varve.sql.type.NameType;
 import dev.varve.sql.type.NumberListType;
 import dev.varve.sql.type.ObjectIdType;
-import dev.varve.sql.type.RangeType;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.range.RangeType;
 
 /// The properties that PostgreSQL gives a type in `pg_type` and repeats in `pg_attribute`. Apart
 /// from the category and the collation they describe its storage there, and clients such as

@@ -2,9 +2,9 @@ package dev.varve.sql.plan;
 
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.type.ObjectIdType;
-import dev.varve.sql.type.RangeType;
 import dev.varve.sql.type.SqlType;
-import dev.varve.sql.type.TimeArithmetic;
+import dev.varve.sql.type.range.RangeType;
+import dev.varve.sql.type.time.TimeArithmetic;
 import java.util.List;
 import java.util.stream.IntStream;
 

@@ -14,7 +14,7 @@ import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import dev.varve.sql.type.Zone;
+import dev.varve.sql.type.time.Zone;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

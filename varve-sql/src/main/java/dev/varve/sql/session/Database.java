@@ -40,7 +40,7 @@ import dev.varve.sql.txn.Activity;
 import dev.varve.sql.txn.Channels;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import dev.varve.sql.type.Zone;
+import dev.varve.sql.type.time.Zone;
 import java.nio.file.Path;
 import java.util.IdentityHashMap;
 import java.util.ServiceLoader;

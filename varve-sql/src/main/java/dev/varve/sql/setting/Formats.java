@@ -2,11 +2,11 @@ package dev.varve.sql.setting;
 
 import dev.varve.kv.Isolation;
 import dev.varve.sql.setting.Setting.Format;
-import dev.varve.sql.type.DateStyle;
 import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.Zone;
 import dev.varve.sql.type.textsearch.Language;
+import dev.varve.sql.type.time.DateStyle;
+import dev.varve.sql.type.time.Zone;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;

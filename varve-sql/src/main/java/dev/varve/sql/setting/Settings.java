@@ -8,15 +8,15 @@ import static dev.varve.sql.setting.SettingTable.TRANSACTION_ISOLATION;
 import static dev.varve.sql.setting.SettingTable.TRANSACTION_READ_ONLY;
 
 import dev.varve.sql.setting.Setting.Trait;
-import dev.varve.sql.type.DateStyle;
-import dev.varve.sql.type.IntervalStyle;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.ObjectNames;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.TypeContext;
-import dev.varve.sql.type.Zone;
 import dev.varve.sql.type.textsearch.Language;
+import dev.varve.sql.type.time.DateStyle;
+import dev.varve.sql.type.time.IntervalStyle;
+import dev.varve.sql.type.time.Zone;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.HashMap;

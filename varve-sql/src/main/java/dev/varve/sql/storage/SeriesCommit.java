@@ -20,7 +20,7 @@ import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.WriteSet;
-import dev.varve.sql.type.SeriesTimes;
+import dev.varve.sql.type.time.SeriesTimes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

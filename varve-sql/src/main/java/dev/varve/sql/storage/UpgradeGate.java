@@ -2,11 +2,11 @@ package dev.varve.sql.storage;
 
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.NewFeatures;
-import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.time.DateTimes;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;

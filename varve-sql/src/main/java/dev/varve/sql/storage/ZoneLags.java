@@ -4,7 +4,7 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.SqlType;
-import dev.varve.sql.type.Zone;
+import dev.varve.sql.type.time.Zone;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

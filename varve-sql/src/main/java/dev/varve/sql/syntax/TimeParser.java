@@ -1,8 +1,8 @@
 package dev.varve.sql.syntax;
 
 import dev.varve.sql.syntax.Token.Kind;
-import dev.varve.sql.type.IntervalFields;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.time.IntervalFields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,8 @@ package dev.varve.sql.type;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.type.SqlType.Kind;
+import dev.varve.sql.type.time.DateTimes;
+import dev.varve.sql.type.time.TimeArithmetic;
 import java.math.BigDecimal;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,7 @@
 package dev.varve.sql.type;
 
 import dev.varve.sql.type.SqlType.Kind;
+import dev.varve.sql.type.vector.VectorType;
 import java.math.BigDecimal;
 import java.util.function.IntToDoubleFunction;
 import org.jspecify.annotations.Nullable;

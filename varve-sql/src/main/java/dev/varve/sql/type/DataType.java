@@ -41,7 +41,7 @@ public abstract class DataType {
     this(Kind.OTHER, identity, names);
   }
 
-  DataType(Kind kind, Identity identity, String... names) {
+  public DataType(Kind kind, Identity identity, String... names) {
     this.kind = kind;
     this.identity = identity;
     this.names = names.length == 0 ? List.of(identity.name()) : List.of(names);
@@ -188,7 +188,7 @@ public abstract class DataType {
   public abstract Object parse(String text, TypeContext context);
 
   /// Reads a value for a type whose modifiers affect the meaning of the text.
-  Object parse(String text, SqlType type, TypeContext context) {
+  public Object parse(String text, SqlType type, TypeContext context) {
     return parse(text, context);
   }
 

@@ -2,6 +2,7 @@ package dev.varve.sql.type;
 
 import dev.varve.kv.KeyWriter;
 import dev.varve.sql.type.SqlType.Kind;
+import dev.varve.sql.type.time.DateTimeText;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;

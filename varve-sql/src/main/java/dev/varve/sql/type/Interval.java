@@ -1,5 +1,9 @@
 package dev.varve.sql.type;
 
+import dev.varve.sql.type.time.DateTimes;
+import dev.varve.sql.type.time.IntervalFields;
+import dev.varve.sql.type.time.IntervalParser;
+import dev.varve.sql.type.time.IntervalStyle;
 import java.math.BigDecimal;
 
 /// A span of months, days and microseconds. In comparisons a month is 30 days and a day 24 hours.

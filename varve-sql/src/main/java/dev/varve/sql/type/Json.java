@@ -1,5 +1,7 @@
 package dev.varve.sql.type;
 
+import dev.varve.sql.type.json.JsonScanner;
+import dev.varve.sql.type.json.JsonText;
 import java.math.BigDecimal;
 import java.util.AbstractList;
 import java.util.ArrayList;

@@ -2,6 +2,10 @@ package dev.varve.sql.type;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.sql.type.json.JsonText;
+import dev.varve.sql.type.json.JsonbOrder;
+import dev.varve.sql.type.json.JsonbText;
+import dev.varve.sql.type.json.JsonbType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -20,18 +24,18 @@ public final class Jsonb implements JsonValue, Datum, Comparable<Jsonb> {
   static final byte VERSION = 1;
   static final byte STRING_TAG = 3;
   static final byte NUMBER_TAG = 4;
-  static final byte ARRAY_TAG = 5;
-  static final byte OBJECT_TAG = 6;
+  public static final byte ARRAY_TAG = 5;
+  public static final byte OBJECT_TAG = 6;
 
   public static final Jsonb NULL = new Jsonb(new byte[] {0}, 0, 1);
   public static final Jsonb FALSE = new Jsonb(new byte[] {1}, 0, 1);
   public static final Jsonb TRUE = new Jsonb(new byte[] {2}, 0, 1);
 
-  final byte[] bytes;
-  final int start;
-  final int end;
+  public final byte[] bytes;
+  public final int start;
+  public final int end;
 
-  Jsonb(byte[] bytes, int start, int end) {
+  public Jsonb(byte[] bytes, int start, int end) {
     this.bytes = bytes;
     this.start = start;
     this.end = end;
@@ -75,7 +79,7 @@ public final class Jsonb implements JsonValue, Datum, Comparable<Jsonb> {
   }
 
   /// Reverses [#toStored]. The array is not copied.
-  static Jsonb fromStored(byte[] stored) {
+  public static Jsonb fromStored(byte[] stored) {
     return fromStored(stored, 0, stored.length);
   }
 
@@ -88,7 +92,7 @@ public final class Jsonb implements JsonValue, Datum, Comparable<Jsonb> {
     return new Jsonb(stored, from + 1, to);
   }
 
-  byte[] toStored() {
+  public byte[] toStored() {
     byte[] stored = new byte[1 + byteSize()];
     stored[0] = VERSION;
     System.arraycopy(bytes, start, stored, 1, byteSize());
@@ -165,11 +169,11 @@ public final class Jsonb implements JsonValue, Datum, Comparable<Jsonb> {
   }
 
   /// Returns the number of elements, or of keys and values; 0 for a scalar.
-  int children() {
+  public int children() {
     return unsigned(start + 1, bytes[start] >> 4);
   }
 
-  Jsonb child(int index) {
+  public Jsonb child(int index) {
     int width = bytes[start] >> 4;
     int table = start + 1 + width;
     int data = table + width * children();
@@ -228,11 +232,11 @@ public final class Jsonb implements JsonValue, Datum, Comparable<Jsonb> {
   }
 
   /// Members are stored with shorter keys first.
-  static int compareKeys(Jsonb a, Jsonb b) {
+  public static int compareKeys(Jsonb a, Jsonb b) {
     return a.byteSize() != b.byteSize() ? a.byteSize() - b.byteSize() : compareBytes(a, b);
   }
 
-  static int compareBytes(Jsonb a, Jsonb b) {
+  public static int compareBytes(Jsonb a, Jsonb b) {
     return Arrays.compareUnsigned(a.bytes, a.start, a.end, b.bytes, b.start, b.end);
   }
 

@@ -10,7 +10,7 @@ public abstract class LongType extends DataType {
     super(identity, names);
   }
 
-  LongType(Kind kind, Identity identity, String... names) {
+  public LongType(Kind kind, Identity identity, String... names) {
     super(kind, identity, names);
   }
 

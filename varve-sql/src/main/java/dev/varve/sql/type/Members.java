@@ -8,9 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Operations on the elements of an array or the fields of a row, any of which can be null.
-final class Members {
+public final class Members {
   /// The version byte that starts the stored form of an array or a row.
-  static final int VERSION = 1;
+  public static final int VERSION = 1;
 
   private static final int VARCHAR_OID = 1043;
 
@@ -45,7 +45,7 @@ final class Members {
   }
 
   /// Appends the stored form: the length plus one, or 0 for null, and then the value.
-  static void store(ByteArrayOutputStream out, SqlType type, @Nullable Object member) {
+  public static void store(ByteArrayOutputStream out, SqlType type, @Nullable Object member) {
     if (member == null) {
       out.write(0);
     } else {
@@ -57,7 +57,7 @@ final class Members {
   }
 
   /// Reverses [#store]. Without a type, it skips the member.
-  static @Nullable Object load(ByteBuffer in, @Nullable SqlType type) {
+  public static @Nullable Object load(ByteBuffer in, @Nullable SqlType type) {
     int length = loadCount(in) - 1;
     if (length < 0) {
       return null;
@@ -90,7 +90,7 @@ final class Members {
   }
 
   /// Wraps a stored array or row, and checks its version.
-  static ByteBuffer open(byte[] bytes, int offset, int length) {
+  public static ByteBuffer open(byte[] bytes, int offset, int length) {
     ByteBuffer in = ByteBuffer.wrap(bytes, offset, length);
     int version = in.get();
     if (version != VERSION) {
@@ -101,7 +101,7 @@ final class Members {
   }
 
   /// Appends PostgreSQL's binary form: the length, or -1 for null, and then the value.
-  static void send(
+  public static void send(
       ByteArrayOutputStream out, SqlType type, @Nullable Object member, TypeContext context) {
     if (member == null) {
       sendInt(out, -1);
@@ -112,14 +112,14 @@ final class Members {
     }
   }
 
-  static void sendInt(ByteArrayOutputStream out, int value) {
+  public static void sendInt(ByteArrayOutputStream out, int value) {
     for (int shift = 24; shift >= 0; shift -= 8) {
       out.write(value >> shift);
     }
   }
 
   /// Reverses [#send].
-  static @Nullable Object receive(ByteBuffer in, SqlType type, TypeContext context) {
+  public static @Nullable Object receive(ByteBuffer in, SqlType type, TypeContext context) {
     int length = in.getInt();
     if (length == -1) {
       return null;
@@ -181,7 +181,7 @@ final class Members {
     return depth + 1;
   }
 
-  static boolean isSpace(char c) {
+  public static boolean isSpace(char c) {
     return c == ' ' || (c >= '\t' && c <= '\r');
   }
 }

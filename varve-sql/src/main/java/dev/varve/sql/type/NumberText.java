@@ -1,5 +1,6 @@
 package dev.varve.sql.type;
 
+import dev.varve.sql.type.time.DateTimeText;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;

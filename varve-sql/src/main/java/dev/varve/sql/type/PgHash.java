@@ -2,6 +2,7 @@ package dev.varve.sql.type;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.sql.type.time.DateTimes;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

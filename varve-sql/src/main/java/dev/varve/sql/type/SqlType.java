@@ -1,5 +1,12 @@
 package dev.varve.sql.type;
 
+import dev.varve.sql.type.json.JsonType;
+import dev.varve.sql.type.json.JsonbType;
+import dev.varve.sql.type.time.DateType;
+import dev.varve.sql.type.time.IntervalType;
+import dev.varve.sql.type.time.TimeType;
+import dev.varve.sql.type.time.TimestampType;
+import dev.varve.sql.type.vector.VectorType;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -231,7 +238,7 @@ public record SqlType(
     return precision == 0 && scale == 0 ? element : element.with(precision, scale);
   }
 
-  static int within(String what, int value, int min, int max) {
+  public static int within(String what, int value, int min, int max) {
     if (value < min || value > max) {
       throw new SqlException(
           SqlState.INVALID_PARAMETER_VALUE,

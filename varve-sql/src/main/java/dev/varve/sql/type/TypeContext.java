@@ -1,5 +1,8 @@
 package dev.varve.sql.type;
 
+import dev.varve.sql.type.time.DateStyle;
+import dev.varve.sql.type.time.IntervalStyle;
+import dev.varve.sql.type.time.Zone;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

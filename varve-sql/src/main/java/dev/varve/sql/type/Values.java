@@ -1,6 +1,8 @@
 package dev.varve.sql.type;
 
 import dev.varve.sql.type.hstore.Hstore;
+import dev.varve.sql.type.time.DateTimes;
+import dev.varve.sql.type.time.TimeTz;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;

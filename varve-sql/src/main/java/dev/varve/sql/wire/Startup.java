@@ -4,7 +4,7 @@ import dev.varve.sql.setting.LoginOptions;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import dev.varve.sql.type.Zone;
+import dev.varve.sql.type.time.Zone;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.LinkedHashMap;

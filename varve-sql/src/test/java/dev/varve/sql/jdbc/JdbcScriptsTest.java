@@ -80,6 +80,16 @@ class JdbcScriptsTest {
     read(name).check(name.startsWith("postgresql-") ? AS_POSTGRESQL : VARVE);
   }
 
+  @ParameterizedTest
+  @MethodSource("chosenNames")
+  void pgjdbc_in_process_gives_the_results_of_postgresql(String name)
+      throws IOException, SQLException {
+    read(name)
+        .check(
+            () -> new CallInterpreter("jdbc:varve:pg:mem:scripts"),
+            (step, actual) -> step.marker().equals("@varve") || step.result().equals(actual));
+  }
+
   @Test
   void every_difference_is_real_and_in_the_manual() throws IOException {
     String manual = Files.readString(DIFFERENCES);

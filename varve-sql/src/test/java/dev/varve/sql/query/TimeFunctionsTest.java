@@ -2,7 +2,7 @@ package dev.varve.sql.query;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.varve.sql.function.Buckets;
+import dev.varve.sql.function.time.Buckets;
 import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.SqlType;
 import java.time.Instant;

@@ -126,7 +126,7 @@ public record Script(String name, List<String> lines, List<List<Step>> sections)
   }
 
   /// Likewise, except for the actual results that `accepted` allows.
-  void check(Databases databases, BiPredicate<Step, String> accepted) throws SQLException {
+  public void check(Databases databases, BiPredicate<Step, String> accepted) throws SQLException {
     List<String> mismatches = new ArrayList<>();
     play(
         databases,

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.varve.format.FormatPage;
+import dev.varve.sql.type.json.JsonbBuilder;
+import dev.varve.sql.type.json.JsonbOrder;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.StringJoiner;

@@ -17,6 +17,9 @@ final class LiteralFuzzTest {
           ltree;          a.b_1.é
           lquery;         a@*|b%.*{1,2}.!c{,3}
           ltxtquery;      a* & !(b | c@)
+          cube; [(1,2e1),(-3,4.5)]
+          query_int; 1 & !(22 | -3)
+          pg_snapshot; 10:20:12,15
           int4multirange; {[1,"3"), empty, (5,)}
           """)
   void mutated_text_is_rejected_or_reads_back(String name, String sample) {

@@ -13,6 +13,5 @@ DROP TYPE water CASCADE => ok
 
 ## Other casts
 CREATE CAST (varchar AS missing) WITH INOUT => error 42704
-CREATE CAST (varchar AS jsonb) WITH INOUT AS IMPLICIT => @varve error 0A000
 CREATE CAST (int AS date) WITHOUT FUNCTION => @varve error 0A000
 CREATE CAST (int AS date) WITH INOUT AS => error 42601

@@ -53,7 +53,6 @@ SELECT numnode('a & !b'), querytree('a & !b'), querytree('a | !b'), 'a & b'::tsq
 ## Matching
 SELECT q, 'ice:1A,5 core:2 deep:4B silt'::tsvector @@ q::tsquery FROM unnest(ARRAY['ice <-> core', 'core <-> ice', 'ice:B', 'de:*B', 'silt:A', 'deep <-> silt', '!core <-> ice', 'ice <-> !core', '(ice | deep) <3> ice', '(ice <-> core) <2> deep', '!ice <-> !core', '(ice & core) <-> deep', '!sand', '']) q => ice <-> core|t; core <-> ice|f; ice:B|f; de:*B|t; silt:A|t; deep <-> silt|f; !core <-> ice|t; ice <-> !core|t; (ice | deep) <3> ice|f; (ice <-> core) <2> deep|t; !ice <-> !core|t; (ice & core) <-> deep|f; !sand|t; ''|f
 SELECT 'ice'::tsvector @@ ANY ('{sand,ice}'), 'ice'::tsvector @@ ALL ('{sand,ice}') => t|f
-CREATE TEXT SEARCH CONFIGURATION mine (COPY = english) => @varve error 0A000
 
 ## Editing vectors
 SELECT setweight('a:1 b:2 c', 'b') || 'a:1 d:3A', setweight('a:1 b:2', 'A', '{b}'), strip('a:1 b:2'), length('a:1 b:2'::tsvector) => 'a':1B,3 'b':2B 'c' 'd':5A|'a':1 'b':2A|'a' 'b'|2

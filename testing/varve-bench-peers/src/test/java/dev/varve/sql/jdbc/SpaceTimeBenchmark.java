@@ -3,7 +3,7 @@ package dev.varve.sql.jdbc;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.varve.sql.type.DateTimes;
+import dev.varve.sql.type.time.DateTimes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -2,7 +2,7 @@ package dev.varve.sql.exec.eval;
 
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Vectors;
-import dev.varve.sql.function.Endpoint;
+import dev.varve.sql.function.aggregate.Endpoint;
 import dev.varve.sql.plan.SetCall;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;

@@ -3,7 +3,7 @@ package dev.varve.sql.exec.eval;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.sql.exec.batch.Batch;
-import dev.varve.sql.function.JsonFunctions;
+import dev.varve.sql.function.json.JsonFunctions;
 import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Dictionary;

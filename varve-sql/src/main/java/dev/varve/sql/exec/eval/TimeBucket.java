@@ -2,13 +2,13 @@ package dev.varve.sql.exec.eval;
 
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.plan.Scalar;
-import dev.varve.sql.type.CalendarUnit;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
-import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Interval;
-import dev.varve.sql.type.SeriesTimes;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.time.CalendarUnit;
+import dev.varve.sql.type.time.DateTimes;
+import dev.varve.sql.type.time.SeriesTimes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

@@ -2,9 +2,9 @@ package dev.varve.sql.exec.eval;
 
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.type.ColumnVector;
-import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.time.DateTimes;
 import org.jspecify.annotations.Nullable;
 
 /// The loops of arithmetic on dates and timestamps.

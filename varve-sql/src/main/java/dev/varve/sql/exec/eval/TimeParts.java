@@ -2,12 +2,12 @@ package dev.varve.sql.exec.eval;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.sql.type.CalendarUnit;
 import dev.varve.sql.type.ColumnVector;
-import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TextCase;
-import dev.varve.sql.type.Zone;
+import dev.varve.sql.type.time.CalendarUnit;
+import dev.varve.sql.type.time.DateTimes;
+import dev.varve.sql.type.time.Zone;
 import java.util.Arrays;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

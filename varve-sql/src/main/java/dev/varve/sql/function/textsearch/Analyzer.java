@@ -3,7 +3,7 @@ package dev.varve.sql.function.textsearch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.sql.function.FunctionContext;
-import dev.varve.sql.function.UnaccentFunctions;
+import dev.varve.sql.function.unaccent.UnaccentFunctions;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;

@@ -16,7 +16,7 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
-import dev.varve.sql.type.TimeTzType;
+import dev.varve.sql.type.time.TimeTzType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

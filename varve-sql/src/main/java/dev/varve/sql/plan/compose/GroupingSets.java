@@ -3,7 +3,7 @@ package dev.varve.sql.plan.compose;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.function.AggregateFunction.Intrinsic;
-import dev.varve.sql.function.PartialStates;
+import dev.varve.sql.function.aggregate.PartialStates;
 import dev.varve.sql.plan.CommonTable;
 import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.Op;

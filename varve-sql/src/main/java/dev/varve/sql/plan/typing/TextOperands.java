@@ -1,6 +1,6 @@
 package dev.varve.sql.plan.typing;
 
-import static dev.varve.sql.type.JsonbType.JSONB;
+import static dev.varve.sql.type.json.JsonbType.JSONB;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.varve.sql.function.BoundFunction;

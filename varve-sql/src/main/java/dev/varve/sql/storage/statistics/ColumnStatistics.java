@@ -1,8 +1,8 @@
 package dev.varve.sql.storage.statistics;
 
-import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.time.DateTimes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -4,7 +4,7 @@ import dev.varve.sql.type.JsonValue.Shape;
 import dev.varve.sql.type.Jsonb;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import dev.varve.sql.type.Zone;
+import dev.varve.sql.type.time.Zone;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;

@@ -1,0 +1,5 @@
+/// The types of the extension `vector`.
+@NullMarked
+package dev.varve.sql.type.vector;
+
+import org.jspecify.annotations.NullMarked;
