@@ -19,11 +19,13 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.condition.ConditionEvaluationReport;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
@@ -35,6 +37,7 @@ import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
@@ -248,5 +251,78 @@ class StarterTest {
               assertThat(health.health().getStatus()).isEqualTo(Status.DOWN);
               assertThat(registry.get("varve.store.failed").gauge().value()).isEqualTo(1);
             });
+  }
+
+  @Test
+  void a_configured_cache_provider_stays() {
+    ApplicationContextRunner application =
+        memory
+            .withUserConfiguration(Caching.class)
+            .withPropertyValues("spring.cache.caffeine.spec=maximumSize=9");
+    application.run(context -> assertThat(context).doesNotHaveBean(VarveCacheManager.class));
+    application
+        .withPropertyValues("varve.cache.time-to-live=1h")
+        .run(context -> assertThat(context).hasSingleBean(VarveCacheManager.class));
+  }
+
+  @Test
+  void the_url_of_the_pool_selects_the_database(@TempDir Path directory) {
+    plain
+        .withPropertyValues("spring.datasource.hikari.jdbcUrl=jdbc:varve:" + directory)
+        .run(
+            context -> {
+              context.getBean(JdbcTemplate.class).execute("CREATE TABLE t (n int)");
+              assertThat(directory).isNotEmptyDirectory();
+              assertThat(context.getEnvironment().getProperty(DDL_AUTO)).isNull();
+            });
+  }
+
+  @Test
+  void an_excluded_data_source_is_not_created() {
+    new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(VarveAutoConfiguration.class))
+        .withInitializer(
+            context ->
+                ConditionEvaluationReport.get(context.getBeanFactory())
+                    .recordExclusions(List.of(DataSourceAutoConfiguration.class.getName())))
+        .run(context -> assertThat(context).doesNotHaveBean(DataSource.class));
+  }
+
+  @Test
+  void a_variable_named_varve_is_ignored() {
+    plain
+        .withUserConfiguration(Caching.class)
+        .withInitializer(
+            context ->
+                context
+                    .getEnvironment()
+                    .getPropertySources()
+                    .addFirst(
+                        new SystemEnvironmentPropertySource(
+                            "systemEnvironment",
+                            Map.of("VARVE", "bin/varve", "VARVE_OPTS", "-ea"))))
+        .run(
+            context ->
+                assertThat(context)
+                    .hasSingleBean(Store.class)
+                    .doesNotHaveBean(VarveCacheManager.class));
+  }
+
+  @Test
+  void pgjdbc_is_chosen_by_a_property_or_a_url() {
+    for (String choice :
+        List.of("varve.pgjdbc=true", "spring.datasource.url=jdbc:varve:pg:mem:starter")) {
+      plain
+          .withPropertyValues(choice)
+          .run(
+              context -> {
+                assertThat(
+                        context
+                            .getBean(JdbcTemplate.class)
+                            .queryForObject("SHOW varve.strict", String.class))
+                    .isEqualTo("on");
+                assertThat(context.getEnvironment().getProperty(DDL_AUTO)).isEqualTo("create-drop");
+              });
+    }
   }
 }

@@ -68,7 +68,7 @@ record RoleNames(DdlContext ddl) {
 
   /// Returns the names of grantees, of which `PUBLIC` can be one. Without a server any name is
   /// accepted, because the store may have an account of that name. `REVOKE` also accepts a deleted
-  /// account.
+  /// account. A strict session accepts only roles.
   List<String> grantees(List<Name> names, boolean revoke) {
     List<String> grantees = new ArrayList<>();
     for (Name name : names) {
@@ -76,7 +76,10 @@ record RoleNames(DdlContext ddl) {
       if (text.isEmpty() || (revoke && rights().isMentioned(text))) {
         grantees.add(text);
       } else if (!skips(name)) {
-        grantees.add(revoke || rights().isEmbedded() ? text : require(name).name());
+        grantees.add(
+            (revoke || rights().isEmbedded()) && !ddl.schema().isStrict()
+                ? text
+                : require(name).name());
       }
     }
     return grantees;

@@ -18,6 +18,7 @@ import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.TypeCommand;
 import dev.varve.sql.term.TermClasses;
+import dev.varve.sql.type.CitextType;
 import dev.varve.sql.type.EnumType;
 import dev.varve.sql.type.EnumValue;
 import dev.varve.sql.type.Names;
@@ -63,7 +64,9 @@ record TypeDefinitions(DdlContext ddl) {
 
   private void createRange(int namespace, int id, String name, TypeCommand.CreateRange create) {
     SqlType element = ddl.type(create.subtype());
-    if (UserTypes.id(element) != 0 || element.isArray() || !TermClasses.isScalar(element)) {
+    if (UserTypes.id(element) != 0
+        || element.isArray()
+        || !(TermClasses.isScalar(element) || element.definition() instanceof CitextType)) {
       throw new SqlException(
               SqlState.FEATURE_NOT_SUPPORTED, "a range of " + element + " is not supported")
           .withHint("Use a built-in type of numbers, text, times or addresses.");

@@ -167,7 +167,9 @@ final class Explanation {
   private PlanDocument node(PlanText.Line line) {
     PlanDocument node = new PlanDocument();
     node.fields.put("Node Type", line.title());
-    if (line.operator() instanceof Rel.Scan scan) {
+    // In PostgreSQL's plans, a scan includes its filter.
+    Rel source = line.operator() instanceof Rel.Filter filter ? filter.input() : line.operator();
+    if (source instanceof Rel.Scan scan) {
       node.fields.put("Relation Name", scan.table().name().replaceFirst("^pg_catalog\\.", ""));
     } else if (line.operator() == null && line.title().matches("(Insert|Update|Delete|Merge) .*")) {
       node.fields.put("Operation", line.title().substring(0, line.title().indexOf(' ')));

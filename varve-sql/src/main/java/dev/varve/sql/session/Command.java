@@ -380,7 +380,9 @@ public final class Command {
                         ? given.get(i)
                         : inferred.get(i).equals(SqlType.NULL)
                             ? SqlType.TEXT
-                            : inferred.get(i).unconstrained())
+                            : fixedTypes == null && inferred.get(i).domain() != null
+                                ? inferred.get(i)
+                                : inferred.get(i).unconstrained())
             .toList();
     if (!types.equals(given)) {
       typed = prepare(planned(), context, functions, types);

@@ -186,7 +186,7 @@ public final class SettingTable {
 
   /// The schemas in which names are looked up; the first that exists receives new objects.
   public static final Setting<String> SEARCH_PATH =
-      add("search_path", "\"$user\", public", TEXT, NAME_LIST);
+      add("search_path", "\"$user\", public", TEXT, NAME_LIST, REPORTED);
 
   /// A label for the session.
   public static final Setting<String> APPLICATION_NAME =

@@ -39,7 +39,9 @@ public final class Parser {
               Tokens.RESERVED.stream(),
               Tokens.words(
                   """
-                  add against alter analyze auto_increment begin by cascade column commit conflict delete
+                  call comment copy deallocate declare discard execute listen lock merge
+                      notify prepare refresh reindex reset revoke unlisten vacuum
+                      add against alter analyze auto_increment begin by cascade column commit conflict delete
                   describe drop engine escape exists explain filter following if index indexes insert interval
                   isolation key latest level match nothing nulls over partition preceding range recursive
                   release rename rollback rows savepoint set show tables transaction truncate unbounded update

@@ -1,6 +1,7 @@
 package dev.varve.sql.syntax;
 
 import dev.varve.sql.syntax.Token.Kind;
+import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 
 /// Removes the arguments that stand for a function's outputs. PostgreSQL's JDBC driver sends one
@@ -34,6 +35,27 @@ public final class VoidArguments {
       } else {
         blank(result, before.is(",") ? before.start() : token.start(), token.end());
         token = after;
+      }
+    }
+    return result.toString();
+  }
+
+  /// Replaces `::void` after a parameter with spaces, and reports that parameter's number.
+  public static String removeCasts(String sql, IntConsumer found) {
+    if (!sql.contains("::void")) {
+      return sql;
+    }
+    StringBuilder result = new StringBuilder(sql);
+    Lexer lexer = new Lexer(sql);
+    for (Token token = lexer.next(); token.kind() != Kind.END; token = lexer.next()) {
+      if (token.kind() == Kind.PARAMETER
+          && token.text().matches("[1-9]\\d{0,3}")
+          && lexer.next().is("::")) {
+        Token type = lexer.next();
+        if (type.is("void")) {
+          found.accept(Integer.parseInt(token.text()));
+          blank(result, token.end(), type.end());
+        }
       }
     }
     return result.toString();

@@ -534,11 +534,18 @@ public final class Backend implements AutoCloseable {
     offset = 0;
     names.clearStatement(name);
     List<@Nullable PgType> given = PreparedQuery.readTypes(in, objects);
+    text = PreparedQuery.declareOutputs(text, given);
     holdText();
     Command command =
         Splitter.isSingle(text) || new Splitter(text).hasNext()
             ? client.prepare(PreparedQuery.withoutOutputs(text, given))
             : null;
+    if (command != null
+        && command.parameterCount() > 0
+        && client.settings().isStrict()
+        && text.indexOf('$') < 0) {
+      throw new SqlException(SqlState.SYNTAX_ERROR, "syntax error at or near \"?\"");
+    }
     requireUsable(command);
     findNamed(command);
     PreparedQuery query = PreparedQuery.describe(client::describeForClient, text, command, given);

@@ -6,6 +6,7 @@ import dev.varve.sql.copy.CopyOptions;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.storage.LargeValues;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.StreamedBytes;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -22,6 +23,9 @@ public final class MessageWriter {
   private static final int BUFFER_BYTES = 4096;
   private static final int FLUSH_BYTES = 64 << 10;
   private static final int ERROR_CHARS_MAX = 8192;
+
+  /// The limit for a message of `RAISE`, which can carry an application's data.
+  private static final int RAISED_CHARS_MAX = 1 << 20;
 
   /// Runs before bytes leave, and throws if they must not.
   public interface Barrier {
@@ -223,6 +227,15 @@ public final class MessageWriter {
     reportField('S', severity);
     reportField('V', severity);
     reportField('C', code);
+    if (message.length() > ERROR_CHARS_MAX && code.equals(SqlState.RAISE_EXCEPTION.code())) {
+      int start = buffer.position();
+      try {
+        int8('M').string(message.substring(0, Math.min(message.length(), RAISED_CHARS_MAX)));
+        return;
+      } catch (SqlException _) {
+        buffer.position(start); // The connection has no memory for it.
+      }
+    }
     reportField('M', message);
   }
 

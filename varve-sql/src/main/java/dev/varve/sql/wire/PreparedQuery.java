@@ -82,6 +82,17 @@ record PreparedQuery(
     return given;
   }
 
+  /// Gives the type `void` to each parameter that is cast to it, and returns the text without those
+  /// casts.
+  static String declareOutputs(String sql, List<@Nullable PgType> given) {
+    return VoidArguments.removeCasts(
+        sql,
+        n -> {
+          given.addAll(Collections.nCopies(Math.max(0, n - given.size()), null));
+          given.set(n - 1, VOID);
+        });
+  }
+
   /// Returns the text without the arguments that stand for outputs.
   static String withoutOutputs(String sql, List<@Nullable PgType> given) {
     return given.contains(VOID)

@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.sql.Blob;
+import java.sql.Clob;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -159,8 +161,14 @@ final class CallInterpreter implements Script.Interpreter {
     if (target instanceof ResultSet rows && name.matches("rows|row|labels")) {
       return read(rows, name, arguments);
     }
+    Class<?> type =
+        target instanceof Blob
+            ? Blob.class
+            : target instanceof Clob
+                ? Clob.class
+                : ScriptValues.jdbcInterface(target).orElseThrow();
     List<Method> methods =
-        Stream.of(ScriptValues.jdbcInterface(target).orElseThrow().getMethods())
+        Stream.of(type.getMethods())
             .filter(method -> method.getName().equals(name) && accepts(method, arguments))
             .toList();
     if (methods.size() != 1) {

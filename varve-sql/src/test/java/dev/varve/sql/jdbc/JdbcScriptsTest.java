@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TimeZone;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -66,6 +67,10 @@ class JdbcScriptsTest {
     return names().stream().filter(name -> name.startsWith(System.getProperty("varve.script", "")));
   }
 
+  static Stream<String> recordedNames() throws IOException {
+    return names().stream().filter(name -> !name.equals("varve.jdbc"));
+  }
+
   private static Script read(String name) throws IOException {
     return Script.parse(name, Files.readAllLines(SCRIPTS.resolve(name)));
   }
@@ -81,13 +86,20 @@ class JdbcScriptsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("chosenNames")
+  @MethodSource("recordedNames")
   void pgjdbc_in_process_gives_the_results_of_postgresql(String name)
       throws IOException, SQLException {
     read(name)
         .check(
             () -> new CallInterpreter("jdbc:varve:pg:mem:scripts"),
-            (step, actual) -> step.marker().equals("@varve") || step.result().equals(actual));
+            (step, actual) ->
+                step.marker().equals("@varve")
+                    || step.result().equals(actual)
+                    || (step.marker().equals("@varies")
+                        && actual.matches(
+                            Pattern.quote(step.result())
+                                .replace("<<", "\\E")
+                                .replace(">>", "\\Q"))));
   }
 
   @Test

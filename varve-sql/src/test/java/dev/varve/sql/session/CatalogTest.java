@@ -85,7 +85,7 @@ class CatalogTest {
       try (Database database = Database.on(store)) {
         run(as(database, "ann"), "CREATE TABLE own (n INT)");
       }
-      assertEquals("ceh", keyKinds(store));
+      assertEquals("cehx", keyKinds(store));
       try (Database database = Database.on(store)) {
         check(
             database,

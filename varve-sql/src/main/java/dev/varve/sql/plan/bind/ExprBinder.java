@@ -17,6 +17,7 @@ import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.plan.typing.Coercion;
 import dev.varve.sql.plan.typing.IntegerOperands;
 import dev.varve.sql.plan.typing.NanosecondTimes;
+import dev.varve.sql.plan.typing.Polymorphism;
 import dev.varve.sql.plan.typing.RoundedIntegers;
 import dev.varve.sql.plan.typing.SearchOperators;
 import dev.varve.sql.plan.typing.SessionLiterals;
@@ -30,6 +31,7 @@ import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.TypeName;
 import dev.varve.sql.type.CastContext;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -309,6 +311,9 @@ final class ExprBinder {
   }
 
   private Scalar like(Op op, List<Scalar> operands) {
+    if (operands.getFirst().type().name().equals("query_int")) {
+      return function("@@", new ArrayList<>(operands.reversed()));
+    }
     boolean bytes = operands.getFirst().type().kind() == SqlType.Kind.BYTES;
     Scalar[] texts = {BACKSLASH, BACKSLASH, BACKSLASH};
     for (int i = 0; i < operands.size(); i++) {
@@ -361,6 +366,13 @@ final class ExprBinder {
   }
 
   private Scalar cast(Scalar value, TypeName name) {
+    SqlType pseudo =
+        name.schema() == null && !name.array() ? PseudoType.ofSignature(name.name()) : null;
+    if (pseudo != null
+        && Polymorphism.isPlaceholder(pseudo)
+        && new Polymorphism().add(pseudo, value.type())) {
+      return value;
+    }
     SqlType type = binder.resolver.type(name);
     return types.castExplicitly(
         Composites.asAncestor(

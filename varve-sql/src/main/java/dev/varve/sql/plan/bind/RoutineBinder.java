@@ -164,7 +164,10 @@ record RoutineBinder(Binder binder, Scope scope) {
   Command procedure(Expr.Call call) {
     Written written = written(call);
     List<Scalar> args = new ExprBinder(binder, scope).bindAll(written.values);
-    Match match = choose(call, binder.resolver.routines(call.qualifiedName()), written, args);
+    List<Routine> named = binder.resolver.routines(call.qualifiedName());
+    boolean onlyFunctions =
+        !named.isEmpty() && named.stream().noneMatch(each -> each.routineKind() == Kind.PROCEDURE);
+    Match match = onlyFunctions ? null : choose(call, named, written, args);
     if (match == null || match.routine().routineKind() != Kind.PROCEDURE) {
       throw new SqlException(
               SqlState.WRONG_OBJECT_TYPE, describe(call, args) + " is not a procedure")

@@ -265,8 +265,9 @@ final class WithBinder {
                     && !(grouping.input() instanceof Rel.Union)
                     && reads.test(rel)
                 ? "a query with aggregates"
-                : Scalars.subqueries(Rels.expressions(rel)).stream()
-                        .anyMatch(query -> query.correlation().contains(iteration))
+                : !(rel instanceof Rel.CommonScan)
+                        && Scalars.subqueries(Rels.expressions(rel)).stream()
+                            .anyMatch(query -> query.correlation().contains(iteration))
                     ? "a subquery"
                     : null;
     if (place != null) {

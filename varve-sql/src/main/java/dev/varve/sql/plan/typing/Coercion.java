@@ -89,7 +89,7 @@ public final class Coercion {
     if (value instanceof Scalar.Parameter parameter
         && parameter.index() < inferred.size()
         && inferred.get(parameter.index()).kind() == SqlType.Kind.NULL) {
-      inferred.set(parameter.index(), type);
+      inferred.set(parameter.index(), strict.declaredParameters ? type.base() : type);
     }
   }
 
@@ -162,6 +162,13 @@ public final class Coercion {
     if (!Casts.canCast(value.type(), type) || !strict.converts(value, type, CastContext.EXPLICIT)) {
       throw new SqlException(
           SqlState.CANNOT_COERCE, "cannot cast type " + value.type() + " to " + type);
+    }
+    // Only a cast makes a client's parameter a domain. A comparison must accept any value.
+    if (type.domain() != null
+        && value instanceof Scalar.Parameter parameter
+        && parameter.index() < inferred.size()
+        && inferred.get(parameter.index()).kind() == SqlType.Kind.NULL) {
+      inferred.set(parameter.index(), type);
     }
     Scalar result = cast(TextOperands.beforeCast(value, type), type);
     if (result instanceof Scalar.Constant && type.kind() == SqlType.Kind.TEXT) {
