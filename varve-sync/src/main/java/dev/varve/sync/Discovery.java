@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.session.ToolSession;
 import dev.varve.sql.type.SqlException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,7 +57,7 @@ final class Discovery {
       return flows;
     }
     Schema schema;
-    try (Session session = database.session()) {
+    try (Session session = ToolSession.open(database)) {
       schema = session.schema();
     }
     if (schema.catalog() == seen

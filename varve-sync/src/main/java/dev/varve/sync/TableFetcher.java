@@ -5,6 +5,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.session.ToolSession;
 import dev.varve.sql.storage.outbox.Outbox;
 import dev.varve.sql.storage.outbox.RejectedRows;
 import dev.varve.sql.type.SqlException;
@@ -75,7 +76,7 @@ final class TableFetcher extends Flow {
     this.rangeRows = rangeRows;
     functions = database.functions();
     size = new BatchSize(bytesPerSecond);
-    session = database.session();
+    session = ToolSession.open(database);
     try {
       session.modes(Isolation.READ_COMMITTED, false);
       session.execute("SET search_path = public").close();

@@ -17,6 +17,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.session.ToolSession;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlType;
@@ -47,7 +48,7 @@ public final class VarveEmbeddingStore implements EmbeddingStore<TextSegment> {
     this.database = database;
     this.table = Names.quote(ensureNotBlank(table, "table"));
     SqlType vector = SqlType.named("vector", List.of(dimension));
-    try (Session session = database.session()) {
+    try (Session session = ToolSession.open(database)) {
       if (session.schema().findTable(table) == null) {
         session.atomically(() -> create(session, Names.quote(table + "_embedding"), vector));
       }
@@ -163,7 +164,7 @@ public final class VarveEmbeddingStore implements EmbeddingStore<TextSegment> {
   }
 
   private void write(Consumer<Session> statements) {
-    try (Session session = database.session()) {
+    try (Session session = ToolSession.open(database)) {
       session.atomically(() -> statements.accept(session));
     }
   }
@@ -177,7 +178,7 @@ public final class VarveEmbeddingStore implements EmbeddingStore<TextSegment> {
             + table
             + where(request.filter(), parameters)
             + " ORDER BY embedding <=> $1 LIMIT $2";
-    try (Session session = database.session();
+    try (Session session = ToolSession.open(database);
         SqlResult result = session.execute(query, parameters.toArray())) {
       return new EmbeddingSearchResult<>(
           result.toList().stream()

@@ -9,6 +9,7 @@ import dev.varve.mcap.file.McapWriter;
 import dev.varve.sql.ingest.Channel;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.session.ToolSession;
 import dev.varve.sql.type.Json;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -120,7 +121,7 @@ public final class McapExport {
   public static Report run(
       Database database, Selection selection, OutputStream out, ProgressListener listener)
       throws IOException {
-    try (Session session = database.session()) {
+    try (Session session = ToolSession.open(database)) {
       return runIn(session, selection, out, listener);
     }
   }

@@ -14,6 +14,7 @@ import dev.varve.mcap.message.StandardTypes;
 import dev.varve.sql.ingest.Channel;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.session.ToolSession;
 import dev.varve.sql.type.SqlType;
 import java.io.IOException;
 import java.io.InputStream;
@@ -87,7 +88,7 @@ public final class McapImport {
   /// @throws java.util.concurrent.CancellationException if the listener returns false
   public static Report run(Database database, Path file, ProgressListener listener)
       throws IOException {
-    try (Session session = database.session()) {
+    try (Session session = ToolSession.open(database)) {
       return Files.isDirectory(file)
           ? directory(session, file, listener)
           : runIn(session, file, String.valueOf(file.getFileName()), listener);

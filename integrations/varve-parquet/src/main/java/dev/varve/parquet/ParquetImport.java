@@ -8,6 +8,7 @@ import dev.varve.sql.load.ResumableRows;
 import dev.varve.sql.load.TableLoader;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.session.ToolSession;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.io.IOException;
@@ -106,7 +107,7 @@ public final class ParquetImport {
   /// @throws dev.varve.kv.UsageException if it is not Parquet, or does not fit the table's columns
   /// @throws SqlException if a row is rejected and the listener throws
   public Report into(Database database, String table) throws IOException {
-    try (Session session = database.session()) {
+    try (Session session = ToolSession.open(database)) {
       return into(session, database.store(), table);
     }
   }

@@ -9,6 +9,7 @@ import dev.varve.sql.ingest.Reading;
 import dev.varve.sql.ingest.SeriesWriter;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.session.ToolSession;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -74,7 +75,7 @@ public final class Recorder implements AutoCloseable {
 
     database = Database.on(store);
     try {
-      session = database.session();
+      session = ToolSession.open(database);
       tables = new TopicTables(session, subscription);
       sparkplug = new SparkplugNodes(tables::lastPayload);
       readings = new Readings(subscription.timeField(), inbox.rowBytesMax, sparkplug, tally);

@@ -15,6 +15,7 @@ import dev.varve.server.sql.FileLoader.Listener;
 import dev.varve.server.sql.FileLoader.Loaded;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.session.ToolSession;
 import dev.varve.sql.type.SqlException;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -112,7 +113,7 @@ final class RecordingImport {
     String name = String.valueOf(file.getFileName());
     try (LoadMessages unpacking = new LoadMessages(console);
         InputFile input = InputFile.open(file, name, InputFile.Choice.of(null), unpacking);
-        Session session = database.session()) {
+        Session session = ToolSession.open(database)) {
       report = McapImport.runIn(session, input.path(), name, compact, unpacking.meter);
     }
     if (console.isJson()) {

@@ -17,6 +17,7 @@ import dev.varve.server.sql.FileLoader.Destination;
 import dev.varve.server.sql.FileLoader.Loaded;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.session.ToolSession;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -86,7 +87,7 @@ public final class TableLoading {
         FileLoad load = new FileLoad(input, options, given, messages);
         try (StoreAccess.Lease lease = access.existingOrNew();
             Database database = Database.on(lease.store());
-            Session session = database.session()) {
+            Session session = ToolSession.open(database)) {
           return show(load.run(new Destination(lease.store(), session, false), settings), messages);
         }
       }

@@ -7,16 +7,21 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.sql.session.Database;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.session.ToolSession;
 import java.io.ByteArrayOutputStream;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -210,6 +215,39 @@ class InProcessTest {
               PSQLException.class,
               () -> ask(db, "DO $$BEGIN RAISE '%', repeat('x', 50000); END$$"));
       assertEquals(50_000, raised.getServerErrorMessage().getMessage().length());
+    }
+  }
+
+  @Test
+  void tools_and_the_direct_driver_work_in_a_strict_database() throws SQLException {
+    try (Database database = Database.inMemory()) {
+      database.makeStrictIfNew();
+      try (Session tool = ToolSession.open(database);
+          Connection db = new VarveDataSource(database).getConnection()) {
+        tool.execute("CREATE TABLE t (id INT AUTO_INCREMENT, e vector(2), body oid)").close();
+        ask(
+            db,
+            "CREATE FUNCTION f(a int) RETURNS int RETURN a; CREATE PROCEDURE p(a int) BEGIN ATOMIC"
+                + " END; CREATE DOMAIN d AS int");
+        DatabaseMetaData meta = db.getMetaData();
+        for (ResultSet found :
+            List.of(
+                meta.getFunctions(null, null, "f"),
+                meta.getFunctionColumns(null, null, "f", null),
+                meta.getProcedures(null, null, "p"),
+                meta.getProcedureColumns(null, null, "p", null),
+                meta.getUDTs(null, null, "d", null),
+                meta.getColumns(null, null, "t", null),
+                meta.getCatalogs(),
+                meta.getTablePrivileges(null, null, "t"))) {
+          assertTrue(found.next());
+        }
+        assertFalse(db.prepareCall("{call p(1)}").execute());
+        ResultSet row = db.createStatement().executeQuery("SELECT lo_from_bytea(0, 'abc')");
+        row.next();
+        row.getBlob(1).truncate(1);
+        assertEquals(1, row.getBlob(1).length());
+      }
     }
   }
 }

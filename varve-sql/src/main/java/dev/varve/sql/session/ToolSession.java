@@ -1,0 +1,15 @@
+package dev.varve.sql.session;
+
+import dev.varve.sql.setting.SettingTable;
+
+/// Opens sessions for Varve's own tools, such as importers and sync.
+public final class ToolSession {
+  private ToolSession() {}
+
+  /// Returns a session that accepts all of Varve's SQL, even in a strict database.
+  public static Session open(Database database) {
+    Session session = database.session();
+    session.settings().setPermanently(SettingTable.STRICT, false);
+    return session;
+  }
+}
