@@ -1,6 +1,5 @@
 package dev.varve.sync;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import dev.varve.sql.catalog.Index;
@@ -19,6 +18,9 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.time.SeriesTimes;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -257,7 +259,14 @@ record Shape(
 
   /// Returns the time of a time series' row, in [ticks][SeriesTimes].
   long time(Outbox.Change change) {
-    return SeriesTimes.ticks(requireNonNull(change.row()[key.getFirst()]));
+    Object time = change.row()[key.getFirst()];
+    if (!(time instanceof Instant
+        || time instanceof LocalDateTime
+        || time instanceof LocalDate
+        || time instanceof Long)) {
+      throw Bytes.invalid("the key of a time series is no time");
+    }
+    return SeriesTimes.ticks(time);
   }
 
   boolean hasSyncId() {

@@ -240,7 +240,8 @@ final class ProtocolTest {
         // As in PostgreSQL, these report a syntax error, or a name that they do not find.
         boolean parsed =
             type.typeName()
-                    .matches("_?(hstore|jsonpath|lquery|ltree|ltxtquery|tsquery|tsvector|reg.*)")
+                    .matches(
+                        "_?(hstore|jsonpath|lquery|ltree|ltxtquery|query_int|tsquery|tsvector|reg.*)")
                 && e.state().code().startsWith("42");
         assertTrue(parsed || e.state().code().matches("22...|0A000|54000"), e::toString);
       }

@@ -13,12 +13,6 @@ final class DescriptionParser {
   private static final List<String> COLUMNS =
       List.of("classoid", "objoid", "objsubid", "description");
 
-  private static final String QUERY =
-      """
-      SELECT classoid::int8, objoid::int8, objsubid::int8, (%s)::oid::int8, (%s)::oid::int8, (%s)::int8, (%s)::text
-      FROM pg_catalog.pg_description %s WHERE %s
-      """;
-
   private DescriptionParser() {}
 
   static boolean isNext(Tokens in) {
@@ -60,8 +54,12 @@ final class DescriptionParser {
     return new CatalogCommand.ChangeComments(
         updates ? "UPDATE" : "DELETE",
         table,
-        QUERY.formatted(
-            values.get(0), values.get(1), values.get(2), values.get(3), alias, condition));
+        """
+        SELECT classoid::int8, objoid::int8, objsubid::int8, (%s)::oid::int8, (%s)::oid::int8, (%s)::int8, (%s)::text
+        FROM pg_catalog.pg_description %s WHERE %s
+        """
+            .formatted(
+                values.get(0), values.get(1), values.get(2), values.get(3), alias, condition));
   }
 
   private static String expression(Tokens in) {

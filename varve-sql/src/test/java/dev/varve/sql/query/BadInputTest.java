@@ -79,9 +79,13 @@ final class BadInputTest {
         "schemas",
         "select",
         "sequences",
+        "small-extensions",
+        "strict",
         "table-functions",
         "tables",
         "temporary",
+        "tool-queries",
+        "user-operators",
         "user-types",
         "views",
         "with"

@@ -271,7 +271,7 @@ class ViewBarrierTest {
           CREATE VIEW w (id, name) WITH (security_barrier) QUERY
           PROBE => 2
           CREATE OR REPLACE VIEW w QUERY
-          PROBE => !22P02 'hidden'
+          PROBE => !22P02 "hidden"
           OPTIONS => NULL
           CREATE OR REPLACE VIEW w WITH (SECURITY_BARRIER = 'On', security_invoker = f) QUERY
           PROBE => 2

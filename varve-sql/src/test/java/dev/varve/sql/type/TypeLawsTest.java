@@ -48,6 +48,7 @@ class TypeLawsTest {
           "2024-02-29 10:00:00.5",
           "10:00",
           "1 day",
+          "10:20:12",
           "24 hours",
           "NaN",
           "infinity",
@@ -148,9 +149,10 @@ class TypeLawsTest {
 
   private static List<Object> values(SqlType type, Random random) {
     List<Object> values = new ArrayList<>();
-    for (int i = 0; i < Samples.size(300, 20_000); i++) {
-      StringBuilder text = new StringBuilder(text(type, random));
-      for (int edits = random.nextInt(4) - 1; edits > 0; edits--) {
+    // Each sample is first tried as it is, since some types accept only one.
+    for (int i = -SCALARS.size(); i < Samples.size(300, 20_000); i++) {
+      StringBuilder text = new StringBuilder(i < 0 ? SCALARS.get(-i - 1) : text(type, random));
+      for (int edits = i < 0 ? 0 : random.nextInt(4) - 1; edits > 0; edits--) {
         text.insert(
             random.nextInt(text.length() + 1), NOISE.charAt(random.nextInt(NOISE.length())));
       }

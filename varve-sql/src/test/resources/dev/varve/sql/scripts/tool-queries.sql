@@ -3,6 +3,7 @@
 ## xmin as a row version
 CREATE TABLE t (id int PRIMARY KEY, n int) => ok
 INSERT INTO t VALUES (1, 0), (2, 0) => ok 2
+# From here not under COLUMNS, SEGMENTS, DISTRIBUTED: segments and shards store no xmin.
 CREATE TABLE seen AS SELECT id, xmin AS version FROM t => ok 2
 UPDATE t SET n = n WHERE id = 1 RETURNING xmin = pg_current_xact_id()::xid => t
 UPDATE t SET n = 5 FROM seen s WHERE s.id = t.id AND t.xmin = s.version RETURNING t.id => 2

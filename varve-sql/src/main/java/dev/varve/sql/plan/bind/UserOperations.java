@@ -187,7 +187,7 @@ record UserOperations(Binder binder, Scope scope) {
         find(
             value, target,
             use); // Every type has an explicit cast through text, so such an expression does not
-                  // depend on a user's.
+    // depend on a user's.
     return cast == null
             || (use == CastContext.EXPLICIT
                 && cast.function() == null

@@ -15,6 +15,7 @@ import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.storage.series.Pins;
 import dev.varve.sql.txn.WriteSet;
@@ -362,7 +363,7 @@ public final class SyncedTable {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
       digest.update(bytes(number(table, rowKey)));
-      return ByteBuffer.wrap(digest.digest(stored)).getLong();
+      return ByteBuffer.wrap(digest.digest(RowCodec.withoutWriter(stored))).getLong();
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException(e);
     }

@@ -90,6 +90,16 @@ public final class RowCodec {
         && Arrays.equals(a, firstField(a, 0), a.length, b, firstField(b, 0), b.length);
   }
 
+  /// Returns a row in the form that names no transaction, and so depends only on its values.
+  public static byte[] withoutWriter(byte[] row) {
+    if (row[0] <= VERSION_WITH_PIECES) {
+      return row;
+    }
+    byte[] plain = Arrays.copyOfRange(row, Integer.BYTES, row.length);
+    plain[0] = (byte) (row[0] - WITH_WRITER);
+    return plain;
+  }
+
   private static boolean isRow(byte[] value) {
     return value.length > 0
         && value[0] >= VERSION
