@@ -143,6 +143,7 @@ public final class PreparedTransactions {
               DateTimes.micros(Instant.now()),
               transaction.id(),
               store.reserveIds(0));
+      store.reserveTransactionIds();
       PreparedReplay replay = newHolder(header);
       own = admit(new Held(header, replay.transaction, new AtomicBoolean(true)));
       replay.transaction.hold(header.transactionId);

@@ -16,11 +16,11 @@ public final class UnsignedType extends LongType {
     super(SqlType.Kind.BIGINT, new Identity(name, oid, arrayOid, Integer.BYTES));
   }
 
-  /// A negative `integer` keeps its bits.
+  /// A negative `integer` keeps its bits. A transaction id loses its epoch.
   @Override
   public Object fit(Object value, SqlType type, boolean explicit, TypeContext context) {
     long number = (Long) value;
-    if (number < Integer.MIN_VALUE || number > MAX) {
+    if (number < Integer.MIN_VALUE || (number > MAX && !(explicit && type.isSame(XID)))) {
       throw Casts.outOfRange(type);
     }
     return number & MAX;

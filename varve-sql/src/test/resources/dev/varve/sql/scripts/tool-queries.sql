@@ -24,6 +24,7 @@ SELECT count(*) FROM outbox WHERE tx < pg_snapshot_xmin(pg_current_snapshot()) =
 COMMIT => ok
 SELECT count(*) FROM outbox WHERE pg_visible_in_snapshot(tx, pg_current_snapshot()) => 2
 SELECT pg_snapshot_xmax(s), pg_snapshot_xip(s), pg_visible_in_snapshot('13', s) FROM CAST('10:20:12,15' AS pg_snapshot) s => 20|12|t; 20|15|t
+SELECT '4294967301'::xid8::xid => 5
 SELECT '20:10:'::pg_snapshot => error 22P02
 
 ## Settings and views
