@@ -2,6 +2,8 @@ package dev.varve.sql.syntax;
 
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Types;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -224,6 +226,21 @@ final class TableParser {
     options.put(name, bare ? "true" : in.optionValue());
   }
 
+  private boolean storageHint(TypeName type) {
+    SqlType known =
+        in.at("storage") && type.schema() == null && !type.array() ? Types.find(type.name()) : null;
+    if (in.strict
+        && known != null
+        && known.definition().identity().length() > 0
+        && !in.peek(1).is("plain")
+        && !in.peek(1).is("default")) {
+      throw in.error(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "column data type " + known + " can only have storage PLAIN");
+    }
+    return storageHint();
+  }
+
   /// Accepts `STORAGE` and `COMPRESSION`, which are hints.
   boolean storageHint() {
     if (in.accept("storage")) {
@@ -291,7 +308,7 @@ final class TableParser {
         keys.add(constraints.constraint(constraint, name));
       } else if (in.at("collate")) {
         type = new CollationParser(in).collated(type);
-      } else if (!in.accept("null") && !storageHint()) {
+      } else if (!in.accept("null") && !storageHint(type)) {
         if (constraint != null) {
           throw in.expected("a constraint");
         }

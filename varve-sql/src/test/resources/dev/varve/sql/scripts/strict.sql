@@ -236,5 +236,16 @@ BEGIN => ok
 VACUUM => error 25001
 ROLLBACK => ok
 INSERT INTO t (id, e, u, jb) VALUES (9, 'new', NULL, '{}') RETURNING i = l, s || i, left(v, i), a = '{1}' => NULL|NULL|NULL|NULL
+CREATE TABLE wide (n int STORAGE EXTENDED) => error 0A000
+SELECT sum(i) OVER (ORDER BY i RANGE 1.5::float8 PRECEDING) FROM t => error 0A000
+SELECT json_build_object(json '{}', 1) => error 22023
+SELECT 1 FROM t JOIN child USING (id) AS j FOR UPDATE OF j => error 0A000
+ALTER TABLE t SET UNLOGGED => error 42P16
+CREATE TABLE parted (n int) PARTITION BY LIST (n) WITH (fillfactor = 50) => error 42809
+CREATE SEQUENCE gone => ok
+SELECT nextval('gone') => 1
+DROP SEQUENCE gone => ok
+SELECT lastval() => error 55000
+WITH RECURSIVE r (n) AS (SELECT 1 UNION ALL (WITH x AS (TABLE r) SELECT n + 1 FROM x WHERE n < 2)) TABLE r => 1; 2
 SET varve.strict = off => ok
 INSERT INTO t (id, e) VALUES (10, 'new'::text) => @varve ok 1

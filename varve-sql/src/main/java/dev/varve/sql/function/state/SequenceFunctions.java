@@ -132,7 +132,7 @@ final class SequenceFunctions {
       var _ = require(a, entry, Privilege.USAGE, Privilege.SELECT);
     }
     Long value = access(a).current(id);
-    if (value == null) {
+    if (value == null || entry == null) {
       Strict.reject(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "lastval is not yet defined in this session");
     }

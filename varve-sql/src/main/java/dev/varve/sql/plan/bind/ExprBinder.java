@@ -66,7 +66,7 @@ final class ExprBinder {
 
   private static final Set<String> SEQUENCE_FUNCTIONS = Set.of("nextval", "currval", "setval");
 
-  private final Binder binder;
+  final Binder binder;
   private final Coercion types;
   private final Scope scope;
 

@@ -162,6 +162,13 @@ final class Windows {
       }
       type = key.isFloat() ? SqlType.DOUBLE : key.isNumeric() ? SqlType.DECIMAL : SqlType.INTERVAL;
     }
+    if (type.equals(SqlType.DECIMAL)
+        && exprs.binder.strict.isOn()
+        && exprs.bind(bound.offset()).type().isFloat()) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "RANGE with a float offset is not supported for an exact key");
+    }
     Scalar offset = exprs.typed(bound.offset(), type, "a frame offset");
     if (!Scalars.columns(List.of(offset)).isEmpty()) {
       throw new SqlException(
