@@ -42,10 +42,10 @@ final class EmbeddedDefaults implements BeanFactoryPostProcessor {
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
     Map<String, Object> defaults = new HashMap<>();
     // Unless a property has the prefix, Spring Boot takes a variable named VARVE for their record.
-    defaults.put("varve.in-memory", false);
+
     environment
         .getPropertySources()
-        .addLast(new MapPropertySource("varveDefaults", new HashMap<>(defaults)));
+        .addLast(new MapPropertySource("varvePrefix", Map.of("varve.in-memory", false)));
     String url =
         Binder.get(environment)
             .bind(POOL + "jdbc-url", String.class)

@@ -1,6 +1,7 @@
 package dev.varve.server.resp;
 
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
 import java.util.concurrent.ThreadFactory;
 
 /// Creates the listeners' threads in a way that Netty 4.1 also knows. An application's dependency
@@ -11,6 +12,6 @@ public final class EventLoops {
   /// Returns a group for NIO channels.
   @SuppressWarnings("deprecation")
   public static EventLoopGroup create(int count, ThreadFactory threads) {
-    return new io.netty.channel.nio.NioEventLoopGroup(count, threads);
+    return new NioEventLoopGroup(count, threads);
   }
 }

@@ -47,8 +47,8 @@ INSERT INTO t VALUES ((1, 2)::pair, '{"a": 1}'::varchar) RETURNING * => 3|{"a": 
 SELECT (3, 4)::pair::int, jsonb_typeof('[]'::varchar) => 7|array
 SELECT abs((3, 4)::pair) => error 42883
 SELECT castcontext, castmethod FROM pg_cast WHERE castsource = 'pair'::regtype => a|f
-CREATE VIEW v AS SELECT (n, n)::pair::int AS n FROM t => ok
-TABLE v => 6
+CREATE VIEW v AS SELECT n, (n, n)::pair::int AS total FROM t => ok
+TABLE v => 3|6
 DROP FUNCTION total => error 2BP01
 DROP CAST (varchar AS jsonb) => ok
 DROP CAST (varchar AS jsonb) => error 42704
