@@ -32,6 +32,7 @@
     <module>varve-sync</module>
     <module>integrations/varve-mcap</module>
     <module>integrations/varve-parquet</module>
+    <module>integrations/varve-s3</module>
     <module>varve-cluster</module>
     <module>varve-cli</module>
     <module>integrations/varve-adapters</module>
@@ -148,6 +149,11 @@
       <dependency>
         <groupId>dev.varve</groupId>
         <artifactId>varve-parquet</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.varve</groupId>
+        <artifactId>varve-s3</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -53,6 +53,10 @@
     </dependency>
     <dependency>
       <groupId>dev.varve</groupId>
+      <artifactId>varve-s3</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.varve</groupId>
       <artifactId>varve-server</artifactId>
     </dependency>
     <dependency>
@@ -153,6 +157,13 @@
     <dependency>
       <groupId>dev.varve</groupId>
       <artifactId>varve-sql</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.varve</groupId>
+      <artifactId>varve-s3</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

@@ -14,6 +14,7 @@ module dev.varve.core {
       dev.varve.zstd;
 
   uses dev.varve.codec.BlockCodec;
+  uses dev.varve.fs.ObjectStorage.Provider;
   uses dev.varve.kv.AdviceSource;
   uses dev.varve.kv.KeyProviderFactory;
 }

@@ -1,6 +1,7 @@
 package dev.varve.cli;
 
 import dev.varve.cli.command.ExitCode;
+import dev.varve.cli.command.LocationConverter;
 import dev.varve.cli.command.SharedAccess;
 import dev.varve.cli.command.VarveCommand;
 import dev.varve.cli.console.Console;
@@ -13,6 +14,7 @@ import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -105,6 +107,7 @@ public final class Main {
   static CommandLine commandLine(VarveCommand root, List<String> arguments) {
     CommandLine line = new CommandLine(root);
     Subcommands.register(line, root, arguments);
+    line.registerConverter(Path.class, LocationConverter::local);
     Ansi ansi = root.console().isColoured() ? Ansi.ON : Ansi.OFF;
     line.setColorScheme(CommandLine.Help.defaultColorScheme(ansi));
     line.setOut(new ConsoleWriter(root.console()));

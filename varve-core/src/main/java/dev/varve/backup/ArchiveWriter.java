@@ -7,9 +7,10 @@ import dev.varve.format.FileKind;
 import dev.varve.format.StoreId;
 import dev.varve.fs.DirectoryLock;
 import dev.varve.fs.FileSystem;
+import dev.varve.fs.ObjectStorage;
 import dev.varve.fs.OpenMode;
+import dev.varve.fs.PendingFile;
 import dev.varve.fs.StoreFile;
-import dev.varve.fs.SyncMode;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.History;
@@ -70,7 +71,9 @@ public final class ArchiveWriter {
       FileSystem fs, Path path, BackupSource source, ByteProgress progress, Task task)
       throws IOException {
     BackupDirectory directory = new BackupDirectory(fs, path);
-    if (!fs.exists(directory.path()) || directory.list().backups().isEmpty()) {
+    // Object storage can answer from its cache once it is locked.
+    if (ObjectStorage.of(path) == null
+        && (!fs.exists(directory.path()) || directory.list().backups().isEmpty())) {
       return null;
     }
     try (DirectoryLock _ = directory.lock()) {
@@ -111,6 +114,17 @@ public final class ArchiveWriter {
     }
   }
 
+  /// Returns a writer for the archive of the backup before this one, or null if it has none.
+  ///
+  /// @throws IOException if an I/O error occurs
+  public @Nullable ArchiveWriter previous(ByteProgress own) throws IOException {
+    Long before = directory.list().backups().lower(last.number());
+    ArchiveWriter writer = before == null ? null : resume(directory, before, own);
+    return writer != null && writer.last.lineage().number() == last.lineage().number()
+        ? writer
+        : null;
+  }
+
   /// Describes the archive as it was found, or the backup if there is none.
   public BackupInfo found() {
     return last.info();
@@ -140,7 +154,7 @@ public final class ArchiveWriter {
         continue;
       }
       BackupPart end = known.parts().getLast();
-      if (segment.length() < known.length() || !fs.exists(directory.path(end.data()))) {
+      if (segment.length() < known.length() || !directory.medium().exists(end.data().toString())) {
         return false;
       }
       try (StoreFile file = fs.open(source.resolve(segment.name()), OpenMode.READ)) {
@@ -166,14 +180,20 @@ public final class ArchiveWriter {
     List<BackupPart> parts = new ArrayList<>(known == null ? List.of() : known.parts());
     Data name = known == null ? new Data(last.number(), nextData++) : parts.getFirst().data();
     try (StoreFile from = fs.open(source.resolve(segment.name()), OpenMode.READ);
-        StoreFile to =
-            known == null ? create(name) : fs.open(directory.path(name), OpenMode.READ_WRITE)) {
+        PendingFile to =
+            directory.medium().append(name.toString(), known == null ? 0 : Envelope.SIZE + done)) {
+      if (known == null) {
+        byte[] head = new byte[Envelope.SIZE];
+        Envelope.of(FileKind.BACKUP_DATA, last.envelope().store(), name.backup(), name.file(), 0)
+            .write(head);
+        to.write(head);
+      }
       while (done < segment.length()) {
         int old = (int) (done % BackupPart.BYTES);
         long start = done - old;
         int length = (int) Math.min(BackupPart.BYTES, segment.length() - start);
         from.readFully(start, slice(0, length));
-        to.write(Envelope.SIZE + done, slice(old, length - old));
+        to.write(buffer, old, length - old);
         if (old > 0) {
           parts.removeLast();
         }
@@ -188,28 +208,13 @@ public final class ArchiveWriter {
         progress.add(length - old);
         done = start + length;
       }
-      to.sync(SyncMode.FULL);
+      to.commit();
     }
     files.put(segment.name(), new BackupFile(segment.name(), BackupFile.Role.HISTORY, parts));
   }
 
   private MemorySegment slice(int offset, int length) {
     return MemorySegment.ofArray(buffer).asSlice(offset, length);
-  }
-
-  private StoreFile create(Data name) throws IOException {
-    Path path = directory.path(name);
-    if (fs.exists(path)) {
-      fs.delete(path);
-    }
-    byte[] head = new byte[Envelope.SIZE];
-    Envelope.of(FileKind.BACKUP_DATA, last.envelope().store(), name.backup(), name.file(), 0)
-        .write(head);
-    try (StoreFile file = fs.create(path)) {
-      file.write(0, MemorySegment.ofArray(head));
-    }
-    fs.syncDirectory(directory.path());
-    return fs.open(path, OpenMode.READ_WRITE);
   }
 
   /// Reads the new bytes back, and makes them part of the archive.
@@ -220,9 +225,11 @@ public final class ArchiveWriter {
   /// @throws IOException if an I/O error occurs
   public BackupInfo finish(long sequence, long millis, History history) throws IOException {
     StoreId store = last.envelope().store();
-    try (PartReader reader = new PartReader(directory, store)) {
-      for (BackupPart part : added) {
-        MemorySegment _ = reader.read(part);
+    if (!directory.medium().checksWrites()) {
+      try (PartReader reader = new PartReader(directory, store)) {
+        for (BackupPart part : added) {
+          MemorySegment _ = reader.read(part);
+        }
       }
     }
     Lineage lineage = last.lineage().withSource(history);

@@ -3,23 +3,21 @@ package dev.varve.backup;
 import dev.varve.format.Envelope;
 import dev.varve.format.FileKind;
 import dev.varve.format.NewDirectory;
-import dev.varve.format.StoreFileName;
 import dev.varve.format.StoreId;
-import dev.varve.fs.AtomicFile;
 import dev.varve.fs.DirectoryLock;
 import dev.varve.fs.FileSystem;
-import dev.varve.fs.OpenMode;
-import dev.varve.fs.StoreFile;
+import dev.varve.fs.ObjectStorage;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.FormatException;
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A directory that holds backups of one store: for each a manifest, which comes last, and files of
@@ -28,16 +26,29 @@ import org.jspecify.annotations.Nullable;
 /// @threads safe; whoever changes it has its [#lock]
 final class BackupDirectory {
   /** Far more than any manifest has; what says more is damage. */
-  private static final long MANIFEST_BYTES_MAX = 1L << 30;
+  private static final int MANIFEST_BYTES_MAX = 1 << 30;
 
   private final FileSystem fs;
   private final Path path;
+  private final BackupMedium medium;
 
   BackupDirectory(FileSystem fs, Path path) {
     this.fs = fs;
     this.path = path.toAbsolutePath().normalize();
+    ObjectStorage storage = ObjectStorage.of(path);
+    medium = storage == null ? new DiskMedium(fs, this.path) : new ObjectMedium(storage, this.path);
   }
 
+  BackupMedium medium() {
+    return medium;
+  }
+
+  /// Deletes files, and returns their size.
+  long delete(Stream<? extends BackupFileName> names) throws IOException {
+    return medium.delete(names.map(Object::toString).toList());
+  }
+
+  /// Returns the file system of the store.
   FileSystem fileSystem() {
     return fs;
   }
@@ -55,7 +66,7 @@ final class BackupDirectory {
   /// @throws dev.varve.fs.LockHeldException when somebody changes it now
   /// @throws IOException when the device refuses
   DirectoryLock lock() throws IOException {
-    return fs.lock(path.resolve(StoreFileName.LOCK));
+    return medium.lock();
   }
 
   /// What is in it.
@@ -63,13 +74,11 @@ final class BackupDirectory {
   /// @throws FormatException when it is missing or has no backups but something else
   /// @throws IOException when the device refuses
   Content list() throws IOException {
-    if (!fs.isDirectory(path)) {
-      throw new FormatException(path, "there are no backups in " + path + ": no such directory");
-    }
+
     Content content =
         new Content(new TreeSet<>(), new TreeSet<>(), new ArrayList<>(), new ArrayList<>());
     String foreign = "";
-    for (String name : fs.list(path)) {
+    for (String name : medium.list()) {
       switch (BackupFileName.parse(name)) {
         case BackupFileName.Manifest(long backup) -> content.backups.add(backup);
         case BackupFileName.Archive(long backup) -> content.archives.add(backup);
@@ -119,25 +128,21 @@ final class BackupDirectory {
   /// @throws FormatException when there is no such backup, or a newer Varve wrote it
   /// @throws IOException when the device refuses
   BackupManifest read(long number) throws IOException {
-    return decode(path(new BackupFileName.Manifest(number)), 0, number);
+    return decode(new BackupFileName.Manifest(number), 0, number);
   }
 
   /// Returns the archive of a backup, or null if it has none.
   @Nullable BackupManifest readArchive(long number) throws IOException {
-    Path archive = path(new BackupFileName.Archive(number));
-    return fs.exists(archive) ? decode(archive, BackupManifest.ARCHIVE, number) : null;
+    BackupFileName archive = new BackupFileName.Archive(number);
+    return medium.exists(archive.toString())
+        ? decode(archive, BackupManifest.ARCHIVE, number)
+        : null;
   }
 
-  private BackupManifest decode(Path manifest, long scope, long number) throws IOException {
-    try (StoreFile file = fs.open(manifest, OpenMode.READ)) {
-      long size = file.size();
-      if (size > MANIFEST_BYTES_MAX) {
-        throw CorruptionException.ofBackup(
-            manifest, 0, "at most " + MANIFEST_BYTES_MAX + " bytes", size + " bytes");
-      }
-      byte[] bytes = new byte[(int) size];
-      file.readFully(0, MemorySegment.ofArray(bytes));
-      return BackupManifest.decode(manifest, bytes, scope, number);
+  private BackupManifest decode(BackupFileName name, long scope, long number) throws IOException {
+    try {
+      byte[] bytes = medium.read(name.toString(), MANIFEST_BYTES_MAX);
+      return BackupManifest.decode(path(name), bytes, scope, number);
     } catch (NoSuchFileException e) {
       throw new FormatException(path, "there is no backup " + number + " in " + path);
     }
@@ -147,13 +152,7 @@ final class BackupDirectory {
   ///
   /// @throws IOException when the device refuses
   void publish(BackupManifest manifest) throws IOException {
-    byte[] bytes = manifest.encode();
-    String name = manifest.name().toString();
-    Path temporary = path.resolve(name + StoreFileName.TEMPORARY_SUFFIX);
-    try (AtomicFile file = AtomicFile.begin(fs, path.resolve(name), temporary)) {
-      file.append(bytes, 0, bytes.length);
-      file.commit();
-    }
+    medium.publish(manifest.name().toString(), manifest.encode());
   }
 
   /// Opens data that a manifest names.
@@ -161,17 +160,17 @@ final class BackupDirectory {
   /// @param store the store that the manifest is of
   /// @throws CorruptionException when it is missing, damaged, or another store's
   /// @throws IOException when the device refuses
-  StoreFile open(BackupFileName.Data name, StoreId store) throws IOException {
+  BackupMedium.Source open(BackupFileName.Data name, StoreId store) throws IOException {
     Path data = path(name);
-    StoreFile file;
+    BackupMedium.Source file;
     try {
-      file = fs.open(data, OpenMode.READ);
+      file = medium.open(name.toString());
     } catch (NoSuchFileException e) {
       throw CorruptionException.ofBackup(data, 0, "data of a backup", "no file");
     }
     try {
-      byte[] head = new byte[(int) Math.min(Envelope.SIZE, file.size())];
-      file.readFully(0, MemorySegment.ofArray(head));
+      byte[] head = new byte[Envelope.SIZE];
+      head = Arrays.copyOf(head, file.read(0, head, head.length));
       Envelope envelope =
           BackupManifest.envelope(data, head, FileKind.BACKUP_DATA, name.backup(), name.file());
       if (!envelope.store().equals(store)) {

@@ -4,8 +4,6 @@ import dev.varve.backup.BackupFileName.Data;
 import dev.varve.backup.BackupFileName.Manifest;
 import dev.varve.fs.DirectoryLock;
 import dev.varve.fs.FileSystem;
-import dev.varve.fs.OpenMode;
-import dev.varve.fs.StoreFile;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.BackupRetention;
 import dev.varve.kv.PruneReport;
@@ -27,11 +25,11 @@ import java.util.function.BiPredicate;
 /// @threads one at a time
 public final class BackupPruning {
   private final BackupDirectory directory;
-  private final FileSystem fs;
+  private final BackupMedium medium;
 
   BackupPruning(BackupDirectory directory) {
     this.directory = directory;
-    this.fs = directory.fileSystem();
+    this.medium = directory.medium();
   }
 
   /// Removes all backups but those that `retention` keeps.
@@ -106,23 +104,11 @@ public final class BackupPruning {
       }
     }
     progress.begin("prune backups", 0);
-    for (long number : unneededArchives) {
-      fs.delete(directory.path(new BackupFileName.Archive(number)));
-    }
-    for (BackupInfo info : removed.reversed()) {
-      fs.delete(directory.path(new Manifest(info.number())));
-    }
-    fs.syncDirectory(directory.path());
-    long freed = 0;
-    for (Data name : content.data()) {
-      if (!needed.contains(name)) {
-        freed += length(name);
-        fs.delete(directory.path(name));
-      }
-    }
-    for (String name : content.temporary()) {
-      fs.delete(directory.path().resolve(name));
-    }
+    directory.delete(unneededArchives.stream().map(BackupFileName.Archive::new));
+    directory.delete(removed.reversed().stream().map(info -> new Manifest(info.number())));
+    medium.sync();
+    long freed = directory.delete(content.data().stream().filter(name -> !needed.contains(name)));
+    medium.delete(content.temporary());
     return new PruneReport(removed.reversed(), kept, freed, progress.elapsed());
   }
 
@@ -130,38 +116,24 @@ public final class BackupPruning {
     manifest.files().forEach(file -> file.parts().forEach(part -> needed.add(part.data())));
   }
 
-  private long length(Data name) throws IOException {
-    try (StoreFile file = fs.open(directory.path(name), OpenMode.READ)) {
-      return file.size();
-    }
-  }
-
   /// Removes what an attempt left that was cut short: no manifest can know it.
   ///
   /// @throws IOException when the device refuses
   void removeUnfinished(BackupDirectory.Content content) throws IOException {
     long last = content.backups().isEmpty() ? 0 : content.backups().last();
-    for (Data name : content.data()) {
-      if (name.backup() > last) {
-        fs.delete(directory.path(name));
-      }
-    }
-    for (String name : content.temporary()) {
-      fs.delete(directory.path().resolve(name));
-    }
+    directory.delete(content.data().stream().filter(name -> name.backup() > last));
+    medium.delete(content.temporary());
   }
 
   /// Removes a backup that was not finished.
   ///
   /// @throws IOException when the device refuses; the next backup removes the rest
   void undo(long number, List<Data> written) throws IOException {
-    Path manifest = directory.path(new Manifest(number));
-    if (fs.exists(manifest)) {
-      fs.delete(manifest);
-      fs.syncDirectory(directory.path());
+    String manifest = new Manifest(number).toString();
+    if (medium.exists(manifest)) {
+      medium.delete(List.of(manifest));
+      medium.sync();
     }
-    for (Data name : written) {
-      fs.delete(directory.path(name));
-    }
+    directory.delete(written.stream());
   }
 }

@@ -10,6 +10,7 @@ import dev.varve.fs.StoreFile;
 import dev.varve.fs.SyncMode;
 import dev.varve.kv.BackupReport;
 import dev.varve.kv.Bookmark;
+import dev.varve.kv.CorruptionException;
 import dev.varve.kv.FormatException;
 import dev.varve.kv.History;
 import dev.varve.kv.KeyProvider;
@@ -87,7 +88,7 @@ public final class BackupRestore {
       case RestorePoint.Newest _ -> {
         List<Histories.Branch> current = Histories.current(branches);
         histories.requireReadableAfter(current.isEmpty() ? 0 : current.getLast().end().number());
-        yield newest(histories.only(current).backups().getFirst());
+        yield newest(histories.only(current).backups());
       }
       case RestorePoint.Backup(long number) ->
           restore(
@@ -111,11 +112,32 @@ public final class BackupRestore {
     };
   }
 
-  private BackupReport newest(BackupManifest backup) throws IOException {
+  private BackupReport newest(List<BackupManifest> manifests) throws IOException {
+    BackupManifest backup = manifests.getFirst();
     BackupManifest archive = directory.readArchive(backup.number());
     return archive == null
-        ? restore(backup)
+        ? withoutArchive(manifests, backup, null)
         : replay(new CommitRestore(backup, archive, archive.sequence()), null);
+  }
+
+  /// Until a backup has its own archive, that of the backup before has the later commits.
+  private BackupReport withoutArchive(
+      List<BackupManifest> manifests, BackupManifest backup, @Nullable Instant until)
+      throws IOException {
+    BackupManifest before =
+        manifests.stream().filter(each -> each.number() < backup.number()).findFirst().orElse(null);
+    BackupManifest log;
+    try {
+      log = before == null ? null : directory.readArchive(before.number());
+    } catch (CorruptionException _) {
+      log = null; // The backup does not depend on it, and a check of the directory reports it.
+    }
+    return before != null
+            && log != null
+            && log.sequence() > backup.sequence()
+            && !log.info().made().isBefore(backup.info().made())
+        ? replay(new CommitRestore(before, log, log.sequence()), until)
+        : restore(backup);
   }
 
   private BackupReport asOf(List<BackupManifest> manifests, Instant time) throws IOException {
@@ -130,7 +152,7 @@ public final class BackupRestore {
           log = next;
         }
         return log == null
-            ? restore(backup)
+            ? withoutArchive(manifests, backup, time)
             : replay(new CommitRestore(backup, log, log.sequence()), time);
       }
       next = backup;

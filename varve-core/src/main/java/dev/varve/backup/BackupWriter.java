@@ -11,8 +11,8 @@ import dev.varve.format.StoreId;
 import dev.varve.fs.DirectoryLock;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.OpenMode;
+import dev.varve.fs.PendingFile;
 import dev.varve.fs.StoreFile;
-import dev.varve.fs.SyncMode;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.History;
@@ -57,7 +57,8 @@ public final class BackupWriter implements AutoCloseable {
   private final List<Data> written = new ArrayList<>();
   private final Sha256 sha256 = new Sha256();
   private final byte[] buffer = new byte[BackupPart.BYTES];
-  private @Nullable StoreFile data;
+  private @Nullable PendingFile data;
+  private long dataBytes;
   private boolean finished;
   private long sequenceBefore;
   private long numberBefore;
@@ -91,9 +92,7 @@ public final class BackupWriter implements AutoCloseable {
       FileSystem fs, Path path, BackupSource source, boolean full, ByteProgress progress)
       throws IOException {
     BackupDirectory directory = new BackupDirectory(fs, path);
-    if (!fs.exists(directory.path())) {
-      fs.createDirectories(directory.path());
-    }
+    directory.medium().createDirectory();
     BackupDirectory.Content content = directory.list();
     DirectoryLock lock = directory.lock();
     try {
@@ -155,8 +154,8 @@ public final class BackupWriter implements AutoCloseable {
   /// Returns a writer for the previous backup's archive, or null if it has no valid one.
   ///
   /// @throws IOException if an I/O error occurs
-  public @Nullable ArchiveWriter archiveBefore() throws IOException {
-    return ArchiveWriter.resume(directory, numberBefore, progress);
+  public @Nullable ArchiveWriter archiveBefore(ByteProgress own) throws IOException {
+    return ArchiveWriter.resume(directory, numberBefore, own);
   }
 
   /// Adds a file of the store.
@@ -191,9 +190,9 @@ public final class BackupWriter implements AutoCloseable {
         parts.add(known == null ? write(name, length, digest) : known);
         progress.add(length);
       }
-      StoreFile open = data;
+      PendingFile open = data;
       if (open != null) {
-        open.sync(SyncMode.FULL);
+        open.commit();
       }
     } finally {
       closeData();
@@ -250,8 +249,8 @@ public final class BackupWriter implements AutoCloseable {
   private long length(Data name) throws IOException {
     @Nullable Long known = lengths.get(name);
     if (known == null) {
-      try (StoreFile file = fs.open(directory.path(name), OpenMode.READ)) {
-        known = file.size();
+      try {
+        known = directory.medium().size(name.toString());
       } catch (NoSuchFileException missing) {
         known = 0L;
       }
@@ -261,21 +260,24 @@ public final class BackupWriter implements AutoCloseable {
   }
 
   private BackupPart write(Data name, int length, byte[] digest) throws IOException {
-    StoreFile target = data;
+    PendingFile target = data;
     if (target == null) {
-      target = fs.create(directory.path(name));
+      target = directory.medium().create(name.toString());
       data = target;
       written.add(name);
       byte[] head = new byte[Envelope.SIZE];
       Envelope.of(FileKind.BACKUP_DATA, store, number, name.file(), 0).write(head);
-      long _ = target.append(MemorySegment.ofArray(head));
+      target.write(head);
+      dataBytes = head.length;
     }
-    long offset = target.append(MemorySegment.ofArray(buffer).asSlice(0, length));
+    long offset = dataBytes;
+    target.write(buffer, 0, length);
+    dataBytes += length;
     return new BackupPart(number, name.file(), offset, length, digest);
   }
 
   private void closeData() throws IOException {
-    StoreFile open = data;
+    PendingFile open = data;
     data = null;
     if (open != null) {
       open.close();
@@ -300,6 +302,16 @@ public final class BackupWriter implements AutoCloseable {
             .withSource(history);
     Envelope envelope = BackupManifest.newEnvelope(store, 0, number, madeMillis, lineage);
     BackupManifest manifest = new BackupManifest(envelope, sequence, historyFrom, files, lineage);
+    if (!directory.medium().checksWrites()) {
+      readBack(manifest);
+    }
+    directory.medium().sync();
+    directory.publish(manifest);
+    finished = true;
+    return manifest.info();
+  }
+
+  private void readBack(BackupManifest manifest) throws IOException {
     progress.begin("verify backup", manifest.addedBytes());
     try (PartReader reader = new PartReader(directory, store)) {
       for (BackupFile file : files) {
@@ -311,10 +323,6 @@ public final class BackupWriter implements AutoCloseable {
         }
       }
     }
-    fs.syncDirectory(directory.path());
-    directory.publish(manifest);
-    finished = true;
-    return manifest.info();
   }
 
   @Override

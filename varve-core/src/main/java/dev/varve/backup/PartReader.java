@@ -1,7 +1,6 @@
 package dev.varve.backup;
 
 import dev.varve.format.StoreId;
-import dev.varve.fs.StoreFile;
 import dev.varve.kv.CorruptionException;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -17,7 +16,7 @@ final class PartReader implements AutoCloseable {
   private final Sha256 sha256 = new Sha256();
   private final byte[] buffer = new byte[BackupPart.BYTES];
   private BackupFileName.@Nullable Data name;
-  private @Nullable StoreFile file;
+  private BackupMedium.@Nullable Source file;
 
   PartReader(BackupDirectory directory, StoreId store) {
     this.directory = directory;
@@ -29,7 +28,7 @@ final class PartReader implements AutoCloseable {
   /// @throws CorruptionException when they are not those that the manifest means
   /// @throws IOException when the device refuses
   MemorySegment read(BackupPart part) throws IOException {
-    StoreFile open = file;
+    BackupMedium.Source open = file;
     if (open == null || !part.data().equals(name)) {
       close();
       open = directory.open(part.data(), store);
@@ -37,21 +36,27 @@ final class PartReader implements AutoCloseable {
       name = part.data();
     }
     MemorySegment bytes = MemorySegment.ofArray(buffer).asSlice(0, part.length());
-    int found = open.read(part.offset(), bytes);
+    int found = open.read(part.offset(), buffer, part.length());
     if (found < part.length()) {
       throw CorruptionException.ofBackup(
-          open.path(), part.offset() + found, "more data of a backup", "the file's end");
+          directory.path(part.data()),
+          part.offset() + found,
+          "more data of a backup",
+          "the file's end");
     }
     if (!part.isOf(found, sha256.of(buffer, found))) {
       throw CorruptionException.ofBackup(
-          open.path(), part.offset(), found + " bytes as they were written", "others");
+          directory.path(part.data()),
+          part.offset(),
+          found + " bytes as they were written",
+          "others");
     }
     return bytes;
   }
 
   @Override
   public void close() throws IOException {
-    StoreFile open = file;
+    BackupMedium.Source open = file;
     file = null;
     if (open != null) {
       open.close();

@@ -3,6 +3,7 @@ package dev.varve.fs;
 import java.io.IOException;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -117,6 +118,7 @@ public final class OsFileSystem implements FileSystem {
     if (Files.isDirectory(absolute)) {
       return;
     }
+    requireNoUrl(absolute);
     Path parent = absolute.getParent();
     if (parent != null) {
       createDirectories(parent);
@@ -205,5 +207,18 @@ public final class OsFileSystem implements FileSystem {
   @Override
   public String toString() {
     return "operating system";
+  }
+
+  /// `Path.of("s3://bucket")` is a relative path whose first name is the scheme.
+  private static void requireNoUrl(Path absolute) throws IOException {
+    if (ObjectStorage.of(absolute) != null
+        || (Path.of("").toAbsolutePath().equals(absolute.getParent())
+            && String.valueOf(absolute.getFileName()).matches("[A-Za-z][A-Za-z0-9+.-]+:"))) {
+      throw new FileSystemException(
+          absolute.toString(),
+          null,
+          "this looks like a URL; give a local directory, or for backups in object storage use"
+              + " Locations.parse");
+    }
   }
 }

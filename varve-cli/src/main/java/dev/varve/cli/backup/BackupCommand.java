@@ -1,6 +1,7 @@
 package dev.varve.cli.backup;
 
 import dev.varve.cli.command.ExitCode;
+import dev.varve.cli.command.LocationConverter;
 import dev.varve.cli.command.StoreAccess;
 import dev.varve.cli.command.VarveCommand;
 import dev.varve.cli.console.Console;
@@ -44,7 +45,10 @@ public final class BackupCommand implements Callable<Integer> {
               + " if it needs one.")
   private boolean log;
 
-  @Parameters(paramLabel = "BACKUPS", description = "The backup directory; created if missing.")
+  @Parameters(
+      paramLabel = "BACKUPS",
+      converter = LocationConverter.class,
+      description = "The backup directory or s3://BUCKET/PREFIX; created if missing.")
   private Path to = Path.of("");
 
   BackupCommand(VarveCommand root) {

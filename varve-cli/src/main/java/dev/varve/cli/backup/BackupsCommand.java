@@ -1,6 +1,7 @@
 package dev.varve.cli.backup;
 
 import dev.varve.cli.command.ExitCode;
+import dev.varve.cli.command.LocationConverter;
 import dev.varve.cli.command.VarveCommand;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.JsonLine;
@@ -33,7 +34,10 @@ public final class BackupsCommand implements Callable<Integer> {
   @Option(names = "--check", description = "Read all backups and verify their checksums.")
   private boolean check;
 
-  @Parameters(paramLabel = "BACKUPS", description = "The backup directory.")
+  @Parameters(
+      paramLabel = "BACKUPS",
+      converter = LocationConverter.class,
+      description = "The backup directory or s3://BUCKET/PREFIX.")
   private Path from = Path.of("");
 
   BackupsCommand(VarveCommand root) {

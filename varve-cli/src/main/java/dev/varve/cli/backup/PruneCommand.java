@@ -1,6 +1,7 @@
 package dev.varve.cli.backup;
 
 import dev.varve.cli.command.ExitCode;
+import dev.varve.cli.command.LocationConverter;
 import dev.varve.cli.command.VarveCommand;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.JsonLine;
@@ -35,7 +36,10 @@ public final class PruneCommand implements Callable<Integer> {
       description = "Instead, remove all backups of this history, such as a restore drill's.")
   private @Nullable Long history;
 
-  @Parameters(paramLabel = "BACKUPS", description = "The backup directory.")
+  @Parameters(
+      paramLabel = "BACKUPS",
+      converter = LocationConverter.class,
+      description = "The backup directory or s3://BUCKET/PREFIX.")
   private Path from = Path.of("");
 
   PruneCommand(VarveCommand root) {

@@ -2,6 +2,7 @@ package dev.varve.cli.backup;
 
 import dev.varve.Varve;
 import dev.varve.cli.command.ExitCode;
+import dev.varve.cli.command.LocationConverter;
 import dev.varve.cli.command.VarveCommand;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Meter;
@@ -44,7 +45,10 @@ final class RestoreCommand implements Callable<Integer> {
       description = "Restore from this history, if copies of the store have written several.")
   private @Nullable Long history;
 
-  @Parameters(paramLabel = "BACKUPS", description = "The backup directory.")
+  @Parameters(
+      paramLabel = "BACKUPS",
+      converter = LocationConverter.class,
+      description = "The backup directory or s3://BUCKET/PREFIX.")
   private Path from = Path.of("");
 
   /** What the store is restored to: one of these, or the newest. */

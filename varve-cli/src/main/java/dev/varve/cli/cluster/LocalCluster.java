@@ -10,6 +10,7 @@ import dev.varve.cli.console.JsonLine;
 import dev.varve.cluster.NodeDirectory;
 import dev.varve.cluster.NodeFile;
 import dev.varve.cluster.net.Address;
+import dev.varve.fs.ObjectStorage;
 import dev.varve.kv.StoreIoException;
 import dev.varve.kv.UsageException;
 import dev.varve.server.config.ServerConfig;
@@ -171,7 +172,7 @@ final class LocalCluster {
       own.put(Setting.PG_SOCKET_DIR.key(), pgSockets.resolve(node.getFileName()).toString());
     }
     Path backups = config.path(Setting.BACKUP_DIR);
-    if (backups != null) {
+    if (backups != null && ObjectStorage.of(backups) == null) {
       own.put(Setting.BACKUP_DIR.key(), backups.resolve(node.getFileName()).toString());
     }
     Path audit = config.path(Setting.AUDIT_FILE);

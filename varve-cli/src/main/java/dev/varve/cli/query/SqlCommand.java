@@ -2,7 +2,9 @@ package dev.varve.cli.query;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.Locations;
 import dev.varve.cli.command.ExitCode;
+import dev.varve.cli.command.LocationConverter;
 import dev.varve.cli.command.StoreAccess;
 import dev.varve.cli.command.VarveCommand;
 import dev.varve.cli.console.Console;
@@ -70,6 +72,7 @@ final class SqlCommand implements Callable<Integer> {
 
   @Option(
       names = "--parquet",
+      converter = LocationConverter.class,
       paramLabel = "FILE",
       description = "Write the result of one query to this new Parquet file.")
   private @Nullable Path parquet;
@@ -128,7 +131,7 @@ final class SqlCommand implements Callable<Integer> {
         new SqlPrompt(runner, console).run();
       } else {
         if (file != null) {
-          runner.scriptFile(Path.of(file));
+          runner.scriptFile(Locations.local(file));
         }
         runner.continueAfterErrors(continues);
         failure = runner.run(script);
@@ -178,7 +181,7 @@ final class SqlCommand implements Callable<Integer> {
       return new ByteArrayInputStream(statements.getBytes(UTF_8));
     }
     if (file != null && !file.equals("-")) {
-      return Files.newInputStream(Path.of(file));
+      return Files.newInputStream(Locations.local(file));
     }
     boolean terminal =
         file == null && console.streams().inIsTerminal() && console.streams().outIsTerminal();

@@ -2,6 +2,7 @@ package dev.varve.cli.sql;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.varve.Locations;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Table;
 import dev.varve.cli.sql.Display.Expanded;
@@ -187,7 +188,7 @@ final class ShellCommands {
     }
     return name.startsWith("~/")
         ? Path.of(System.getProperty("user.home", "."), name.substring(2))
-        : Path.of(name);
+        : Locations.local(name);
   }
 
   private static String unquote(String text) {

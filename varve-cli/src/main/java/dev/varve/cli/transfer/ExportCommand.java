@@ -1,5 +1,6 @@
 package dev.varve.cli.transfer;
 
+import dev.varve.Locations;
 import dev.varve.cli.command.ExitCode;
 import dev.varve.cli.command.StoreAccess;
 import dev.varve.cli.command.VarveCommand;
@@ -61,25 +62,25 @@ final class ExportCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Console console = root.console();
     String file = arguments.getLast();
-    @Nullable Path store = arguments.size() == 1 ? null : Path.of(arguments.getFirst());
+    @Nullable Path store = arguments.size() == 1 ? null : Locations.local(arguments.getFirst());
     String name = file.toLowerCase(Locale.ROOT);
     if (name.endsWith(".csv") && !recording.isAsked()) {
-      return writeCsv(store, Path.of(file));
+      return writeCsv(store, Locations.parse(file));
     }
     boolean parquet = table != null || ParquetLoad.hasParquetName(file);
     if (table == null
         && store == null
         && root.server().isGiven()
-        && RecordingImport.hasMcapName(Path.of(file))) {
-      return recording.fetch(root, Path.of(file));
+        && RecordingImport.hasMcapName(Locations.parse(file))) {
+      return recording.fetch(root, Locations.parse(file));
     }
     if (!parquet && root.server().isGiven()) {
       throw new UsageException(
           "export writes only Parquet and MCAP with --server; use backup, or stop the server and"
               + " use -d DIR");
     }
-    if (table == null && RecordingImport.hasMcapName(Path.of(file))) {
-      return recording.run(root.access(store), Path.of(file), console);
+    if (table == null && RecordingImport.hasMcapName(Locations.parse(file))) {
+      return recording.run(root.access(store), Locations.parse(file), console);
     }
     if (recording.isAsked()) {
       throw new UsageException("the options that select messages need a FILE that ends in .mcap");
@@ -104,7 +105,7 @@ final class ExportCommand implements Callable<Integer> {
       report =
           standard
               ? lease.store().exportTo(console.streams().out(), meter)
-              : NewFile.write(Path.of(file), out -> lease.store().exportTo(out, meter));
+              : NewFile.write(Locations.parse(file), out -> lease.store().exportTo(out, meter));
     }
     String said =
         "exported " + summary(report) + ", as of commit " + Amounts.count(report.sequenceNumber());

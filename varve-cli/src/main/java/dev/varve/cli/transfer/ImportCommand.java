@@ -1,6 +1,7 @@
 package dev.varve.cli.transfer;
 
 import dev.varve.KeyFile;
+import dev.varve.Locations;
 import dev.varve.Varve;
 import dev.varve.cli.command.ExitCode;
 import dev.varve.cli.command.StoreAccess;
@@ -98,7 +99,7 @@ final class ImportCommand implements Callable<Integer> {
     if (standard && root.isPrompt()) {
       throw new UsageException("the shell is using standard input; give a file name");
     }
-    Path path = Path.of(file);
+    Path path = Locations.parse(file);
     @Nullable String product = standard || !Files.exists(path) ? null : foreign.productOf(path);
     if (product != null && !root.isPrompt() && ForeignImport.isToBeBrought(product)) {
       return ExitCode.BRING;

@@ -1,5 +1,6 @@
 package dev.varve.cli.transfer;
 
+import dev.varve.Locations;
 import dev.varve.cli.command.ExitCode;
 import dev.varve.cli.command.StoreAccess;
 import dev.varve.cli.command.VarveCommand;
@@ -69,10 +70,12 @@ final class LoadCommand implements Callable<Integer> {
     InputStream piped = root.console().streams().in();
     if (options.table.isGiven() || (!given.hasMatchedOption("--keyspace") && hasTables())) {
       TableLoading loading = new TableLoading(root, root.access(), options, given);
-      return standard ? loading.run(InputFile.STANDARD_INPUT, piped) : loading.run(Path.of(file));
+      return standard
+          ? loading.run(InputFile.STANDARD_INPUT, piped)
+          : loading.run(Locations.parse(file));
     }
     TableChoice.checkForKeyspace(given);
-    Path path = Path.of(file);
+    Path path = Locations.parse(file);
     try (LoadMessages messages = new LoadMessages(root.console());
         InputFile input =
             standard
@@ -91,7 +94,7 @@ final class LoadCommand implements Callable<Integer> {
   }
 
   private boolean hasTables() throws IOException {
-    return ImportCommand.hasTables(Path.of(file), options.input());
+    return ImportCommand.hasTables(Locations.parse(file), options.input());
   }
 
   private int send(Store store, LoadSource source, LoadMessages messages) throws IOException {

@@ -1,5 +1,7 @@
 package dev.varve.cli.transfer;
 
+import dev.varve.fs.ObjectStorage;
+import dev.varve.fs.PendingFile;
 import dev.varve.kv.UsageException;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -23,6 +25,14 @@ final class NewFile {
   static <T> T write(Path file, Content<T> content) throws IOException {
     if (Files.exists(file)) {
       throw new UsageException(file + " already exists; remove it or choose another name");
+    }
+    ObjectStorage storage = ObjectStorage.of(file);
+    if (storage != null) {
+      try (PendingFile out = storage.create(file)) {
+        T report = content.writeTo(out);
+        out.commit();
+        return report;
+      }
     }
     Path part = file.resolveSibling(file.getFileName() + ".part");
     try {

@@ -1,5 +1,6 @@
 package dev.varve.cli.transfer;
 
+import dev.varve.Locations;
 import dev.varve.cli.command.VarveCommand;
 import dev.varve.kv.UsageException;
 import dev.varve.parquet.ParquetExport;
@@ -26,9 +27,9 @@ public final class ParquetOutput {
       throw new UsageException("give both --table NAME and a FILE that ends in .parquet or .csv");
     }
     if (root.server().isGiven() && store == null) {
-      return fetch(root, true, table, Path.of(file));
+      return fetch(root, true, table, Locations.parse(file));
     }
-    return write(root, store, Path.of(file), ResultFile.allRowsOf(table));
+    return write(root, store, Locations.parse(file), ResultFile.allRowsOf(table));
   }
 
   /// @param script null for the shell

@@ -1,7 +1,9 @@
 package dev.varve.cluster.backup;
 
 import dev.varve.cluster.storage.Disk;
+import dev.varve.fs.ObjectStorage;
 import dev.varve.fs.OsFileSystem;
+import dev.varve.fs.PendingFile;
 import dev.varve.kv.StoreIoException;
 import dev.varve.kv.UsageException;
 import java.io.BufferedOutputStream;
@@ -11,6 +13,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -20,7 +24,8 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 
-/// A [Volume] on this host. It touches only files with the names that backups use.
+/// A [Volume] on this host or in object storage. It touches only files with the names that backups
+/// use.
 public record Directory(Path path) implements Volume {
   /// Writes the contents of a file.
   @FunctionalInterface
@@ -36,7 +41,21 @@ public record Directory(Path path) implements Volume {
   }
 
   private List<String> names() {
-    return Disk.list(path).stream().map(file -> String.valueOf(file.getFileName())).toList();
+    ObjectStorage storage = ObjectStorage.of(path);
+    try {
+      return storage != null
+          ? storage.list(path)
+          : Disk.list(path).stream().map(file -> String.valueOf(file.getFileName())).toList();
+    } catch (IOException e) {
+      throw new StoreIoException("cannot list " + path, e);
+    }
+  }
+
+  private InputStream input(String file, long offset) throws IOException {
+    ObjectStorage storage = ObjectStorage.of(path);
+    SeekableByteChannel channel =
+        storage != null ? storage.open(resolve(file)) : Files.newByteChannel(resolve(file));
+    return Channels.newInputStream(channel.position(offset));
   }
 
   /// Returns whether the directory has files of a cluster's backups.
@@ -51,6 +70,12 @@ public record Directory(Path path) implements Volume {
       throw new UsageException(
           path + " has backups of a single store, which 'varve restore' reads; use another name");
     }
+    if (names.stream().anyMatch(name -> name.endsWith(ObjectStorage.APPENDIX))) {
+      throw new UsageException(
+          path
+              + " was downloaded from object storage; first join its files, as"
+              + " docs/operations/object-storage.md shows");
+    }
     return names.stream().filter(FileNames::isValid).toList();
   }
 
@@ -61,7 +86,7 @@ public record Directory(Path path) implements Volume {
   @Override
   public InputStream open(String file) {
     try {
-      return Files.newInputStream(resolve(file));
+      return input(file, 0);
     } catch (IOException e) {
       throw new StoreIoException("cannot read " + resolve(file), e);
     }
@@ -69,8 +94,8 @@ public record Directory(Path path) implements Volume {
 
   /// Returns up to `length` bytes of a file; none at its end.
   public byte[] read(String file, long offset, int length) {
-    try (FileChannel channel = FileChannel.open(resolve(file))) {
-      return Channels.newInputStream(channel.position(offset)).readNBytes(length);
+    try (InputStream in = input(file, offset)) {
+      return in.readNBytes(length);
     } catch (IOException e) {
       throw new StoreIoException("cannot read " + resolve(file), e);
     }
@@ -79,8 +104,7 @@ public record Directory(Path path) implements Volume {
   @Override
   public String check(Manifest.Run run) {
     MessageDigest digest = Manifest.sha256();
-    try (InputStream in =
-        new DigestInputStream(Files.newInputStream(resolve(run.file())), digest)) {
+    try (InputStream in = new DigestInputStream(input(run.file(), 0), digest)) {
       in.transferTo(OutputStream.nullOutputStream());
       return HexFormat.of().formatHex(digest.digest()).equals(run.sha256())
           ? ""
@@ -92,7 +116,7 @@ public record Directory(Path path) implements Volume {
 
   @Override
   public String check(Manifest.Log log) {
-    try (InputStream in = Files.newInputStream(resolve(log.file()))) {
+    try (InputStream in = input(log.file(), 0)) {
       return Blocks.areValid(in, log.bytes()) ? "" : log.file() + " is corrupt";
     } catch (EOFException _) {
       return log.file() + " is too short";
@@ -104,14 +128,25 @@ public record Directory(Path path) implements Volume {
   /// Stores a manifest, which makes its backup exist. Doing so again has no effect.
   public void publish(String file, Manifest manifest) {
     if (!has(file)) {
-      var _ = create(file, out -> out.write(manifest.toBytes()));
+      try {
+        var _ = create(file, out -> out.write(manifest.toBytes()));
+      } catch (StoreIoException e) {
+        // Another node that shares the object storage can be first.
+        if (!(e.getCause() instanceof FileAlreadyExistsException)) {
+          throw e;
+        }
+      }
     }
   }
 
   /// Creates a file atomically and durably, for its owner alone, and returns its size.
   long create(String file, Contents contents) {
     Path target = resolve(file);
+    ObjectStorage storage = ObjectStorage.of(path);
     try {
+      if (storage != null) {
+        return upload(storage.create(target), contents);
+      }
       OsFileSystem.INSTANCE.createDirectories(path);
       Path temporary = Files.createTempFile(path, file + "-", ".tmp");
       try {
@@ -131,19 +166,32 @@ public record Directory(Path path) implements Volume {
   /// Durably replaces the part of a file from `offset` on, and returns the file's size. The offset
   /// 0 creates it.
   long append(String file, long offset, Contents contents) {
-    if (offset == 0 && !has(file)) {
+    ObjectStorage storage = ObjectStorage.of(path);
+    if (storage == null && offset == 0 && !has(file)) {
       return create(file, contents);
     }
-    try (FileChannel channel = FileChannel.open(resolve(file), StandardOpenOption.WRITE)) {
-      if (channel.size() < offset) {
-        throw new ShardLog.GapException(file + " was truncated");
+    try {
+      if (storage != null) {
+        return upload(storage.append(resolve(file), offset), contents);
       }
-      write(channel.truncate(offset).position(offset), contents);
-      return channel.position();
+      try (FileChannel channel = FileChannel.open(resolve(file), StandardOpenOption.WRITE)) {
+        if (channel.size() < offset) {
+          throw new ShardLog.GapException(file + " was truncated");
+        }
+        write(channel.truncate(offset).position(offset), contents);
+        return channel.position();
+      }
     } catch (NoSuchFileException _) {
       throw new ShardLog.GapException(file + " was deleted");
     } catch (IOException e) {
       throw new StoreIoException("cannot write " + resolve(file), e);
+    }
+  }
+
+  private static long upload(PendingFile file, Contents contents) throws IOException {
+    try (file) {
+      contents.writeTo(file);
+      return file.commit();
     }
   }
 
@@ -156,8 +204,12 @@ public record Directory(Path path) implements Volume {
 
   @Override
   public long delete(List<String> files) {
+    ObjectStorage storage = ObjectStorage.of(path);
     long freed = 0;
     try {
+      if (storage != null) {
+        return storage.delete(path, files.stream().filter(FileNames::isValid).toList());
+      }
       for (String file : files) {
         long bytes = resolve(file).toFile().length();
         freed += Files.deleteIfExists(resolve(file)) ? bytes : 0;

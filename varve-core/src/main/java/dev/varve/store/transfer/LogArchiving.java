@@ -44,10 +44,12 @@ public final class LogArchiving {
   public BackupReport run(long rolloverBytes, ProgressListener listener) {
     StoreImage.requireFiles(store);
     store.pipeline().requireWritable();
+    EarlierArchive earlier = new EarlierArchive(store, to);
     ByteProgress progress =
         new ByteProgress(
             done -> {
               store.pipeline().requireOpen();
+              earlier.keepUp();
               return listener.onProgress(done);
             },
             store.clock());
@@ -61,6 +63,9 @@ public final class LogArchiving {
               StoreBackup.source(store),
               progress,
               writer -> {
+                if (writer.isNew()) {
+                  earlier.follow(writer::previous);
+                }
                 long bytes = writer.found().bytes();
                 return bytes > rolloverBytes && bytes > writer.backupBytes()
                     ? null

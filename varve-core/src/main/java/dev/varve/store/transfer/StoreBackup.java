@@ -1,11 +1,11 @@
 package dev.varve.store.transfer;
 
-import dev.varve.backup.ArchiveWriter;
 import dev.varve.backup.BackupSource;
 import dev.varve.backup.BackupWriter;
 import dev.varve.backup.ByteProgress;
 import dev.varve.format.FileImage;
 import dev.varve.format.StoreFileName;
+import dev.varve.fs.ObjectStorage;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.BackupOptions;
 import dev.varve.kv.BackupReport;
@@ -36,6 +36,7 @@ public final class StoreBackup implements StoreImage.Target {
   private final BackupOptions options;
   private final ByteProgress progress;
   private final String consumer;
+  private final EarlierArchive earlier;
 
   // While it runs.
   private @Nullable BackupWriter writer;
@@ -46,6 +47,7 @@ public final class StoreBackup implements StoreImage.Target {
     this.store = store;
     this.to = to.toAbsolutePath().normalize();
     this.options = options;
+    this.earlier = new EarlierArchive(store, this.to);
     this.listener = listener;
     this.progress = new ByteProgress(this::report, store.clock());
     this.consumer = FeedConsumers.BACKUP_PREFIX + this.to;
@@ -54,6 +56,7 @@ public final class StoreBackup implements StoreImage.Target {
   private boolean report(Progress done) {
     // Whoever closes the store waits for this.
     store.pipeline().requireOpen();
+    earlier.keepUp();
     return listener.onProgress(done);
   }
 
@@ -84,11 +87,8 @@ public final class StoreBackup implements StoreImage.Target {
       Catalog catalog = StoreImage.copy(store, this);
       add(FileImage.made(StoreFileName.CATALOG, catalog.encode()));
       long sequence = catalog.catalogThrough();
-      ArchiveWriter archive = hasHistory || store.isReadOnly() ? null : begun.archiveBefore();
-      if (archive != null) {
-        // Leaves no gap between the previous backup's archive and this backup.
-        var _ = new LogArchiving(store, to).extend(archive);
-      }
+      // Leaves no gap between the previous backup's archive and this backup.
+      earlier.extend();
       BackupInfo made =
           begun.finish(
               sequence,
@@ -110,7 +110,15 @@ public final class StoreBackup implements StoreImage.Target {
 
   @Override
   public void begin(long bytes) {
+    if (!hasHistory && !store.isReadOnly()) {
+      earlier.follow(writer()::archiveBefore);
+    }
     progress.begin("backup", bytes);
+  }
+
+  @Override
+  public boolean isRemote() {
+    return ObjectStorage.of(to) != null;
   }
 
   @Override

@@ -16,9 +16,14 @@ import dev.varve.store.state.Catalog;
 import dev.varve.store.state.KeyspaceState;
 import dev.varve.store.state.StoredOptions;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The files of an open store as of one commit: copied, they are a store that was closed in order
 /// behind it.
@@ -37,6 +42,9 @@ public final class StoreImage {
   private final List<EngineImage> engines = new ArrayList<>();
   private final List<FileImage> files = new ArrayList<>();
   private final List<String> held = new ArrayList<>();
+  private final List<FileImage> segments = new ArrayList<>();
+  private final List<FileImage> history = new ArrayList<>();
+  private LogHistory.@Nullable Hold logHold;
 
   StoreImage(StoreCore store) {
     this.store = store;
@@ -46,6 +54,11 @@ public final class StoreImage {
   public interface Target {
     /// Is told, first, how many bytes there are.
     default void begin(long bytes) {}
+
+    /// Returns whether copying can stall for so long that flushes must not wait for it.
+    default boolean isRemote() {
+      return false;
+    }
 
     /// Copies a file.
     ///
@@ -83,6 +96,11 @@ public final class StoreImage {
     StoreImage image = new StoreImage(store);
     try {
       Catalog catalog = store.flusher().whileStill(known -> image.begin(known, target));
+      if (image.logHold != null) {
+        try (LogHistory.Hold _ = image.logHold) {
+          image.copyHeldLog(target);
+        }
+      }
       for (FileImage file : image.files) {
         target.add(file);
       }
@@ -107,9 +125,7 @@ public final class StoreImage {
 
   /** Takes the moment, and copies the log. */
   private Catalog begin(Catalog known, Target target) throws IOException {
-    List<FileImage> log = new ArrayList<>();
-    List<FileImage> history = new ArrayList<>();
-    Catalog catalog = take(known, log, history, target);
+    Catalog catalog = take(known, target);
     store.log().syncThrough(catalog.catalogThrough());
     for (EngineImage engine : engines) {
       files.addAll(engine.files());
@@ -123,22 +139,59 @@ public final class StoreImage {
       var _ = DataKeyFile.decode(path, key);
       files.add(FileImage.made(StoreFileName.DATA_KEY, key));
     }
-    target.begin(length(history) + length(log) + length(files) + catalog.encode().length);
+    target.begin(length(history) + length(segments) + length(files) + catalog.encode().length);
+    if (target.isRemote()) {
+      logHold = store.log().history().resume(0).withoutLayers();
+    } else {
+      copyLog(target);
+    }
+    return catalog;
+  }
+
+  private void copyLog(Target target) throws IOException {
     for (FileImage file : history) {
       target.addHistory(file);
     }
-    for (FileImage file : log) {
+    for (FileImage file : segments) {
       target.add(file);
     }
-    return catalog;
+  }
+
+  /// Copies the log concurrently with flushes, which recycle it if too much is written meanwhile.
+  private void copyHeldLog(Target target) throws IOException {
+    try {
+      copyLog(target);
+    } catch (NoSuchFileException e) {
+      requireLog();
+      throw e;
+    }
+    requireLog();
+  }
+
+  private void requireLog() throws IOException {
+    Set<String> kept = new HashSet<>();
+    store.pipeline().lockLanes();
+    try {
+      store
+          .log()
+          .ranges()
+          .forEach(range -> kept.add(StoreFileName.segment(range.lane(), range.number())));
+    } finally {
+      store.pipeline().unlockAll();
+    }
+    if (!Stream.concat(history.stream(), segments.stream())
+        .allMatch(file -> kept.contains(file.name()))) {
+      throw new IOException(
+          "more than 'history-held' was written while the log was being uploaded; raise that"
+              + " option");
+    }
   }
 
   private static long length(List<FileImage> files) {
     return files.stream().mapToLong(FileImage::length).sum();
   }
 
-  private Catalog take(
-      Catalog known, List<FileImage> segments, List<FileImage> history, Target target) {
+  private Catalog take(Catalog known, Target target) {
     CommitPipeline pipeline = store.pipeline();
     Log log = store.log();
     pipeline.lockLanes();

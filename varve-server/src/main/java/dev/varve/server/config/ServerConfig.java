@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValue;
+import dev.varve.Locations;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.UsageException;
 import java.net.InetAddress;
@@ -140,9 +141,18 @@ public final class ServerConfig {
     return numbers[setting.ordinal()];
   }
 
-  /// Returns a path, or null if it is not set.
+  /// Returns a path, or null if it is not set. `backup-dir` and `sql-files-dir` can be in object
+  /// storage.
   public @Nullable Path path(Setting setting) {
-    return text(setting).isEmpty() ? null : Path.of(text(setting));
+    if (text(setting).isEmpty()) {
+      return null;
+    }
+    if (setting != Setting.BACKUP_DIR && setting != Setting.SQL_FILES_DIR) {
+      return Locations.local(text(setting));
+    }
+    Map<String, String> storage = new TreeMap<>(given);
+    storage.keySet().removeIf(key -> !key.startsWith("s3-"));
+    return Locations.parse(text(setting), storage);
   }
 
   /// Resolves the `bind` setting.

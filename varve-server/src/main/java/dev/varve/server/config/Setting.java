@@ -66,7 +66,13 @@ public enum Setting {
   NOTIFY_KEYSPACE_EVENTS(Kind.EVENTS, ""),
   TRACKING_TABLE_MAX_KEYS(Kind.NATURAL, "1000000"),
   LATENCY_MONITOR_THRESHOLD(Kind.NATURAL, "0"),
-  STREAM_NODE_MAX_ENTRIES(Kind.COUNT, "100");
+  STREAM_NODE_MAX_ENTRIES(Kind.COUNT, "100"),
+  S3_ENDPOINT(Kind.TEXT, ""),
+  S3_REGION(Kind.TEXT, ""),
+  S3_ACCESS_KEY_ID(Kind.TEXT, ""),
+  S3_SECRET_ACCESS_KEY(Kind.TEXT, ""),
+  S3_CREDENTIALS_FILE(Kind.TEXT, ""),
+  S3_INSTANCE_METADATA(Kind.BOOLEAN, "false");
 
   /// The classes of keyspace events that `A` stands for. JSON commands have the class of modules,
   /// `d`.
@@ -148,6 +154,11 @@ public enum Setting {
           true;
       default -> false;
     };
+  }
+
+  /// Returns whether its value is never shown or logged.
+  public boolean isSecret() {
+    return this == PASSWORD || this == MASTERAUTH || this == S3_SECRET_ACCESS_KEY;
   }
 
   String defaultText() {

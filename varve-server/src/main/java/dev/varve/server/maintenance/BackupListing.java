@@ -1,7 +1,7 @@
 package dev.varve.server.maintenance;
 
 import dev.varve.kv.BackupInfo;
-import dev.varve.kv.UsageException;
+import dev.varve.kv.StoreIoException;
 import dev.varve.kv.VarveException;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
@@ -39,11 +39,11 @@ public record BackupListing(
         config.number(Setting.BACKUP_KEEP),
         maintenance.backupStatus(),
         maintenance.verifyStatus(),
-        root == null || !Files.isDirectory(root) ? List.of() : list(maintenance, root));
+        root == null ? List.of() : list(maintenance, root));
   }
 
   private static List<Series> list(Maintenance maintenance, Path root) {
-    try (Stream<Path> children = Files.list(root)) {
+    try (Stream<Path> children = Files.isDirectory(root) ? Files.list(root) : Stream.empty()) {
       return children
           .filter(Files::isDirectory)
           .map(child -> child.getFileName().toString())
@@ -51,8 +51,13 @@ public record BackupListing(
           .sorted()
           .map(name -> read(maintenance, root, name))
           .toList();
-    } catch (IOException e) {
-      throw new UsageException("cannot read the backup-dir " + root + ": " + e);
+    } catch (IOException | StoreIoException e) {
+      // The status of the schedule matters most while the directory is unreachable.
+      return List.of(
+          new Series(
+              Maintenance.SCHEDULED,
+              List.of(),
+              "cannot read the backup-dir " + root + ": " + e.getMessage()));
     }
   }
 

@@ -28,6 +28,7 @@ final class LogArchiver implements AutoCloseable {
 
   private final Step step;
   private final long intervalMillis;
+  private final long retryMillisMax;
   private final CountDownLatch stop = new CountDownLatch(1);
   private final Thread thread;
   private volatile Status status = new Status(0, null);
@@ -35,7 +36,10 @@ final class LogArchiver implements AutoCloseable {
   private long retryMillis;
 
   /// Starts archiving.
-  LogArchiver(Step step, long intervalMillis) {
+  ///
+  /// @param remote whether the archive is in object storage, whose requests back off by themselves
+  LogArchiver(Step step, long intervalMillis, boolean remote) {
+    retryMillisMax = remote ? 2000 : RETRY_MILLIS_MAX;
     this.step = step;
     this.intervalMillis = intervalMillis;
     thread = Thread.ofPlatform().name("varve-archive").start(this::run);
@@ -65,7 +69,7 @@ final class LogArchiver implements AutoCloseable {
     } catch (RuntimeException e) {
       LOG.log(System.Logger.Level.ERROR, "Archiving the log failed: " + e.getMessage());
       status = status().after(String.valueOf(e.getMessage()));
-      retryMillis = Math.min(2 * Math.max(intervalMillis, retryMillis), RETRY_MILLIS_MAX);
+      retryMillis = Math.min(2 * Math.max(intervalMillis, retryMillis), retryMillisMax);
       return false;
     }
   }

@@ -2,6 +2,7 @@ package dev.varve.server.maintenance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.Locations;
 import dev.varve.Varve;
 import dev.varve.kv.BackupOptions;
 import dev.varve.kv.BackupReport;
@@ -24,8 +25,8 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -62,9 +63,8 @@ public final class Maintenance implements Executor, AutoCloseable {
 
   private final Store store;
   private final ServerConfig config;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().name("varve-maintenance").factory());
+  private final ScheduledThreadPoolExecutor thread =
+      new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().name("varve-maintenance").factory());
   private final AtomicInteger requests = new AtomicInteger();
   private final AtomicReference<Status> backupStatus = new AtomicReference<>(new Status(0, null));
   private final AtomicReference<Status> verifyStatus = new AtomicReference<>(new Status(0, null));
@@ -82,7 +82,8 @@ public final class Maintenance implements Executor, AutoCloseable {
   public Maintenance(Store store, ServerConfig config) {
     this.store = store;
     this.config = config;
-    if (config.number(Setting.BACKUP_INTERVAL) > 0 && config.path(Setting.BACKUP_DIR) == null) {
+    thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    if (config.path(Setting.BACKUP_DIR) == null && config.number(Setting.BACKUP_INTERVAL) > 0) {
       throw new UsageException("backup-interval needs backup-dir");
     }
     if (archives() && config.number(Setting.BACKUP_INTERVAL) == 0) {
@@ -110,7 +111,11 @@ public final class Maintenance implements Executor, AutoCloseable {
   /// Starts the schedules.
   public void start() {
     if (archives()) {
-      archiver = new LogArchiver(this::archiveLog, config.number(Setting.ARCHIVE_INTERVAL));
+      archiver =
+          new LogArchiver(
+              this::archiveLog,
+              config.number(Setting.ARCHIVE_INTERVAL),
+              Locations.isRemote(backupDirectory(config, SCHEDULED)));
     }
     schedule("backup", config.number(Setting.BACKUP_INTERVAL), this::backupAndPrune, backupStatus);
     schedule("verify", config.number(Setting.VERIFY_INTERVAL), this::pacedVerify, verifyStatus);
@@ -122,7 +127,11 @@ public final class Maintenance implements Executor, AutoCloseable {
     }
     Path directory = backupDirectory(config, SCHEDULED);
     // Even an idle store must notice that a copy of it has begun to write there.
-    int files = Arrays.hashCode(directory.toFile().list());
+    // Object storage charges for each listing, so it is visited once a minute.
+    int files =
+        !Locations.isRemote(directory)
+            ? Arrays.hashCode(directory.toFile().list())
+            : (int) TimeUnit.NANOSECONDS.toMinutes(System.nanoTime());
     if (store.lastSequence() != archived || files != archivedFiles) {
       archived = whileNotArchiving(() -> store.archiveLog(directory, hasTime)).sequenceNumber();
       archivedFiles = files;
@@ -135,19 +144,39 @@ public final class Maintenance implements Executor, AutoCloseable {
       return;
     }
     long delay = Math.clamp(lastRun(name) + interval - System.currentTimeMillis(), 0, interval);
-    var _ =
-        thread.scheduleWithFixedDelay(
-            () -> runScheduled(name, job, status), delay, interval, TimeUnit.MILLISECONDS);
+    runAfter(delay, new Job(name, interval, job, status), 0);
   }
 
-  private void runScheduled(String name, Runnable job, AtomicReference<Status> status) {
+  private record Job(String name, long interval, Runnable work, AtomicReference<Status> status) {}
+
+  private void runAfter(long millis, Job job, int failures) {
     try {
-      job.run();
-      recordRun(name);
+      var _ = thread.schedule(() -> runScheduled(job, failures), millis, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException _) {
+      // The server is stopping.
+    }
+  }
+
+  /// A failed job is retried after 5 seconds, and the pause then doubles up to about an hour.
+  private void runScheduled(Job job, int failures) {
+    try {
+      job.work.run();
+      recordRun(job.name);
+      runAfter(job.interval, job, 0);
     } catch (RuntimeException e) {
       if (!closed) {
-        status.updateAndGet(last -> last.after(String.valueOf(e.getMessage())));
-        LOG.log(System.Logger.Level.ERROR, "The scheduled " + name + " failed: " + e.getMessage());
+        long pause = Math.min(job.interval, 5000L << Math.min(failures, 10));
+        job.status.updateAndGet(last -> last.after(String.valueOf(e.getMessage())));
+        LOG.log(
+            System.Logger.Level.ERROR,
+            "The scheduled "
+                + job.name
+                + " failed: "
+                + e.getMessage()
+                + "; retrying in "
+                + pause / 1000
+                + " s");
+        runAfter(pause, job, failures + 1);
       }
     }
   }

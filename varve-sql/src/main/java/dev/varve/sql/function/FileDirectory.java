@@ -1,5 +1,8 @@
 package dev.varve.sql.function;
 
+import dev.varve.Locations;
+import dev.varve.kv.StoreIoException;
+import dev.varve.kv.UsageException;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Values;
@@ -50,11 +53,7 @@ public final class FileDirectory {
     }
     List<Found> all = new ArrayList<>();
     for (String pattern : patterns) {
-      if (pattern.matches("(?s)\\w\\w+://.*")) {
-        throw new SqlException(
-            SqlState.FEATURE_NOT_SUPPORTED,
-            "only local files can be read, not " + Values.describe(pattern));
-      }
+
       try {
         all.addAll(
             new Search(
@@ -63,7 +62,12 @@ public final class FileDirectory {
                     cancellation,
                     FILES_MAX - all.size())
                 .run());
-      } catch (IOException | DirectoryIteratorException | IllegalArgumentException e) {
+      } catch (UsageException e) {
+        throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, String.valueOf(e.getMessage()), e);
+      } catch (IOException
+          | StoreIoException
+          | DirectoryIteratorException
+          | IllegalArgumentException e) {
         throw new SqlException(
             SqlState.IO_ERROR, "cannot search for " + Values.describe(pattern) + ": " + e, e);
       }
@@ -87,7 +91,7 @@ public final class FileDirectory {
                       pattern.lastIndexOf('/', wildcard.start()),
                       pattern.lastIndexOf(File.separatorChar, wildcard.start()))
               : pattern.length();
-      Path start = Path.of(pattern.substring(0, split));
+      Path start = start(pattern.substring(0, split));
       List<String> rest =
           Stream.of(pattern.substring(split).replace(File.separatorChar, '/').split("/", -1))
               .filter(name -> !name.isEmpty())
@@ -102,6 +106,22 @@ public final class FileDirectory {
         throw new SqlException(SqlState.IO_ERROR, "no file matches " + Values.describe(pattern));
       }
       return List.copyOf(found.values());
+    }
+
+    /// A path below the root has the root's file system, and so its credentials.
+    private Path start(String text) {
+      if (root == null) {
+        return Locations.parse(text);
+      }
+      if (!Locations.isUrl(text)) {
+        return root.getFileSystem().getPath(text);
+      }
+      String top = String.valueOf(root.getRoot());
+      if (!text.startsWith(top)) {
+        var _ = Locations.parse(text); // An unknown scheme has an error of its own.
+        throw outside();
+      }
+      return root.getFileSystem().getPath("/", text.substring(top.length()));
     }
 
     private void expand(Path name, List<String> rest, Map<String, Found> found) throws IOException {

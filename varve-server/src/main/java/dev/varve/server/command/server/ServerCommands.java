@@ -208,7 +208,7 @@ final class ServerCommands {
     settings(call.service, hints)
         .forEach(
             (name, value) -> {
-              if (!name.equals(Setting.MASTERAUTH.key())
+              if (Setting.find(name).filter(Setting::isSecret).isEmpty()
                   && IntStream.range(2, args.size())
                       .anyMatch(i -> Texts.matches(args.word(i), name))) {
                 found.put(name, Texts.wire(value));
@@ -221,7 +221,8 @@ final class ServerCommands {
   private static Map<String, String> settings(Service service, Hints hints) {
     ServerConfig config = service.config();
     Map<String, String> values = new TreeMap<>();
-    for (Setting setting : EnumSet.complementOf(EnumSet.of(Setting.PASSWORD))) {
+    for (Setting setting :
+        EnumSet.complementOf(EnumSet.of(Setting.PASSWORD, Setting.S3_SECRET_ACCESS_KEY))) {
       values.put(setting.key(), setting.normalize(config.text(setting)));
     }
     values.put("maxclients", config.text(Setting.MAX_CLIENTS));

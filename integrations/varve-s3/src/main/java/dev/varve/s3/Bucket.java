@@ -1,0 +1,241 @@
+package dev.varve.s3;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.MultipartUpload;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.S3Error;
+
+/// The requests on the objects of one bucket.
+///
+/// @threads safe
+record Bucket(Requests requests, String name) {
+  /// The metadata that identifies the write that produced an object.
+  static final String WRITE_ID = "varve-write";
+
+  private static final int DELETES_MAX = 1000;
+  private static final int ENTRIES_MAX = 1_000_000;
+
+  /// A whole object.
+  @SuppressWarnings("ArrayRecordComponent")
+  record Content(String tag, byte[] bytes) {}
+
+  String url(String key) {
+    return "s3://" + name + "/" + key;
+  }
+
+  <T> T send(String key, Requests.Attempt<T> attempt) throws IOException {
+    return requests.send(url(key), attempt);
+  }
+
+  @Nullable Entry find(String key) throws IOException {
+    HeadObjectResponse head;
+    try {
+      head = send(key, client -> client.headObject(to -> to.bucket(name).key(key)));
+    } catch (NoSuchFileException _) {
+      return null;
+    }
+    return new Entry(
+        key,
+        head.contentLength(),
+        Objects.requireNonNullElse(head.eTag(), ""),
+        Objects.requireNonNullElse(head.lastModified(), Instant.EPOCH));
+  }
+
+  boolean hasAny(String prefix) throws IOException {
+    ListObjectsV2Response page =
+        send(
+            prefix,
+            client ->
+                client.listObjectsV2(
+                    to -> to.bucket(name).prefix(prefix).delimiter("/").maxKeys(1)));
+    return !page.contents().isEmpty()
+        || !page.commonPrefixes().isEmpty()
+        || Boolean.TRUE.equals(page.isTruncated());
+  }
+
+  /// Returns the objects and directories directly below a prefix, by name.
+  NavigableMap<String, Entry> list(String prefix) throws IOException {
+    NavigableMap<String, Entry> entries = new TreeMap<>();
+    ListObjectsV2Request.Builder request =
+        ListObjectsV2Request.builder().bucket(name).prefix(prefix).delimiter("/");
+    Set<String> tokens = new HashSet<>();
+    while (true) {
+      ListObjectsV2Response page = send(prefix, client -> client.listObjectsV2(request.build()));
+      page.contents()
+          .forEach(
+              object ->
+                  entries.put(
+                      object.key().substring(prefix.length()),
+                      new Entry(
+                          object.key(),
+                          object.size(),
+                          Objects.requireNonNullElse(object.eTag(), ""),
+                          object.lastModified())));
+      page.commonPrefixes().stream()
+          .map(each -> each.prefix().substring(0, each.prefix().length() - 1))
+          .forEach(
+              key -> entries.putIfAbsent(key.substring(prefix.length()), Entry.directory(key)));
+      if (!Boolean.TRUE.equals(page.isTruncated())) {
+        // No path can have these names.
+        entries.keySet().removeAll(Set.of("", ".", ".."));
+        return entries;
+      }
+      if (entries.size() > ENTRIES_MAX || !tokens.add(page.nextContinuationToken())) {
+        throw new FileSystemException(
+            url(prefix), null, "the listing does not end within " + ENTRIES_MAX + " names");
+      }
+      request.continuationToken(page.nextContinuationToken());
+    }
+  }
+
+  Content read(String key, int bytesMax) throws IOException {
+    return send(
+        key,
+        client -> {
+          try (ResponseInputStream<GetObjectResponse> in =
+              client.getObject(to -> to.bucket(name).key(key))) {
+            byte[] bytes = in.readNBytes(bytesMax);
+            if (in.read() >= 0) {
+              in.abort();
+              throw new FileSystemException(
+                  url(key), null, "it has more than " + bytesMax + " bytes");
+            }
+            return new Content(in.response().eTag(), bytes);
+          }
+        });
+  }
+
+  /// Writes an object if its present version has a tag, or for null if there is none.
+  ///
+  /// @throws FileAlreadyExistsException otherwise
+  Entry put(String key, Body body, @Nullable String tag, Guard guard) throws IOException {
+    String id = UUID.randomUUID().toString();
+    String md5 = body.md5();
+    return write(
+        key,
+        id,
+        body.size(),
+        guard,
+        client ->
+            client
+                .putObject(
+                    to ->
+                        to.bucket(name)
+                            .key(key)
+                            .metadata(Map.of(WRITE_ID, id))
+                            .contentMD5(md5)
+                            .ifMatch(tag)
+                            .ifNoneMatch(tag == null ? "*" : null),
+                    body.content())
+                .eTag());
+  }
+
+  /// Sends a conditional write, which returns the new tag.
+  Entry write(String key, String id, long size, Guard guard, Requests.Attempt<String> write)
+      throws IOException {
+    AtomicBoolean sent = new AtomicBoolean();
+    String tag;
+    try {
+      tag =
+          send(
+              key,
+              client -> {
+                // The condition would fail after an attempt that succeeded but whose reply was
+                // lost.
+                String done = sent.getAndSet(true) ? tagOfWrite(client, key, id) : null;
+                guard.check();
+                return done != null ? done : write.send(client);
+              });
+    } catch (IOException e) {
+      guard.invalidate();
+      throw e instanceof NoSuchFileException
+          ? new FileAlreadyExistsException(url(key), null, "another writer has removed it")
+          : e;
+    }
+    Entry entry = new Entry(key, size, tag, Instant.now());
+    guard.wrote(entry);
+    return entry;
+  }
+
+  private @Nullable String tagOfWrite(S3Client client, String key, String id) {
+    try {
+      HeadObjectResponse found = client.headObject(to -> to.bucket(name).key(key));
+      return found.metadata().containsValue(id) ? found.eTag() : null;
+    } catch (NoSuchKeyException _) {
+      return null;
+    }
+  }
+
+  /// Deletes objects in batches, and returns their size.
+  long delete(List<Entry> objects, Guard guard) throws IOException {
+    for (int start = 0; start < objects.size(); start += DELETES_MAX) {
+      List<ObjectIdentifier> batch =
+          objects.stream()
+              .skip(start)
+              .limit(DELETES_MAX)
+              .map(each -> ObjectIdentifier.builder().key(each.key()).build())
+              .toList();
+      try {
+        send(
+            batch.getFirst().key(),
+            client -> {
+              guard.check();
+              List<S3Error> errors =
+                  client
+                      .deleteObjects(
+                          to -> to.bucket(name).delete(all -> all.objects(batch).quiet(true)))
+                      .errors();
+              if (!errors.isEmpty()) {
+                throw new FileSystemException(
+                    url(errors.getFirst().key()),
+                    null,
+                    "it cannot be deleted: " + errors.getFirst().message());
+              }
+              return errors;
+            });
+      } finally {
+        guard.invalidate();
+      }
+    }
+    return objects.stream().mapToLong(Entry::size).sum();
+  }
+
+  /// Discards the parts of an upload.
+  void abort(String key, String upload) throws IOException {
+    send(
+        key,
+        client -> client.abortMultipartUpload(to -> to.bucket(name).key(key).uploadId(upload)));
+  }
+
+  /// Discards the unfinished uploads directly below a prefix, which a service charges for.
+  void abortAll(String prefix) throws IOException {
+    for (MultipartUpload upload :
+        send(prefix, client -> client.listMultipartUploads(to -> to.bucket(name).prefix(prefix)))
+            .uploads()) {
+      if (upload.key().indexOf('/', prefix.length()) < 0) {
+        abort(upload.key(), upload.uploadId());
+      }
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package dev.varve.fs;
+
+import java.io.IOException;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A bucket of object storage. The [java.nio.file.FileSystem] of its paths implements this
+/// interface. [java.nio.file.Files] reads them, and the methods here write them.
+///
+/// There are no renames, and a directory exists while it has a file. A change is durable and
+/// checksummed when its call returns.
+///
+/// @threads safe
+public interface ObjectStorage {
+  /// The suffix of the directory that holds the bytes appended to a file; [#list] omits it. The
+  /// digit is the version of the layout.
+  String APPENDIX = ".appended1";
+
+  /// A service that resolves the URLs of one scheme.
+  interface Provider {
+    /// Returns the scheme, such as `s3`.
+    String scheme();
+
+    /// Returns the path of a URL, without contacting the service.
+    ///
+    /// @throws IllegalArgumentException if the URL or a setting is invalid
+    Path path(String url, Map<String, String> settings);
+  }
+
+  /// Returns the storage of a path, or null for any other kind of path.
+  static @Nullable ObjectStorage of(Path path) {
+    return path.getFileSystem() instanceof ObjectStorage storage ? storage : null;
+  }
+
+  /// Returns the sorted names in a directory; none if it is missing.
+  ///
+  /// @throws IOException if an I/O error occurs
+  List<String> list(Path directory) throws IOException;
+
+  /// Returns the length of a file that was not appended to.
+  ///
+  /// @throws IOException if it is missing, or an I/O error occurs
+  long size(Path file) throws IOException;
+
+  /// Begins a file, which appears whole at the commit. The commit throws
+  /// [java.nio.file.FileAlreadyExistsException] if the name is taken.
+  PendingFile create(Path file);
+
+  /// Replaces the bytes of a growing file from `offset` on. The offset 0 creates the file.
+  ///
+  /// @throws java.nio.file.NoSuchFileException if the file is missing or shorter
+  /// @throws IOException if an I/O error occurs
+  PendingFile append(Path file, long offset) throws IOException;
+
+  /// Opens a file for reading, with everything that was appended.
+  ///
+  /// @throws IOException if it is missing, or an I/O error occurs
+  SeekableByteChannel open(Path file) throws IOException;
+
+  /// Returns one version of a small file, even if it is being replaced.
+  ///
+  /// @throws IOException if it is missing or longer than `bytesMax`, or an I/O error occurs
+  byte[] read(Path file, int bytesMax) throws IOException;
+
+  /// Atomically creates or replaces a small file in a locked directory.
+  ///
+  /// @throws IOException if another writer has changed it, or an I/O error occurs
+  void replace(Path file, byte[] bytes) throws IOException;
+
+  /// Deletes those of the files that exist, and returns their size.
+  ///
+  /// @throws IOException if an I/O error occurs
+  long delete(Path directory, List<String> names) throws IOException;
+
+  /// Locks a directory against other processes and threads. The lock of a holder that loses its
+  /// connection expires, and its further changes fail.
+  ///
+  /// @throws LockHeldException if it is held
+  /// @throws IOException if an I/O error occurs
+  DirectoryLock lock(Path directory) throws IOException;
+}
