@@ -175,7 +175,7 @@
               <arguments combine.children="append">
                 <argument>--module</argument>
                 <argument>dev.varve.server</argument>
-                <argument>dev.varve.sql,dev.varve.lua,java.management,io.netty.common,io.netty.buffer,io.netty.transport,io.netty.codec,io.netty.codec.http,io.netty.handler,micrometer.core,micrometer.registry.prometheus,io.prometheus.metrics.model,tools.jackson.databind,org.apache.arrow.format,typesafe.config</argument>
+                <argument>dev.varve.sql,dev.varve.lua,java.management,java.naming,jdk.net,io.netty.common,io.netty.buffer,io.netty.transport,io.netty.codec,io.netty.codec.http,io.netty.handler,micrometer.core,micrometer.registry.prometheus,io.prometheus.metrics.model,tools.jackson.databind,org.apache.arrow.format,typesafe.config</argument>
               </arguments>
             </configuration>
           </execution>

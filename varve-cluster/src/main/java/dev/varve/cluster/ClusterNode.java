@@ -477,4 +477,9 @@ public final class ClusterNode implements AutoCloseable {
       closers.pop().run();
     }
   }
+
+  /// See [VarveServer#reload].
+  public void reload() {
+    Optional.ofNullable(holder.server()).ifPresent(VarveServer::reload);
+  }
 }

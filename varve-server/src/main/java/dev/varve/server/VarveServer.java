@@ -181,6 +181,17 @@ public final class VarveServer implements AutoCloseable {
     return service.retireIfUnused();
   }
 
+  /// Reads the certificates again and applies `ALTER SYSTEM`, as `pg_reload_conf()` does. Returns
+  /// false if something is invalid; that is logged, and nothing changes.
+  public boolean reload() {
+    try {
+      service.admin().reload();
+      return true;
+    } catch (UsageException _) {
+      return false;
+    }
+  }
+
   /// Returns false once the server has begun to stop.
   public boolean isRunning() {
     return !service.stopRequest().isDone();

@@ -22,7 +22,7 @@ final class ArchitectureTest {
   /// A package may use only those before it.
   private static final List<String> ORDER =
       Stream.of(
-              ".arrow .config .tuning .socket .flow .shard .reply .json .datatype .command .cluster .stats .command.dump .command.data .script .wire .migration .partition .transaction .client .auth .maintenance .forward .sql .session .command.cluster .command.server .resp .pg .influx .http "
+              ".arrow .config .tuning .socket .flow .shard .reply .json .datatype .command .cluster .stats .command.dump .command.data .script .wire .migration .partition .transaction .client .auth .maintenance .forward .admin .sql .session .command.cluster .command.server .resp .pg .influx .http "
                   .split(" ", -1))
           .map(ROOT::concat)
           .toList();

@@ -24,6 +24,7 @@ class ArchitectureTest {
           "type",
           "syntax",
           "setting",
+          "monitor",
           "catalog",
           "txn",
           "function",

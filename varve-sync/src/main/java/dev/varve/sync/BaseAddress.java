@@ -3,10 +3,14 @@ package dev.varve.sync;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.kv.UsageException;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateFactory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,8 +57,9 @@ final class BaseAddress {
         parts.group(4) == null || parts.group(4).isEmpty() ? "varve" : decode(parts.group(4));
     for (String pair : parts.group(5) == null ? new String[0] : parts.group(5).split("&", -1)) {
       String[] both = pair.split("=", 2);
-      if (both.length < 2 || !List.of("sslmode", "sslrootcert").contains(both[0])) {
-        throw invalid("its only parameters are sslmode and sslrootcert");
+      if (both.length < 2
+          || !List.of("sslmode", "sslrootcert", "sslcert", "sslkey").contains(both[0])) {
+        throw invalid("its only parameters are sslmode, sslrootcert, sslcert and sslkey");
       }
       parameters.put(both[0], decode(both[1]));
     }
@@ -93,6 +98,20 @@ final class BaseAddress {
     boolean local = trust == null && hosts.stream().allMatch(LOOPBACK.asMatchPredicate());
     String mode = parameters.getOrDefault("sslmode", local ? "prefer" : "verify-full");
     properties.setProperty("sslmode", mode);
+    if (parameters.containsKey("sslcert") || parameters.containsKey("sslkey")) {
+      if (trust == null) {
+        throw invalid("a client certificate needs sslrootcert or --tls-ca");
+      }
+      for (String name : List.of("sslcert", "sslkey")) {
+        String file = parameters.getOrDefault(name, "");
+        if (!Files.isRegularFile(Path.of(file))) {
+          throw invalid(name + " must name a PEM file");
+        }
+        properties.setProperty(name, file);
+      }
+      properties.setProperty(
+          "pemKeyAlgorithm", keyAlgorithm(Path.of(properties.getProperty("sslcert"))));
+    }
     if (trust != null) {
       if (!mode.startsWith("verify")) {
         throw invalid("sslmode=" + mode + " would ignore the trusted certificates");
@@ -110,5 +129,17 @@ final class BaseAddress {
   @Override
   public String toString() {
     return String.join(",", hosts);
+  }
+
+  /// The driver would assume RSA.
+  private static String keyAlgorithm(Path certificate) {
+    try (InputStream pem = Files.newInputStream(certificate)) {
+      return CertificateFactory.getInstance("X.509")
+          .generateCertificate(pem)
+          .getPublicKey()
+          .getAlgorithm();
+    } catch (IOException | GeneralSecurityException e) {
+      throw invalid("sslcert is not a readable certificate: " + e.getMessage());
+    }
   }
 }

@@ -13,6 +13,7 @@ import java.security.Security;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,7 @@ final class NodeRun {
   }
 
   int run(Supplier<ClusterNode> start, ServerConfig config) {
+    BooleanSupplier reload = console.interruption().reloadRequests();
     try (ClusterNode node = start.get()) {
       long polls = 0;
       while (node.isRunning()
@@ -53,6 +55,9 @@ final class NodeRun {
         // idle one.
         if (polls++ % 10 == 0 || !shown.endsWith("online")) {
           show(node, config);
+        }
+        if (reload.getAsBoolean()) {
+          node.reload();
         }
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
       }

@@ -42,6 +42,15 @@ public final class ServerChoice {
       description = "Connect with TLS and trust the certificates in this PEM file.")
   private @Nullable Path trusted;
 
+  @Option(
+      names = "--tls-cert",
+      paramLabel = "FILE",
+      description = "Connect with TLS and log in with this PEM certificate.")
+  private @Nullable Path certificate;
+
+  @Option(names = "--tls-key", paramLabel = "FILE", description = "The key of that certificate.")
+  private @Nullable Path key;
+
   public boolean isGiven() {
     return address != null;
   }
@@ -50,6 +59,9 @@ public final class ServerChoice {
   void check(boolean hasStore) {
     if (isGiven() && hasStore) {
       throw new UsageException("the store is already specified; give either -d or --server");
+    }
+    if ((certificate == null) != (key == null) || (key != null && !isGiven())) {
+      throw new UsageException("--tls-cert and --tls-key need each other and --server");
     }
     if (!isGiven() && (user != null || tls || trusted != null)) {
       throw new UsageException("--user, --tls and --tls-ca need --server");
@@ -106,7 +118,7 @@ public final class ServerChoice {
   }
 
   private RespClient connectSocket(String path) {
-    if (tls || trusted != null) {
+    if (tls || trusted != null || key != null) {
       throw new UsageException("a Unix socket is not encrypted; leave out --tls and --tls-ca");
     }
     return RespClient.connect(Path.of(path));
@@ -121,8 +133,8 @@ public final class ServerChoice {
     if (!valid || port > 65_535) {
       throw new UsageException("--server takes HOST:PORT, such as localhost:6379");
     }
-    return tls || trusted != null
-        ? RespClient.connectTls(parts.group(1), port, trusted)
+    return tls || trusted != null || key != null
+        ? RespClient.connectTls(parts.group(1), port, trusted, certificate, key)
         : RespClient.connect(parts.group(1), port);
   }
 }

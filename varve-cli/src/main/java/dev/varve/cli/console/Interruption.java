@@ -2,6 +2,9 @@ package dev.varve.cli.console;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.jline.utils.Signals;
 
 /// Whether somebody asked for an end. Long work looks now and then and stops between two steps, so
 /// that the store is closed in order.
@@ -58,6 +61,16 @@ public final class Interruption {
                 }
               });
     }
+  }
+
+  /// Makes SIGHUP ask for a reload instead of ending the process. The result returns true once for
+  /// each request.
+  public BooleanSupplier reloadRequests() {
+    AtomicBoolean requested = new AtomicBoolean();
+    if (ownsProcess) {
+      Signals.register("HUP", () -> requested.set(true));
+    }
+    return () -> requested.getAndSet(false);
   }
 
   /// Asks for an end.

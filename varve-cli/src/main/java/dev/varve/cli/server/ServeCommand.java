@@ -19,6 +19,7 @@ import dev.varve.sync.Sync;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -28,7 +29,7 @@ import picocli.CommandLine.Mixin;
     header = "Serve the store to Redis and PostgreSQL clients.",
     description =
         "Creates the store if it is missing. Flags override VARVE_* variables, which override the"
-            + " configuration file. Stop it with Ctrl-C or SIGTERM.")
+            + " configuration file. Stop it with Ctrl-C or SIGTERM. SIGHUP reloads it.")
 final class ServeCommand implements Callable<Integer> {
   private static final long POLL_NANOS = 100_000_000;
 
@@ -59,6 +60,7 @@ final class ServeCommand implements Callable<Integer> {
   private int serve(Path directory, ServerConfig config, AddressFile address) {
     Sync.Builder toBase = sync.builder(root.console());
     Subscription subscription = record.subscription(root.console());
+    BooleanSupplier reload = root.console().interruption().reloadRequests();
     Recorder recorder;
     try (Store store = open(directory, config);
         VarveServer server = VarveServer.start(store, config);
@@ -89,6 +91,9 @@ final class ServeCommand implements Callable<Integer> {
         }
         if (RecordCommand.hasFailed(recorder, root.console())) {
           return ExitCode.FAILED;
+        }
+        if (reload.getAsBoolean()) {
+          server.reload();
         }
         LockSupport.parkNanos(POLL_NANOS);
       }

@@ -1,6 +1,7 @@
 package dev.varve.cli.server;
 
 import dev.varve.cli.console.Console;
+import dev.varve.server.config.ConfigSource;
 import dev.varve.server.config.ServerConfig;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -95,6 +96,10 @@ public final class ServerOptions {
   }
 
   public ServerConfig config(ServerConfig defaults, Path directory, Console console) {
+    return ConfigSource.load(() -> read(defaults, directory, console));
+  }
+
+  private ServerConfig read(ServerConfig defaults, Path directory, Console console) {
     ServerConfig config =
         defaults.with("audit-file", directory.resolve("audit", "audit.jsonl").toString());
     config =

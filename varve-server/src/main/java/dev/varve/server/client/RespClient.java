@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.varve.server.command.Args;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.socket.ClientTls;
 import dev.varve.server.socket.UnixSocket;
 import dev.varve.server.wire.ReplyEncoder;
 import java.io.BufferedInputStream;
@@ -14,12 +15,8 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +24,6 @@ import java.util.Objects;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /// A connection that sends commands and reads RESP2 or RESP3 replies. Error replies are returned;
@@ -66,8 +62,21 @@ public final class RespClient implements AutoCloseable {
   ///
   /// @param trusted a PEM file of trusted certificates, or null for those of the JDK
   public static RespClient connectTls(String host, int port, @Nullable Path trusted) {
+    return connectTls(host, port, trusted, null, null);
+  }
+
+  /// Also presents a client certificate, unless it or its key is null.
+  public static RespClient connectTls(
+      String host,
+      int port,
+      @Nullable Path trusted,
+      @Nullable Path certificate,
+      @Nullable Path key) {
     try {
-      SSLContext context = trusted == null ? SSLContext.getDefault() : trusting(trusted);
+      SSLContext context =
+          trusted == null && certificate == null
+              ? SSLContext.getDefault()
+              : ClientTls.context(trusted, certificate, key);
       SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket();
       SSLParameters parameters = socket.getSSLParameters();
       parameters.setProtocols(new String[] {"TLSv1.3"});
@@ -77,21 +86,6 @@ public final class RespClient implements AutoCloseable {
     } catch (IOException | GeneralSecurityException e) {
       throw new UncheckedIOException(new IOException("cannot set up TLS: " + e, e));
     }
-  }
-
-  private static SSLContext trusting(Path file) throws IOException, GeneralSecurityException {
-    KeyStore anchors = KeyStore.getInstance(KeyStore.getDefaultType());
-    anchors.load(null, null);
-    try (InputStream pem = Files.newInputStream(file)) {
-      for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
-        anchors.setCertificateEntry("anchor-" + anchors.size(), each);
-      }
-    }
-    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-    trust.init(anchors);
-    SSLContext context = SSLContext.getInstance("TLSv1.3");
-    context.init(null, trust.getTrustManagers(), null);
-    return context;
   }
 
   private static RespClient open(Socket socket, String host, int port) {

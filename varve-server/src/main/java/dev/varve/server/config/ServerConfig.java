@@ -24,7 +24,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The values of all [Setting]s, and store options under the prefix `store.`.
+/// The values of all [Setting]s, store options under the prefix `store.`, and defaults of SQL
+/// settings under their own names.
 ///
 /// Each `with` method returns a copy, or throws [UsageException] for an unknown key or a bad value.
 ///
@@ -35,10 +36,12 @@ public final class ServerConfig {
   private static final String SYNTAX =
       "expected 'key = value'; put a value with special characters in double quotes";
 
-  private final Map<String, String> given;
+  final Map<String, String> given;
+  final @Nullable ConfigSource source;
   private final long[] numbers;
 
-  private ServerConfig(Map<String, String> given, long[] numbers) {
+  private ServerConfig(Map<String, String> given, long[] numbers, @Nullable ConfigSource source) {
+    this.source = source;
     this.given = given;
     this.numbers = numbers;
   }
@@ -46,15 +49,18 @@ public final class ServerConfig {
   public static ServerConfig defaults() {
     return new ServerConfig(
         Map.of(),
-        Arrays.stream(Setting.values())
-            .mapToLong(each -> each.parse(each.defaultText()))
-            .toArray());
+        Arrays.stream(Setting.values()).mapToLong(each -> each.parse(each.defaultText())).toArray(),
+        null);
   }
 
   /// Sets one value, such as `with("port", "7000")`.
   @SuppressWarnings("EnumOrdinal")
   public ServerConfig with(String key, String value) {
     if (!keys().contains(key)) {
+      String sql = SqlDefaults.key(key, value);
+      if (sql != null) {
+        return Setting.find(sql).isPresent() ? with(sql, value) : changed(sql, value, numbers);
+      }
       throw new UsageException(
           "unknown setting '" + key + "'; did you mean '" + nearest(key) + "'?");
     }
@@ -63,9 +69,24 @@ public final class ServerConfig {
         .ifPresentOrElse(
             setting -> parsed[setting.ordinal()] = setting.parse(value),
             () -> StoreOptions.defaults().with(key.substring(STORE.length()), value));
+    return changed(key, value, parsed);
+  }
+
+  private ServerConfig changed(String key, @Nullable String value, long[] parsed) {
     Map<String, String> texts = new TreeMap<>(given);
-    texts.put(key, value);
-    return new ServerConfig(texts, parsed);
+    texts.compute(key, (_, _) -> value);
+    return new ServerConfig(texts, parsed, source);
+  }
+
+  ServerConfig without(String key) {
+    return changed(
+        key,
+        null,
+        Setting.find(key).map(setting -> with(key, setting.defaultText())).orElse(this).numbers);
+  }
+
+  ServerConfig from(ConfigSource origin) {
+    return new ServerConfig(given, numbers, origin);
   }
 
   /// Applies a file in HOCON, JSON or properties format.
@@ -120,7 +141,8 @@ public final class ServerConfig {
               .replaceFirst("^store_", STORE)
               .replace('_', '-');
       try {
-        if (distance(key, nearest(key)) <= (key.length() > 5 ? 2 : 1)) {
+        if (SqlDefaults.hasVariable(key)
+            || distance(key, nearest(key)) <= (key.length() > 5 ? 2 : 1)) {
           result = result.with(key, entry.getValue());
         }
       } catch (UsageException e) {

@@ -72,7 +72,11 @@ public enum Setting {
   S3_ACCESS_KEY_ID(Kind.TEXT, ""),
   S3_SECRET_ACCESS_KEY(Kind.TEXT, ""),
   S3_CREDENTIALS_FILE(Kind.TEXT, ""),
-  S3_INSTANCE_METADATA(Kind.BOOLEAN, "false");
+  S3_INSTANCE_METADATA(Kind.BOOLEAN, "false"),
+  RESERVED_CLIENTS(Kind.LENGTH, "3"),
+  TCP_KEEPALIVE(Kind.DURATION, "60"),
+  TLS_CLIENT_CA(Kind.TEXT, ""),
+  TLS_AUTH_CLIENTS(Kind.BOOLEAN, "false");
 
   /// The classes of keyspace events that `A` stands for. JSON commands have the class of modules,
   /// `d`.
@@ -135,6 +139,9 @@ public enum Setting {
   public boolean isDynamic() {
     return switch (this) {
       case MAX_CLIENTS,
+          MAX_SQL_CLIENTS,
+          RESERVED_CLIENTS,
+          TCP_KEEPALIVE,
           SCRIPT_TIMEOUT,
           SCRIPT_MEMORY,
           BUSY_REPLY_THRESHOLD,

@@ -3,6 +3,7 @@ package dev.varve.server.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.kv.StoreStats;
+import dev.varve.server.admin.StoreWatch;
 import dev.varve.server.command.Args;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.session.Service;
@@ -42,8 +43,9 @@ final class AdminApi {
     // The permission to read statistics does not cover the names of keys.
     Optional.ofNullable(service.layout())
         .ifPresent(each -> status.put("layout", each.withoutHotKeys()));
+    status.put("schedules", service.maintenance().schedules());
     status.put("site", service.lastSiteStatus());
-    status.put("keyspaces", StoreMetrics.keyspaces(service.store(), store));
+    status.put("keyspaces", StoreWatch.keyspaces(service.store(), store));
     return Response.json(status);
   }
 

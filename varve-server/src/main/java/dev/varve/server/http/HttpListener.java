@@ -14,7 +14,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,14 +23,13 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /// Accepts HTTP connections on an event loop of its own, so that they cannot delay Redis clients.
 public final class HttpListener implements AutoCloseable {
   /// The port that the setting `auto` prefers.
   public static final int DEFAULT_PORT = 9090;
 
-  private static final int CONNECTIONS_MAX = 128;
+  static final int CONNECTIONS_MAX = 128;
   private static final int CONNECTIONS_PER_ADDRESS_MAX = 32;
 
   private final Routes routes;
@@ -45,7 +43,7 @@ public final class HttpListener implements AutoCloseable {
 
   /// Binds the configured address, or throws [UsageException].
   public HttpListener(Service service) {
-    SslContext tls = Tls.serverContext(service.config());
+
     routes = new Routes(service);
     loop =
         EventLoops.create(
@@ -61,7 +59,7 @@ public final class HttpListener implements AutoCloseable {
                 new ChannelInitializer<SocketChannel>() {
                   @Override
                   protected void initChannel(SocketChannel channel) {
-                    accept(channel, tls);
+                    accept(channel, service);
                   }
                 });
     port = bind(bootstrap, service.config());
@@ -94,17 +92,27 @@ public final class HttpListener implements AutoCloseable {
     return ((InetSocketAddress) bound.channel().localAddress()).getPort();
   }
 
-  private void accept(SocketChannel channel, @Nullable SslContext tls) {
+  private void accept(SocketChannel channel, Service service) {
+    Tls tls = service.admin().tls();
     InetAddress address = channel.remoteAddress().getAddress();
     if (peers.size() >= CONNECTIONS_MAX
         || Collections.frequency(peers, address) >= CONNECTIONS_PER_ADDRESS_MAX) {
+      service.refused(channel.remoteAddress(), "the limit of HTTP connections");
       var _ = channel.close();
       return;
     }
     peers.add(address);
-    var _ = channel.closeFuture().addListener(_ -> peers.remove(address));
+    service.stats().httpConnections.incrementAndGet();
+    var _ =
+        channel
+            .closeFuture()
+            .addListener(
+                _ -> {
+                  peers.remove(address);
+                  service.stats().httpConnections.decrementAndGet();
+                });
     if (tls != null) {
-      channel.pipeline().addLast(tls.newHandler(channel.alloc()));
+      channel.pipeline().addLast(tls.http().newHandler(channel.alloc()));
     }
     channel
         .pipeline()

@@ -42,6 +42,7 @@ final class Metrics {
       }
       StoreMetrics.record(samples, service.store());
       ClusterMetrics.record(samples, service);
+      OperationMetrics.record(samples, service);
       process(samples);
       Collector latency = () -> histogram(service.stats().latency());
       registry.getPrometheusRegistry().register(latency);
@@ -90,8 +91,7 @@ final class Metrics {
     samples.gauge("clients.blocked", "Clients in a blocking command.", stats.blockedClients);
     samples.gauge("clients.buffer.bytes", "Memory in requests and replies.", service.bufferBytes());
     samples.counter("connections.accepted", "Accepted connections.", stats.acceptedConnections);
-    samples.counter(
-        "connections.rejected", "Connections over max-clients.", stats.rejectedConnections);
+    samples.counter("connections.rejected", "Connections over a limit.", stats.rejectedConnections);
     samples.counter("connections.evicted", "Clients over a buffer limit.", stats.evictedClients);
     samples.counter("network.received.bytes", "Request bytes.", stats.inputBytes);
     samples.counter("network.sent.bytes", "Reply bytes.", stats.outputBytes);

@@ -1,30 +1,17 @@
 package dev.varve.server.http;
 
 import dev.varve.kv.BtreeStats;
-import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceStats;
 import dev.varve.kv.LsmStats;
 import dev.varve.kv.StallStats;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreStats;
 import dev.varve.kv.WriteVolume;
-import java.util.List;
-import java.util.stream.Stream;
+import dev.varve.server.admin.StoreWatch;
 
 /// The metrics of the store and its engines.
 final class StoreMetrics {
   private StoreMetrics() {}
-
-  /// Returns the statistics of the layers' keyspaces and of the plain ones.
-  static List<KeyspaceStats> keyspaces(Store store, StoreStats stats) {
-    Stream<KeyspaceStats> internal =
-        stats.failed()
-            ? Stream.empty()
-            : store.layers().stream()
-                .flatMap(layer -> store.layerKeyspaces(layer).values().stream())
-                .map(Keyspace::stats);
-    return Stream.concat(internal, stats.keyspaces().stream()).toList();
-  }
 
   static void record(Samples samples, Store store) {
     StoreStats stats = store.stats();
@@ -49,7 +36,7 @@ final class StoreMetrics {
     samples.counter("cache.hits", "Block cache hits.", stats.cache().hits());
     samples.counter("cache.misses", "Block cache misses.", stats.cache().misses());
     samples.gauge("cache.bytes", "Block cache size.", stats.cache().bytes());
-    for (KeyspaceStats each : keyspaces(store, stats)) {
+    for (KeyspaceStats each : StoreWatch.keyspaces(store, stats)) {
       keyspace(samples.with("keyspace", each.name()).with("engine", each.engine()), each);
     }
   }

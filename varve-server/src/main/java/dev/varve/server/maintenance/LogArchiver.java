@@ -2,7 +2,9 @@ package dev.varve.server.maintenance;
 
 import dev.varve.kv.ProgressListener;
 import dev.varve.server.maintenance.Maintenance.Status;
+import dev.varve.sql.monitor.Supervisor;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -34,6 +36,7 @@ final class LogArchiver implements AutoCloseable {
   private volatile Status status = new Status(0, null);
   private volatile long stoppedAt;
   private long retryMillis;
+  private volatile Supervisor.Archiving rounds = Supervisor.Archiving.NONE;
 
   /// Starts archiving.
   ///
@@ -62,6 +65,9 @@ final class LogArchiver implements AutoCloseable {
       if (step.archive(_ -> hasTime())) {
         status = status().after(null);
         retryMillis = 0;
+        rounds =
+            new Supervisor.Archiving(
+                rounds().succeeded() + 1, now(), rounds().failed(), rounds().lastFailure());
       } else {
         status = new Status(0, null);
       }
@@ -70,8 +76,19 @@ final class LogArchiver implements AutoCloseable {
       LOG.log(System.Logger.Level.ERROR, "Archiving the log failed: " + e.getMessage());
       status = status().after(String.valueOf(e.getMessage()));
       retryMillis = Math.min(2 * Math.max(intervalMillis, retryMillis), retryMillisMax);
+      rounds =
+          new Supervisor.Archiving(
+              rounds().succeeded(), rounds().lastSuccess(), rounds().failed() + 1, now());
       return false;
     }
+  }
+
+  private static Instant now() {
+    return Instant.ofEpochMilli(System.currentTimeMillis());
+  }
+
+  Supervisor.Archiving rounds() {
+    return rounds;
   }
 
   private boolean hasTime() {

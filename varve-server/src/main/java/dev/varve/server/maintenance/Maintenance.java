@@ -1,6 +1,7 @@
 package dev.varve.server.maintenance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import dev.varve.Locations;
 import dev.varve.Varve;
@@ -11,6 +12,7 @@ import dev.varve.kv.Backups;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.Progress;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
@@ -18,12 +20,17 @@ import dev.varve.kv.VerifyReport;
 import dev.varve.server.cluster.ShardBackups;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
+import dev.varve.sql.monitor.Supervisor;
+import dev.varve.sql.monitor.Task;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -35,6 +42,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Runs backups and verifications one at a time on a background thread.
@@ -72,6 +80,8 @@ public final class Maintenance implements Executor, AutoCloseable {
   private volatile @Nullable LogArchiver archiver;
   private volatile boolean closed;
   private long archived = -1;
+  private volatile long backedUpAt = System.currentTimeMillis();
+  private final Map<String, Task> tasks = new ConcurrentHashMap<>();
 
   /// A hash of the names in the backup directory before the last archiving.
   private int archivedFiles;
@@ -117,7 +127,17 @@ public final class Maintenance implements Executor, AutoCloseable {
               config.number(Setting.ARCHIVE_INTERVAL),
               Locations.isRemote(backupDirectory(config, SCHEDULED)));
     }
-    schedule("backup", config.number(Setting.BACKUP_INTERVAL), this::backupAndPrune, backupStatus);
+    if (config.number(Setting.BACKUP_INTERVAL) > 0) {
+      backedUpAt = lastRun("backup");
+    }
+    schedule(
+        "backup",
+        config.number(Setting.BACKUP_INTERVAL),
+        () -> {
+          backupAndPrune();
+          backedUpAt = System.currentTimeMillis();
+        },
+        backupStatus);
     schedule("verify", config.number(Setting.VERIFY_INTERVAL), this::pacedVerify, verifyStatus);
   }
 
@@ -133,7 +153,11 @@ public final class Maintenance implements Executor, AutoCloseable {
             ? Arrays.hashCode(directory.toFile().list())
             : (int) TimeUnit.NANOSECONDS.toMinutes(System.nanoTime());
     if (store.lastSequence() != archived || files != archivedFiles) {
-      archived = whileNotArchiving(() -> store.archiveLog(directory, hasTime)).sequenceNumber();
+      archived =
+          whileNotArchiving(
+                  () ->
+                      shown("ARCHIVE", hasTime, listener -> store.archiveLog(directory, listener)))
+              .sequenceNumber();
       archivedFiles = files;
     }
     return true;
@@ -209,10 +233,14 @@ public final class Maintenance implements Executor, AutoCloseable {
 
   /// Adds a backup to the subdirectory `name` of `backup-dir`.
   public BackupReport backup(String name, BackupOptions options) {
+    return shown("BACKUP", _ -> !closed, listener -> backup(name, options, listener));
+  }
+
+  private BackupReport backup(String name, BackupOptions options, ProgressListener listener) {
     Path directory = backupDirectory(config, name);
     if (archives() && shards == null && name.equals(SCHEDULED)) {
       return whileNotArchiving(
-          () -> store.backup(directory, options.withEveryCommit(true), _ -> !closed));
+          () -> store.backup(directory, options.withEveryCommit(true), listener));
     }
     Function<Store, BackupReport> backup =
         from ->
@@ -220,7 +248,7 @@ public final class Maintenance implements Executor, AutoCloseable {
                 directory,
                 (from == store ? options : new BackupOptions(true, false))
                     .withReplica(source != null),
-                _ -> !closed);
+                listener);
     return source == null ? backup.apply(store) : source.apply(backup);
   }
 
@@ -255,7 +283,11 @@ public final class Maintenance implements Executor, AutoCloseable {
             .multipliedBy(keep);
     BackupRetention retention = new BackupRetention(keep, age);
     if (shards != null && (archives() || config.number(Setting.BACKUP_SHARDS) == 1)) {
-      boolean leads = shards.backUpOnSchedule(retention);
+      boolean leads =
+          shown(
+              "BACKUP",
+              ProgressListener.NONE,
+              _ -> requireNonNull(shards).backUpOnSchedule(retention));
       // A former leader must not report its last failure, or an ever older success, for good.
       backupStatus.updateAndGet(last -> leads ? last.after(null) : new Status(0, null));
       return;
@@ -267,27 +299,30 @@ public final class Maintenance implements Executor, AutoCloseable {
 
   /// Verifies the store at full speed.
   public VerifyReport verify(boolean deep) {
-    return noted(store.verify(deep, _ -> !closed));
+    return verify(deep, _ -> !closed);
+  }
+
+  private VerifyReport verify(boolean deep, ProgressListener pace) {
+    return noted(shown("VERIFY", pace, listener -> store.verify(deep, listener)));
   }
 
   private void pacedVerify() {
     long began = System.nanoTime();
     long logBytes = store.stats().log().bytes();
-    noted(
-        store.verify(
-            false,
-            progress -> {
-              long due = (long) (1e9 * progress.done() / config.number(Setting.VERIFY_RATE));
-              // The log cannot be truncated during a verification, so heavy writing lifts the
-              // limit.
-              while (System.nanoTime() - began < due
-                  && !closed
-                  && requests.get() == 0
-                  && store.stats().log().bytes() - logBytes < LOG_GROWTH_MAX) {
-                LockSupport.parkNanos(PAUSE_NANOS);
-              }
-              return !closed;
-            }));
+    verify(
+        false,
+        progress -> {
+          long due = (long) (1e9 * progress.done() / config.number(Setting.VERIFY_RATE));
+          // The log cannot be truncated during a verification, so heavy writing lifts the
+          // limit.
+          while (System.nanoTime() - began < due
+              && !closed
+              && requests.get() == 0
+              && store.stats().log().bytes() - logBytes < LOG_GROWTH_MAX) {
+            LockSupport.parkNanos(PAUSE_NANOS);
+          }
+          return !closed;
+        });
   }
 
   private VerifyReport noted(VerifyReport report) {
@@ -297,6 +332,65 @@ public final class Maintenance implements Executor, AutoCloseable {
     verifyStatus.updateAndGet(
         last -> last.after(report.isSound() ? null : report.problems().getFirst()));
     return report;
+  }
+
+  /// Lists work among the [#tasks] while it runs.
+  private <T> T shown(
+      String command, ProgressListener listener, Function<ProgressListener, T> work) {
+    tasks.put(command, new Task(command, new Progress("running", "bytes", 0, -1, Duration.ZERO)));
+    try {
+      return work.apply(
+          progress -> {
+            tasks.put(command, new Task(command, progress));
+            return listener.onProgress(progress);
+          });
+    } finally {
+      tasks.remove(command);
+    }
+  }
+
+  /// Returns the running jobs.
+  public List<Task> tasks() {
+    return List.copyOf(tasks.values());
+  }
+
+  /// Returns the counts of archiving.
+  public Supervisor.Archiving archiving() {
+    LogArchiver running = archiver;
+    return running == null ? Supervisor.Archiving.NONE : running.rounds();
+  }
+
+  /// A scheduled job, with its [Status].
+  ///
+  /// @param ageMillis the time since its last success, even before a restart, or since it was
+  ///   enabled; -1 if that is unknown
+  public record Schedule(
+      String task,
+      long intervalMillis,
+      long ageMillis,
+      boolean late,
+      long succeededAt,
+      @Nullable String problem) {}
+
+  /// Returns the jobs that are enabled.
+  public List<Schedule> schedules() {
+    return Stream.of(
+            describe("backup", Setting.BACKUP_INTERVAL, backedUpAt, backupStatus()),
+            describe(
+                "archive",
+                Setting.ARCHIVE_INTERVAL,
+                tasks.containsKey("BACKUP") ? 0 : 1000 * archiveStatus().succeededAt(),
+                archiveStatus()),
+            describe("verify", Setting.VERIFY_INTERVAL, 0, verifyStatus()))
+        .filter(each -> each.intervalMillis > 0)
+        .toList();
+  }
+
+  private Schedule describe(String task, Setting setting, long lastMillis, Status status) {
+    long interval = config.number(setting);
+    long age = lastMillis == 0 ? -1 : Math.max(0, System.currentTimeMillis() - lastMillis);
+    return new Schedule(
+        task, interval, age, age > 2 * interval + 60_000, status.succeededAt, status.problem);
   }
 
   /// Returns the status of scheduled backups.

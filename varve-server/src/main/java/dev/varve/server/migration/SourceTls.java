@@ -2,9 +2,7 @@ package dev.varve.server.migration;
 
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
-import io.netty.handler.ssl.JdkSslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
+import dev.varve.server.socket.ClientTls;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -36,20 +34,9 @@ final class SourceTls {
     Path authorities = config.path(Setting.TLS_CA_CERT_FILE);
     Path certificate = config.path(Setting.TLS_CLIENT_CERT_FILE);
     Path key = config.path(Setting.TLS_CLIENT_KEY_FILE);
-    SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
-    try {
-      if (authorities != null) {
-        builder.trustManager(authorities.toFile());
-      }
-      if (certificate != null && key != null) {
-        builder.keyManager(certificate.toFile(), key.toFile());
-      } else if (certificate != null || key != null) {
-        throw new IOException("set both tls-client-cert-file and tls-client-key-file, or neither");
-      }
-      return ((JdkSslContext) builder.build()).context();
-    } catch (IllegalArgumentException e) {
-      throw new IOException(
-          "TLS needs PEM certificates and an unencrypted PKCS#8 PEM key: " + e.getMessage(), e);
+    if ((certificate == null) != (key == null)) {
+      throw new IOException("set both tls-client-cert-file and tls-client-key-file, or neither");
     }
+    return ClientTls.context(authorities, certificate, key);
   }
 }

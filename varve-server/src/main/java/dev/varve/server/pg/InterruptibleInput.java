@@ -5,11 +5,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -18,19 +22,21 @@ import org.jspecify.annotations.Nullable;
 /// Not every kind of socket survives a read timeout. While a check is set, a worker therefore does
 /// the reads that may block. If the check throws, the next read gets the worker's bytes.
 ///
-/// @threads the connection's
+/// @threads the connection's, except for [#hasEnded]
 @NullMarked
 final class InterruptibleInput extends ClientInput {
 
   private static final int READ_BYTES = 32 << 10;
+  private static final int READS_AHEAD_MAX = 4;
 
   private final InputStream source;
   private final Executor workers;
   private @Nullable Runnable check;
-  private @Nullable FutureTask<Integer> pending;
+  private final ReentrantLock reading = new ReentrantLock();
+  private @Nullable FutureTask<ByteBuffer> pending;
 
   /// The bytes that the worker has read and the caller has not.
-  private @Nullable ByteBuffer ahead;
+  private final Deque<ByteBuffer> ahead = new ArrayDeque<>();
 
   InterruptibleInput(InputStream source, Executor workers) {
     this.source = source;
@@ -45,34 +51,77 @@ final class InterruptibleInput extends ClientInput {
   @Override
   public int read(byte[] bytes, int offset, int length) throws IOException {
     runCheck();
-    ByteBuffer buffer = ahead;
-    if (buffer == null) {
-      if (check == null || source.available() > 0) {
-        return source.read(bytes, offset, length);
+    reading.lock();
+    try {
+      if (ahead.isEmpty()) {
+        if (pending == null && (check == null || source.available() > 0)) {
+          return source.read(bytes, offset, length);
+        }
+        if (!collect(await(startReading()))) {
+          return -1;
+        }
       }
+      ByteBuffer buffer = ahead.element();
+      int count = Math.min(length, buffer.remaining());
+      buffer.get(bytes, offset, count);
+      if (!buffer.hasRemaining()) {
+        ahead.remove();
+      }
+      return count;
+    } finally {
+      reading.unlock();
+    }
+  }
+
+  /// The result is empty at the end of the stream.
+  private FutureTask<ByteBuffer> startReading() {
+    if (pending == null) {
       byte[] target = new byte[READ_BYTES];
-      FutureTask<Integer> read = new FutureTask<>(() -> source.read(target, 0, target.length));
+      FutureTask<ByteBuffer> read =
+          new FutureTask<>(
+              () -> ByteBuffer.wrap(target, 0, Math.max(0, source.read(target, 0, target.length))));
       workers.execute(read);
       pending = read;
-      ahead = buffer = ByteBuffer.wrap(target);
     }
-    if (pending != null) {
-      int received = await(pending);
-      if (received < 0) {
-        return received;
-      }
+    return pending;
+  }
+
+  private boolean collect(ByteBuffer received) {
+    if (received.hasRemaining()) {
       pending = null;
-      buffer.limit(received);
+      ahead.add(received);
     }
-    int count = Math.min(length, buffer.remaining());
-    buffer.get(bytes, offset, count);
-    ahead = buffer.hasRemaining() ? buffer : null;
-    return count;
+    return received.hasRemaining();
+  }
+
+  /// Reads ahead without waiting, and returns whether that has reached the end of the stream.
+  boolean hasEnded() {
+    if (!reading.tryLock()) {
+      return false;
+    }
+    try {
+      return ahead.size() < READS_AHEAD_MAX
+          && startReading().isDone()
+          && !collect(startReading().get());
+    } catch (ExecutionException _) {
+      return true;
+    } catch (InterruptedException | RejectedExecutionException | OutOfMemoryError _) {
+      return false; // The server is stopping, or has no thread to spare.
+    } finally {
+      reading.unlock();
+    }
   }
 
   @Override
   public int available() throws IOException {
-    return ahead == null ? source.available() : pending == null ? ahead.remaining() : 0;
+    reading.lock();
+    try {
+      return !ahead.isEmpty()
+          ? ahead.element().remaining()
+          : pending == null ? source.available() : pending.isDone() ? 1 : 0;
+    } finally {
+      reading.unlock();
+    }
   }
 
   private void runCheck() {
@@ -81,7 +130,7 @@ final class InterruptibleInput extends ClientInput {
     }
   }
 
-  private int await(FutureTask<Integer> read) throws IOException {
+  private ByteBuffer await(FutureTask<ByteBuffer> read) throws IOException {
     while (true) {
       try {
         return check == null ? read.get() : read.get(CHECK_MILLIS, TimeUnit.MILLISECONDS);

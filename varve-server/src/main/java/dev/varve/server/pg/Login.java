@@ -27,7 +27,13 @@ import org.jspecify.annotations.Nullable;
 record Login(String given, MessageReader in, MessageWriter out) {
 
   /// Returns once the client has proved who it is.
-  void authenticate(ExternalSession session, ServerConfig config, byte @Nullable [] certificateHash)
+  ///
+  /// @param certified the user that the client's certificate names, or null
+  void authenticate(
+      ExternalSession session,
+      ServerConfig config,
+      byte @Nullable [] certificateHash,
+      @Nullable String certified)
       throws IOException {
 
     String name = new String(given.getBytes(UTF_8), ISO_8859_1);
@@ -44,8 +50,8 @@ record Login(String given, MessageReader in, MessageWriter out) {
     }
     boolean open =
         role != null
-            ? role.login().password() == null && session.isOpen()
-            : user != null && user.isOpen();
+            ? given.equals(certified) || (role.login().password() == null && session.isOpen())
+            : user != null && (user.isOpen() || (given.equals(certified) && user.isEnabled()));
     String signature =
         open ? null : exchange(new Scram(name, verifiers(user, role), config, certificateHash));
     Logins.Outcome outcome =

@@ -1,8 +1,10 @@
 package dev.varve.server.pg;
 
+import static dev.varve.server.pg.Liveness.exceeds;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.server.auth.Tls;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.forward.ServedTunnel;
@@ -13,6 +15,8 @@ import dev.varve.server.session.ExternalSession;
 import dev.varve.server.session.Service;
 import dev.varve.server.sql.SessionState;
 import dev.varve.server.sql.SqlClient;
+import dev.varve.sql.monitor.Incident;
+import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.wire.Backend;
@@ -38,7 +42,6 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /// One client: its socket, its encryption and its timeouts.
@@ -54,7 +57,7 @@ final class PgConnection {
 
   private final Service service;
   private final Socket socket;
-  private final @Nullable SSLSocketFactory tls;
+  private final @Nullable Tls tls;
   private final Consumer<byte[]> canceller;
   private final long openedAt = System.nanoTime();
   private InterruptibleInput input;
@@ -71,9 +74,9 @@ final class PgConnection {
   private volatile long stoppedAt;
 
   private final Timeouts timeouts = new Timeouts();
+  private final Liveness liveness;
 
-  PgConnection(
-      Service service, Socket socket, @Nullable SSLSocketFactory tls, Consumer<byte[]> canceller)
+  PgConnection(Service service, Socket socket, @Nullable Tls tls, Consumer<byte[]> canceller)
       throws IOException {
     this.service = service;
     this.socket = socket;
@@ -82,6 +85,7 @@ final class PgConnection {
     this.canceller = canceller;
     socket.setTcpNoDelay(true);
     socket.setKeepAlive(true);
+    liveness = new Liveness(socket);
     input = new InterruptibleInput(socket.getInputStream(), service.sql().workers());
     in = reader(input);
     out = writer(socket);
@@ -96,7 +100,17 @@ final class PgConnection {
             if (open != null) {
               timeouts.startWaiting(open, backend != null && backend.isReady());
             }
-            int count = super.read(bytes, offset, length);
+            int count = -1;
+            try {
+              count = super.read(bytes, offset, length);
+            } finally {
+              if (count < 0
+                  && open != null
+                  && farewell == null
+                  && open.activity().inTransaction()) {
+                reportLoss(open.activity());
+              }
+            }
             timeouts.stopWaiting();
             if (open != null) {
               open.received();
@@ -112,7 +126,9 @@ final class PgConnection {
         new FilterOutputStream(target.getOutputStream()) {
           @Override
           public void write(byte[] bytes, int offset, int length) throws IOException {
+            liveness.toggleWriting();
             this.out.write(bytes, offset, length);
+            liveness.toggleWriting();
             service.stats().outputBytes.add(length);
           }
         });
@@ -193,7 +209,10 @@ final class PgConnection {
             this::stop,
             this::abort)) {
       service.sql().catchUpForLogin();
-      new Login(login.user(), in, out).authenticate(session, service.config(), certificateHash());
+      new Login(login.user(), in, out)
+          .authenticate(
+              session, service.config(), certificateHash(), Tls.user(clientCertificate()));
+      session.requireWithinLimit();
       Handover.Moved moved = serve(session, login);
       if (moved != null) {
         relay(moved);
@@ -209,6 +228,7 @@ final class PgConnection {
           (InetSocketAddress) socket.getRemoteSocketAddress(),
           (InetSocketAddress) socket.getLocalSocketAddress());
       opened.activity().cipher(secured == null ? null : secured.getSession().getCipherSuite());
+      opened.activity().certificate(clientCertificate());
       String version = service.config().text(Setting.PG_VERSION);
       if (!version.equals("auto") || login.replicates()) {
         // A subscriber leaves out the options that an older publisher would not know.
@@ -305,15 +325,17 @@ final class PgConnection {
       boolean accepted = code == Startup.TLS_REQUEST && tls != null;
       socket.getOutputStream().write(accepted ? 'S' : 'N');
       if (accepted) {
-        SSLSocket layer = (SSLSocket) requireNonNull(tls).createSocket(socket, null, false);
-        layer.setEnabledProtocols(new String[] {"TLSv1.3"});
-        layer.startHandshake();
+        SSLSocket layer = requireNonNull(tls).accept(socket);
         secured = layer;
         input = new InterruptibleInput(layer.getInputStream(), service.sql().workers());
         in = reader(input);
         out = writer(layer);
       }
     }
+  }
+
+  private @Nullable X509Certificate clientCertificate() {
+    return secured == null ? null : Tls.client(secured.getSession());
   }
 
   /// Returns the channel binding data of RFC 5929, or null if there is none.
@@ -357,6 +379,10 @@ final class PgConnection {
       if (exceeds(now - openedAt, config.number(Setting.LOGIN_TIMEOUT))) {
         abort();
       }
+    } else if (liveness.isLost(client, input, config, now)) {
+      reportLoss(requireNonNull(client).activity());
+      stop();
+      abort();
     } else if (tunnel != null) {
       return;
     } else if (exceeds(timeouts.idleNanos(now), config.number(Setting.IDLE_TIMEOUT))) {
@@ -366,8 +392,8 @@ final class PgConnection {
     }
   }
 
-  private static boolean exceeds(long nanos, long limitMillis) {
-    return limitMillis > 0 && TimeUnit.NANOSECONDS.toMillis(nanos) > limitMillis;
+  private static void reportLoss(Activity session) {
+    session.report(Incident.CLIENT_LOST, () -> "connection to client lost; " + session.describe());
   }
 
   /// Cancels the running statement, and closes after telling the client why.

@@ -13,9 +13,9 @@ import dev.varve.server.sql.SqlService;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.wire.FatalException;
 import dev.varve.sql.wire.MessageWriter;
-import io.netty.handler.ssl.JdkSslContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -29,7 +29,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /// Accepts PostgreSQL connections. Statements block on locks and reads, so each connection has a
@@ -44,7 +43,7 @@ public final class PgListener implements AutoCloseable {
   private static final int SPARE_CONNECTIONS = 128;
 
   private final Service service;
-  private final @Nullable SSLSocketFactory tls;
+
   private @Nullable ServerSocket listener;
   private @Nullable Thread acceptor;
   private @Nullable SocketListener unixSocket;
@@ -60,10 +59,7 @@ public final class PgListener implements AutoCloseable {
   public PgListener(Service service) {
     this.service = service;
     ServerConfig config = service.config();
-    tls =
-        Tls.serverContext(config) instanceof JdkSslContext context
-            ? context.context().getSocketFactory()
-            : null;
+
     try {
       if (!config.text(Setting.PG_PORT).equals("off")) {
         listen(config);
@@ -125,7 +121,7 @@ public final class PgListener implements AutoCloseable {
   private void acceptAll(ServerSocket listener) {
     while (!listener.isClosed()) {
       try {
-        start(listener.accept(), tls);
+        start(listener.accept(), service.admin().tls());
       } catch (IOException | OutOfMemoryError e) {
         if (!listener.isClosed()) {
           LOG.log(System.Logger.Level.WARNING, "Cannot accept a PostgreSQL connection: " + e);
@@ -135,11 +131,16 @@ public final class PgListener implements AutoCloseable {
     }
   }
 
-  private void start(Socket socket, @Nullable SSLSocketFactory tls) throws IOException {
+  private void start(Socket socket, @Nullable Tls tls) throws IOException {
     try {
       if (connections.size()
-          >= service.config().number(Setting.MAX_SQL_CLIENTS) + SPARE_CONNECTIONS) {
-        service.stats().rejectedConnections.increment();
+          >= Math.max(service.config().number(Setting.MAX_SQL_CLIENTS), service.sql().clients())
+              + SPARE_CONNECTIONS) {
+        service.refused(
+            socket.getRemoteSocketAddress() instanceof InetSocketAddress remote
+                ? remote
+                : InetSocketAddress.createUnresolved("another node", 0),
+            "max-sql-clients");
         new MessageWriter(socket.getOutputStream())
             .fatal(
                 new FatalException(

@@ -1,5 +1,6 @@
 package dev.varve.server.resp;
 
+import dev.varve.server.auth.Tls;
 import dev.varve.server.command.Args;
 import dev.varve.server.config.Setting;
 import dev.varve.server.reply.CommandException;
@@ -16,6 +17,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -54,12 +57,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
   private boolean endOfStream;
   private boolean ignoresInput;
 
+  /// Whether requests must wait for the handshake and the login by the client's certificate.
+  private boolean securing;
+
   /// Whether the current call of [#parse()] has answered requests without the evaluator.
   private boolean answeredReads;
 
   Connection(
       Service service, DuplexChannel channel, InetSocketAddress remote, InetSocketAddress local) {
     this.channel = channel;
+    securing = channel.pipeline().get(SslHandler.class) != null;
     this.round = Round.of(service, channel.eventLoop());
     this.scratch = round.scratch;
     this.encoder = new ReplyEncoder(scratch, this::write);
@@ -90,7 +97,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event instanceof ChannelInputShutdownEvent) {
+    if (event instanceof SslHandshakeCompletionEvent done && done.isSuccess() && securing) {
+      session.logInByCertificate(
+          Tls.user(Tls.client(channel.pipeline().get(SslHandler.class).engine().getSession())),
+          () ->
+              onEventLoop(
+                  () -> {
+                    securing = false;
+                    parse();
+                  }));
+    } else if (event instanceof ChannelInputShutdownEvent) {
       endOfStream = true;
       parse();
       if (channel.isOutputShutdown()) {
@@ -106,7 +122,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
     }
     answeredReads = false;
     try {
-      while (hasInput() && session.acceptsInput()) {
+      while (!securing && hasInput() && session.acceptsInput()) {
         if (unparsed.isEmpty()) {
           unparsed.add(readAhead.remove());
         }

@@ -8,6 +8,7 @@ import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.session.Service;
+import dev.varve.server.socket.KeepAlive;
 import dev.varve.server.socket.SocketListener;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
@@ -20,9 +21,9 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.net.InetSocketAddress;
@@ -46,7 +47,7 @@ public final class RespListener implements AutoCloseable {
   public RespListener(Service service) {
     this.service = service;
     ServerConfig config = service.config();
-    SslContext tls = Tls.serverContext(config);
+
     int threads = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8);
     loops =
         EventLoops.create(
@@ -54,7 +55,7 @@ public final class RespListener implements AutoCloseable {
             service.vitals().watching(new DefaultThreadFactory("varve-resp"), () -> stopping));
     try {
       if (!config.text(Setting.PORT).equals("off")) {
-        listen(config, tls);
+        listen(config);
       }
       Path file = config.path(Setting.SOCKET);
       if (file != null) {
@@ -68,7 +69,7 @@ public final class RespListener implements AutoCloseable {
     }
   }
 
-  private void listen(ServerConfig config, @Nullable SslContext tls) {
+  private void listen(ServerConfig config) {
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loops)
@@ -79,7 +80,15 @@ public final class RespListener implements AutoCloseable {
                 new ChannelInitializer<SocketChannel>() {
                   @Override
                   protected void initChannel(SocketChannel channel) {
-                    accept(channel, channel.remoteAddress(), channel.localAddress(), tls);
+                    KeepAlive.after(service.config().number(Setting.TCP_KEEPALIVE))
+                        .applyTo(
+                            (option, value) ->
+                                channel.config().setOption(NioChannelOption.of(option), value));
+                    accept(
+                        channel,
+                        channel.remoteAddress(),
+                        channel.localAddress(),
+                        service.admin().tls());
                   }
                 })
             .bind(config.bindAddress(), (int) config.number(Setting.PORT))
@@ -112,13 +121,10 @@ public final class RespListener implements AutoCloseable {
   }
 
   private void accept(
-      DuplexChannel channel,
-      InetSocketAddress remote,
-      InetSocketAddress local,
-      @Nullable SslContext tls) {
+      DuplexChannel channel, InetSocketAddress remote, InetSocketAddress local, @Nullable Tls tls) {
     connections.add(channel);
     if (tls != null) {
-      channel.pipeline().addLast(tls.newHandler(channel.alloc()));
+      channel.pipeline().addLast(tls.clients().newHandler(channel.alloc()));
     }
     try {
       channel.pipeline().addLast(new Connection(service, channel, remote, local));

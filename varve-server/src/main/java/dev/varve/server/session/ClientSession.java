@@ -281,6 +281,25 @@ public final class ClientSession {
     schedule();
   }
 
+  /// Logs in as the user that a verified certificate names, if that one is enabled, and then
+  /// continues. Any thread may call this.
+  public void logInByCertificate(@Nullable String name, Runnable then) {
+    if (name == null) {
+      then.run();
+      return;
+    }
+    service.shard.execute(
+        () -> {
+          User found = service.users.find(Texts.wire(name));
+          if (found != null && found.isEnabled()) {
+            user = found.name();
+            loggedIn = true;
+            audit("login", "certificate", "ok");
+          }
+          then.run();
+        });
+  }
+
   /// Returns to the default user, who needs a login if there is a password.
   void logOut() {
     User initial = service.users.find(User.DEFAULT);

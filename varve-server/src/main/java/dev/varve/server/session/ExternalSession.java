@@ -42,7 +42,7 @@ public final class ExternalSession implements AutoCloseable {
     this.service = service;
     entry = requireNonNull(service.commands.named(SqlCommands.RUN));
     session =
-        service.open(
+        service.openWithReserve(
             new Transport() {
               @Override
               public void send(Output output) {
@@ -161,6 +161,18 @@ public final class ExternalSession implements AutoCloseable {
     if (!known) {
       throw new SqlException(
           SqlState.INVALID_AUTHORIZATION_SPECIFICATION, "the session's user no longer exists");
+    }
+  }
+
+  /// Throws after a login if the session is beyond `max-clients` and its user has no reserve.
+  public void requireWithinLimit() {
+    long over =
+        service.stats().connectedClients.get() - service.config().number(Setting.MAX_CLIENTS);
+    if (over > 0
+        && (over > service.config().number(Setting.RESERVED_CLIENTS)
+            || !service.sql.isAdministrator(principal()))) {
+      service.refused(session.remote, "max-clients");
+      throw new SqlException(SqlState.TOO_MANY_CONNECTIONS, "the server has reached max-clients");
     }
   }
 

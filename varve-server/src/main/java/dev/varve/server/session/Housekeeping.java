@@ -1,14 +1,17 @@
 package dev.varve.server.session;
 
+import dev.varve.kv.DiskFullException;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.MemoryReservation;
+import dev.varve.server.admin.StoreWatch;
 import dev.varve.server.cluster.Sharding;
 import dev.varve.server.config.Setting;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.partition.Partition;
 import dev.varve.server.shard.Shard;
 import dev.varve.server.shard.Table;
+import dev.varve.sql.monitor.Incident;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Executors;
@@ -22,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class Housekeeping implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Housekeeping.class.getName());
   private static final int TICKS_PER_SECOND = 10;
+  private static final int WATCH_SECONDS = 5;
   private static final long PAGER_IDLE_MILLIS = TimeUnit.MINUTES.toMillis(10);
   private static final byte[] PROBE = {1};
   private static final int PROBE_BYTES = 64 << 10;
@@ -47,6 +51,10 @@ final class Housekeeping implements AutoCloseable {
   /// Returns the periodic task. Call before the shard starts.
   Future<?> start() {
     probe = service.shard.view().table("probe", KeyspaceOptions.of(EngineKind.ARRAY));
+    StoreWatch watch = new StoreWatch(service.store(), service.admin().incidents());
+    var _ =
+        timer.scheduleWithFixedDelay(
+            () -> watch(watch), WATCH_SECONDS, WATCH_SECONDS, TimeUnit.SECONDS);
     return timer.scheduleWithFixedDelay(
         () -> {
           service.shard.execute(this::tick);
@@ -55,6 +63,16 @@ final class Housekeeping implements AutoCloseable {
         0,
         1000 / TICKS_PER_SECOND,
         TimeUnit.MILLISECONDS);
+  }
+
+  private void watch(StoreWatch store) {
+    try {
+      service.admin().incidents().flush();
+      service.admin().renewCertificates();
+      store.check();
+    } catch (RuntimeException e) {
+      LOG.log(System.Logger.Level.DEBUG, "Cannot check the store", e);
+    }
   }
 
   /// Lets the store shrink its caches by what the clients hold.
@@ -83,6 +101,13 @@ final class Housekeeping implements AutoCloseable {
     if (++ticks % TICKS_PER_SECOND == 0) {
       service.stats().sample();
       service.disconnections.tick();
+      DiskFullException full = service.shard.takeDiskFull();
+      if (full != null) {
+        service
+            .admin()
+            .incidents()
+            .report(Incident.DISK_FULL, () -> String.valueOf(full.getMessage()));
+      }
       service.info.sample();
       sizeWriteBuffers();
       long now = System.nanoTime();

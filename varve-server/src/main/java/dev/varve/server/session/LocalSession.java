@@ -26,7 +26,7 @@ public final class LocalSession implements AutoCloseable {
   LocalSession(Service service, InetSocketAddress remote, @Nullable Identity identity) {
     this.identity = identity;
     session =
-        service.open(
+        service.openWithReserve(
             new Replies(), remote, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
   }
 

@@ -5,6 +5,7 @@ import dev.varve.kv.DiskFullException;
 import dev.varve.kv.MemoryReservation;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
+import dev.varve.server.admin.Administration;
 import dev.varve.server.auth.AuditLog;
 import dev.varve.server.auth.Logins;
 import dev.varve.server.auth.Users;
@@ -13,6 +14,7 @@ import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.cluster.SiteStatus;
 import dev.varve.server.cluster.Topology;
+import dev.varve.server.command.Texts;
 import dev.varve.server.config.EvictionPolicy;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
@@ -32,6 +34,7 @@ import dev.varve.server.stats.Lookups;
 import dev.varve.server.stats.ServerStats;
 import dev.varve.server.tuning.Shortcut;
 import dev.varve.server.tuning.Tuning;
+import dev.varve.sql.monitor.Incident;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.net.InetSocketAddress;
@@ -115,7 +118,7 @@ public final class Service implements AutoCloseable {
   private boolean retired;
   private final AtomicLong sessionIds = new AtomicLong();
   private final CompletableFuture<Boolean> stopRequest = new CompletableFuture<>();
-  private volatile ServerConfig config;
+  private final Administration admin;
 
   /// Opens the tables of a cluster's node, or of a standalone server if `cluster` is null. No
   /// thread runs until [#start].
@@ -130,7 +133,7 @@ public final class Service implements AutoCloseable {
     this.commands = commands;
     stats = new ServerStats(commands.entries().stream().map(CommandTable.Entry::stats).toList());
     this.store = store;
-    this.config = config;
+
     long clientBytes = config.number(Setting.MAX_CLIENT_BUFFER);
     if (config.number(Setting.MAX_REQUEST) > clientBytes
         || clientBytes > config.number(Setting.MAX_TOTAL_BUFFER)) {
@@ -142,8 +145,9 @@ public final class Service implements AutoCloseable {
                   config.text(Setting.MAX_TOTAL_BUFFER)));
     }
     maintenance = new Maintenance(store, config);
+    admin = new Administration(config, maintenance, this::configureSoon);
     audit = new AuditLog(config);
-    sql = new SqlService(store, config, cluster);
+    sql = new SqlService(store, admin, stats, cluster);
     buffers = new Buffers(clientBytes, config.number(Setting.MAX_TOTAL_BUFFER));
     shard = new Shard(store, committer, store.options().memory().bytes() / 12, clientBytes, tuning);
     users = new Users(shard.view(), config);
@@ -170,7 +174,7 @@ public final class Service implements AutoCloseable {
     redisTables = new RedisTables(store, this::confirmRedisData);
     housekeeping = new Housekeeping(this, store.memoryReservation());
     heapMargin = HeapMargin.reserve(store, Runtime.getRuntime().maxMemory());
-    reconfigure(config);
+    configure();
   }
 
   /// A replica applies only committed entries, so only a standalone server has to wait.
@@ -215,9 +219,10 @@ public final class Service implements AutoCloseable {
     }
   }
 
-  private boolean countClient() {
+  private boolean countClient(long spare) {
     synchronized (admission) {
-      return stats.connectedClients.incrementAndGet() <= config.number(Setting.MAX_CLIENTS)
+      return stats.connectedClients.incrementAndGet()
+              <= config().number(Setting.MAX_CLIENTS) + spare
           && !retired;
     }
   }
@@ -227,10 +232,14 @@ public final class Service implements AutoCloseable {
   /// @throws CommandException if there are `max-clients` already
   public ClientSession open(
       Transport transport, InetSocketAddress remote, InetSocketAddress local) {
-    if (!countClient()) {
+    return open(transport, remote, local, 0);
+  }
+
+  private ClientSession open(
+      Transport transport, InetSocketAddress remote, InetSocketAddress local, long spare) {
+    if (!countClient(spare)) {
       stats.connectedClients.decrementAndGet();
-      stats.rejectedConnections.increment();
-      disconnections.report(remote, "max-clients is reached");
+      refused(remote, "max-clients");
       throw CommandException.error("max number of clients reached");
     }
     stats.acceptedConnections.increment();
@@ -239,6 +248,22 @@ public final class Service implements AutoCloseable {
     scripting.busy.arriving.add(session);
     shard.execute(scripting.busy::admit);
     return session;
+  }
+
+  /// Opens a session of the PostgreSQL or HTTP port, each of which has `reserved-clients` more.
+  ClientSession openWithReserve(
+      Transport transport, InetSocketAddress remote, InetSocketAddress local) {
+    return open(transport, remote, local, 2 * config().number(Setting.RESERVED_CLIENTS));
+  }
+
+  /// Counts and logs a connection over a limit.
+  public void refused(InetSocketAddress remote, String limit) {
+    stats.rejectedConnections.increment();
+    admin
+        .incidents()
+        .report(
+            Incident.CONNECTION_REFUSED,
+            () -> Texts.address(remote) + ": " + limit + " is reached");
   }
 
   /// Runs a short task on the calling event loop, unless the shard is taken.
@@ -316,12 +341,25 @@ public final class Service implements AutoCloseable {
   }
 
   public ServerConfig config() {
-    return config;
+    return admin.config();
+  }
+
+  public Administration admin() {
+    return admin;
   }
 
   /// Applies changed settings. Call it on the shard's thread.
   public void reconfigure(ServerConfig changed) {
-    config = changed;
+    admin.config(changed);
+    configure();
+  }
+
+  private void configureSoon() {
+    shard.execute(this::configure);
+  }
+
+  private void configure() {
+    ServerConfig changed = config();
     notifications.configure(changed.text(Setting.NOTIFY_KEYSPACE_EVENTS));
     accesses.use(EvictionPolicy.of(changed), System.currentTimeMillis());
     tracking.trim();

@@ -1,5 +1,6 @@
 package dev.varve.server.shard;
 
+import dev.varve.kv.DiskFullException;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.server.tuning.Threshold;
@@ -70,6 +71,7 @@ public final class Shard implements Executor, AutoCloseable {
   private long term;
   private long generation;
   private volatile @Nullable Throwable lastRejection;
+  private @Nullable DiskFullException unreported;
 
   /// What the next commit wakes, so that it submits the open batch.
   private volatile @Nullable Runnable awaitsCommit;
@@ -292,6 +294,7 @@ public final class Shard implements Executor, AutoCloseable {
     } catch (RuntimeException | OutOfMemoryError e) {
       rejection = new CommitFailure(e, false);
       lastRejection = e;
+      unreported = e instanceof DiskFullException full ? full : unreported;
       view.discardOpen();
     }
     unapplied.add(new Unapplied(committer.appliesImmediately() ? DONE : done, view.submit()));
@@ -427,5 +430,12 @@ public final class Shard implements Executor, AutoCloseable {
   @Override
   public void close() {
     evaluator.close();
+  }
+
+  /// Returns the last rejection for a full disk since the previous call, on the shard's thread.
+  public @Nullable DiskFullException takeDiskFull() {
+    DiskFullException full = unreported;
+    unreported = null;
+    return full;
   }
 }

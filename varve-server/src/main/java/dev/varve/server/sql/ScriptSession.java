@@ -250,7 +250,7 @@ public final class ScriptSession implements AutoCloseable {
   private synchronized SqlClient client() {
     SqlClient open = client;
     if (open == null) {
-      open = service.connect(principal);
+      open = service.connect(principal, true);
       client = open;
     }
     if (closed) {

@@ -3,6 +3,7 @@ package dev.varve.server.sql;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import dev.varve.server.config.Setting;
 import dev.varve.sql.catalog.Accounts;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Entry;
@@ -13,6 +14,7 @@ import dev.varve.sql.session.Description;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SettingStatements;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.session.Supervision;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.SettingTable.FollowerReads;
 import dev.varve.sql.setting.Settings;
@@ -42,6 +44,7 @@ public final class SqlClient extends Client {
 
   private final SqlService service;
   private final Principal principal;
+  private final Runnable onClose;
 
   private final AtomicBoolean closed = new AtomicBoolean();
   private Consumer<@Nullable Object[]> returnedRowCheck = _ -> {};
@@ -75,14 +78,23 @@ public final class SqlClient extends Client {
   private volatile boolean caughtUp;
 
   /// @param pid the session's process id, or 0 for the next one
-  SqlClient(SqlService service, Principal principal, int pid) {
+  SqlClient(SqlService service, Principal principal, int pid, Runnable onClose) {
     super(pid);
+    this.onClose = onClose;
     this.service = service;
     this.principal = principal;
 
     principal.describeTo(activity);
     settings.derive(SettingTable.IN_HOT_STANDBY, () -> forwarded || !isLeader());
-    settings.derive(SettingTable.MAX_CONNECTIONS, service::clientsMax);
+    settings.derive(
+        SettingTable.MAX_CONNECTIONS,
+        () -> (int) service.admin.config().number(Setting.MAX_SQL_CLIENTS));
+    settings.derive(
+        SettingTable.RESERVED_CONNECTIONS,
+        () -> (int) service.admin.config().number(Setting.RESERVED_CLIENTS));
+    settings.derive(
+        SettingTable.ARCHIVE_MODE,
+        () -> service.admin.config().number(Setting.ARCHIVE_INTERVAL) > 0);
     settings.derive(
         SettingTable.PORT,
         () -> Optional.ofNullable(activity.server()).map(InetSocketAddress::getPort).orElse(0));
@@ -485,6 +497,9 @@ public final class SqlClient extends Client {
 
   /// Returns null if the subject is not a setting.
   private @Nullable SqlResult show(Statement.Show show) {
+    if (session != null) {
+      Supervision.followReload(session);
+    }
     Settings shown = settings;
     if (show.subject().text().equals("transaction_read_only")
         && !isLeader()
@@ -598,7 +613,7 @@ public final class SqlClient extends Client {
   public void close() {
     if (!closed.getAndSet(true)) {
       aborted = true;
-      service.disconnected();
+      onClose.run();
       if (session != null) {
         session.close();
       }

@@ -3,6 +3,7 @@ package dev.varve.server.sql;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.Store;
+import dev.varve.server.admin.Administration;
 import dev.varve.server.cluster.Cluster;
 import dev.varve.server.cluster.Following;
 import dev.varve.server.config.ServerConfig;
@@ -13,6 +14,7 @@ import dev.varve.server.forward.Tunnels;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.shard.NotCommittedException;
 import dev.varve.server.shard.Vitals;
+import dev.varve.server.stats.ServerStats;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.storage.SqlStore;
@@ -32,7 +34,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -74,10 +75,11 @@ public final class SqlService implements AutoCloseable {
   private final @Nullable Cluster cluster;
   private final @Nullable LogTap log;
   private final @Nullable Tunnels tunnels;
-  private final long clientsMax;
+  final Administration admin;
+  final ClientLimit limit;
   private final @Nullable Path files;
   private final long rowBytesMax;
-  private final AtomicInteger clients = new AtomicInteger();
+
   private final ExecutorService workers =
       Executors.newCachedThreadPool(
           Thread.ofPlatform().name("varve-sql-", 0).stackSize(STACK_BYTES).factory());
@@ -96,7 +98,10 @@ public final class SqlService implements AutoCloseable {
   private boolean closed;
 
   /// Creates the service. `cluster` is null on a standalone server.
-  public SqlService(Store store, ServerConfig config, @Nullable Cluster cluster) {
+  public SqlService(
+      Store store, Administration admin, ServerStats stats, @Nullable Cluster cluster) {
+    ServerConfig config = admin.config();
+    this.admin = admin;
     this.store = store;
     this.cluster = cluster;
     Following following = cluster == null ? null : cluster.following();
@@ -106,7 +111,7 @@ public final class SqlService implements AutoCloseable {
     UploadFiles.deleteAbandoned();
     uploadBytesMax = config.number(Setting.MAX_UPLOAD);
     files = config.path(Setting.SQL_FILES_DIR);
-    clientsMax = config.number(Setting.MAX_SQL_CLIENTS);
+    limit = new ClientLimit(admin, stats);
     rowBytesMax = config.number(Setting.MAX_CLIENT_BUFFER) / 4 * 3;
   }
 
@@ -162,6 +167,7 @@ public final class SqlService implements AutoCloseable {
       }
       if (tables != null && tables.copy() != null) {
         tables.copy().closeDropped();
+        admin.follow();
       }
     } catch (RuntimeException e) {
       if (isLeader() && !lastFailure.equals(e.toString())) {
@@ -175,6 +181,7 @@ public final class SqlService implements AutoCloseable {
     Tables old = tables;
     if (old != null && (closed || !old.isCurrent())) {
       tables = null;
+      admin.detach();
       try {
         old.database().close();
       } finally {
@@ -206,6 +213,7 @@ public final class SqlService implements AutoCloseable {
               replication,
               null);
       tables.database().restrictFiles(files);
+      admin.attach(tables.database());
     }
     if (tables.copy() != null) {
       throw notLeader();
@@ -230,6 +238,7 @@ public final class SqlService implements AutoCloseable {
       copy.requireReadable();
       tables = new Tables(Database.through(copy), null, copy);
       tables.database().restrictFiles(files);
+      admin.attach(tables.database());
     }
     return tables != null ? tables : tables();
   }
@@ -294,9 +303,15 @@ public final class SqlService implements AutoCloseable {
 
   /// Opens a client's session, or throws if there are `max-sql-clients` already.
   public SqlClient connect(Principal principal) {
+    return connect(principal, false);
+  }
+
+  /// @param console whether it is the session of the workbench or the command `SQL`
+  SqlClient connect(Principal principal, boolean console) {
     // A session keeps its id when it moves, so a follower's must differ from all of the leader's.
-    return connect(
+    return admit(
         principal,
+        console,
         isLeader()
             ? 0
             : ThreadLocalRandom.current().nextInt(Activity.FIRST_CHOSEN_PID, Integer.MAX_VALUE));
@@ -304,7 +319,7 @@ public final class SqlService implements AutoCloseable {
 
   /// Opens a session that has moved here from another node.
   public SqlClient resume(Principal principal, SessionState state) {
-    SqlClient client = connect(principal, state.pid());
+    SqlClient client = admit(principal, true, state.pid());
     try {
       client.resume(state);
       return client;
@@ -314,14 +329,17 @@ public final class SqlService implements AutoCloseable {
     }
   }
 
-  private SqlClient connect(Principal principal, int pid) {
-    if (clients.incrementAndGet() > clientsMax) {
-      clients.decrementAndGet();
-      throw new SqlException(
-          SqlState.TOO_MANY_CONNECTIONS,
-          "the server has reached max-sql-clients (" + clientsMax + ")");
-    }
-    return new SqlClient(this, principal, pid);
+  private SqlClient admit(Principal principal, boolean console, int pid) {
+    return new SqlClient(
+        this, principal, pid, limit.admit(principal.name(), isAdministrator(principal), console));
+  }
+
+  /// Returns whether a user may take a reserved connection.
+  public boolean isAdministrator(Principal principal) {
+    Role role = principal.roleId() == 0 ? null : findRole(principal.name());
+    return role != null
+        ? role.is(Role.Attribute.SUPERUSER)
+        : principal.role() == Principal.Role.ADMINISTRATOR;
   }
 
   /// Returns the role that has an entry with this name, or null. A node that does not lead reads
@@ -353,12 +371,9 @@ public final class SqlService implements AutoCloseable {
     }
   }
 
-  void disconnected() {
-    clients.decrementAndGet();
-  }
-
-  int clientsMax() {
-    return (int) Math.min(clientsMax, Integer.MAX_VALUE);
+  /// Returns the number of sessions.
+  public int clients() {
+    return limit.count();
   }
 
   /// Returns the size of the largest row that a client can be sent.

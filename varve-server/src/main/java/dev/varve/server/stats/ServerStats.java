@@ -14,6 +14,7 @@ public final class ServerStats {
   private static final int ERROR_CODES_MAX = 128;
 
   public final AtomicInteger connectedClients = new AtomicInteger();
+  public final AtomicInteger httpConnections = new AtomicInteger();
   public final AtomicInteger blockedClients = new AtomicInteger();
   public final LongAdder acceptedConnections = new LongAdder();
   public final LongAdder rejectedConnections = new LongAdder();

@@ -4,6 +4,7 @@ import { showBackups } from "./backups.js";
 import { drawCluster } from "./cluster.js";
 import { showConsole } from "./console.js";
 import { showDevices } from "./devices.js";
+import { showHealth } from "./health.js";
 import { showKeys } from "./keys.js";
 import "./load.js";
 import { drawOverview, showOverview } from "./overview.js";
@@ -22,6 +23,7 @@ const showCluster = async () => drawCluster(await requireStatus());
 /** Each page's function for showing it, and for updating it while it is visible. */
 const PAGES = {
   overview: [showOverview, drawOverview],
+  health: [showHealth, showHealth.update],
   sql: [showSql],
   load: [() => {}],
   keys: [showKeys],

@@ -7,6 +7,16 @@ import { count, element, fill, plural, shorten, table } from "./view.js";
 const BINS = 24;
 const COMMON = 3;
 const VALUE_LENGTH = 24;
+const NUMBER_FORMATS = [brief, ...[6, 8, 10, 12, 15, 17].map((digits) => (value) =>
+  (Number.isSafeInteger(value) ? count(value) : value.toLocaleString("en",
+    { maximumSignificantDigits: digits, notation: Math.abs(Math.log10(Math.abs(value))) > 15 ? "scientific" : "standard" })))];
+
+/** Returns the first format in which the values differ, apart from the rounding error of a mean. */
+function distinguishing(values, formats) {
+  const span = values.at(-1) - values[0];
+  return formats.find((format) => span === 0
+    || values.every((a) => values.every((b) => Math.abs(a - b) < span / 1e6 || format(a) !== format(b)))) ?? formats.at(-1);
+}
 
 function histogram(sorted, format) {
   const [least, span] = [sorted[0], sorted.at(-1) - sorted[0]];
@@ -38,9 +48,10 @@ function describe(column, index, rows, time) {
   const read = time?.read ?? (isNumeric(column) && ((row) => parseNumber(row[index])));
   const sorted = Float64Array.from(read ? rows.map(read).filter((value) => value !== null) : []).sort();
   if (sorted.length === 0) return [...cells, commonest(groups), "", "", "", ""];
-  const format = time ? (value) => formatTime(value).slice(0, column.kind === "DATE" ? 10 : 19) : brief;
   const median = sorted[(sorted.length - 1) >> 1] / 2 + sorted[sorted.length >> 1] / 2;
   const figures = [sorted[0], median, sorted.reduce((a, b) => a + b) / sorted.length, sorted.at(-1)];
+  const format = distinguishing(figures, !time ? NUMBER_FORMATS
+    : (column.kind === "DATE" ? [10] : [19, 23]).map((length) => (value) => formatTime(value).slice(0, length)));
   return [...cells, histogram(sorted, format), ...figures.map((value) => element("span.lines", format(value).replace(" ", "\n")))];
 }
 

@@ -6,16 +6,21 @@ import { ask, badge, button, bytes, card, dateTime, duration, element, empty, no
 
 const STATEMENT_LENGTH = 2000;
 
+/** Returns the buttons that stop a row of pg_stat_activity. */
+export function sessionActions({ pid, state }, refresh) {
+  const signal = (name) => query(`SELECT pg_catalog.${name}(${Number(pid)})`).then(refresh);
+  return element("div.bar.actions",
+    state === "active" && button("Cancel", () => signal("pg_cancel_backend")),
+    button("Disconnect", () => ask(`Disconnect session ${pid}?`, [note("Its transaction is rolled back.")],
+      "Disconnect", () => signal("pg_terminate_backend"))));
+}
+
 export const showStatements = reportPage("statements", async (refresh) => {
   const sessions = await query(`
     SELECT pid, usename, application_name, host(client_addr) AS address, state, wait_event_type, query,
       extract(epoch FROM clock_timestamp() - CASE WHEN state = 'active' THEN query_start ELSE xact_start END) AS seconds
     FROM pg_catalog.pg_stat_activity
     WHERE pid <> pg_backend_pid() AND state <> 'idle' ORDER BY seconds DESC NULLS LAST`);
-  const signal = async (name, pid) => {
-    await query(`SELECT pg_catalog.${name}(${Number(pid)})`);
-    await refresh();
-  };
   const rows = sessions.map((each) => [
     each.pid,
     each.usename,
@@ -23,10 +28,7 @@ export const showStatements = reportPage("statements", async (refresh) => {
     each.wait_event_type === "Lock" ? badge("waiting for a lock", "warn") : badge(each.state, each.state === "active" ? "good" : "warn"),
     each.seconds === null ? "" : duration(Math.max(0, each.seconds)),
     element("pre", shorten(each.query ?? "", STATEMENT_LENGTH)),
-    element("div.bar.actions",
-      each.state === "active" && button("Cancel", () => signal("pg_cancel_backend", each.pid)),
-      button("Disconnect", () => ask(`Disconnect session ${each.pid}?`, [note("Its transaction is rolled back.")],
-        "Disconnect", () => signal("pg_terminate_backend", each.pid)))),
+    sessionActions(each, refresh),
   ]);
   return [card("Running statements", [], rows.length
     ? table(["Session", "User", "Client", "State", ">For", "Statement", ""], rows)
@@ -58,10 +60,12 @@ export const showSlowLog = reportPage("slowlog", async (refresh) => {
     : empty("Nothing was slow", "No command has taken longer than slowlog-log-slower-than."))];
 });
 
+export const adviceTable = (advice) => table(["Keyspace", "Change", "Reason"], advice.map(({ keyspace, change, reason }) =>
+  [keyspace ?? "Whole store", change, reason].map((each) => element("p.prose", each))));
+
 export const showAdvice = reportPage("advice", async (refresh) => {
-  const rows = (await report("VARVE", "ADVICE")).map(({ keyspace, change, reason }) =>
-    [keyspace ?? "Whole store", change, element("p.prose", reason)]);
-  return [card("Tuning advice", [button("Refresh", refresh)], rows.length
-    ? table(["Keyspace", "Change", "Reason"], rows)
+  const advice = await report("VARVE", "ADVICE");
+  return [card("Tuning advice", [button("Refresh", refresh)], advice.length
+    ? adviceTable(advice)
     : empty("No advice", "The workload so far suggests no change."))];
 });

@@ -284,4 +284,15 @@ abstract class EditorPage {
     browser.awaitText(".grid", "distance");
     assertEquals("png raw svg", browser.text(".grid td:nth-child(3)"));
   }
+
+  @Test
+  void a_summary_shows_different_values_differently() {
+    run(
+        "SELECT 48.1371 + n / 10000.0 AS latitude, 5000000000000 + n AS id FROM generate_series(1,"
+            + " 3) n",
+        " rows");
+    browser.click("Summary");
+    browser.awaitText(".profile", "48.1372 48.1373 48.1373 48.1374");
+    browser.awaitText(".profile", "5,000,000,000,002 5,000,000,000,003");
+  }
 }

@@ -254,6 +254,12 @@ class HttpTest {
     Pattern.compile("(varve|jvm)_\\w+")
         .matcher(Files.readString(ALERTS) + Files.readString(DASHBOARD))
         .results()
+        // These exist only with what they describe; RunbookTest and the cluster's tests find them.
+        .filter(
+            name ->
+                !name.group()
+                    .matches(
+                        "varve_(role|slot|subscription|device|cluster|site|maintenance_(age|interval))_.*"))
         .forEach(name -> assertTrue(live.contains(name.group()), name.group()));
   }
 

@@ -19,6 +19,9 @@ import org.junit.jupiter.api.Test;
 
 /// Uses the workbench's pages about the server, and its login, in a browser.
 abstract class ServerPages {
+  private static final String UNCUT =
+      "[...document.querySelectorAll('.scroll')].every((e) => e.scrollWidth === e.clientWidth)";
+
   private Workbench workbench;
 
   @BeforeEach
@@ -180,7 +183,7 @@ abstract class ServerPages {
   @Test
   void every_page_fits_a_phone_and_the_theme_changes() {
     for (String page :
-        "overview sql load keys console statements queries clients slowlog devices replication users backups storage advice"
+        "overview health sql load keys console statements queries clients slowlog devices replication users backups storage advice"
             .split(" ", -1)) {
       Browser browser = workbench.open(page);
       browser.resize(360);
@@ -231,5 +234,63 @@ abstract class ServerPages {
       browser.click("Replication");
       browser.awaitText("#page-replication", "2.5 s behind");
     }
+  }
+
+  @Test
+  void the_health_page_shows_who_blocks_whom_and_stops_them() {
+    workbench.sql("CREATE TABLE held AS SELECT '' v");
+    workbench.sql("SELECT pg_create_logical_replication_slot('forgotten', 'pgoutput')");
+    ApiClient other = workbench.api("default:secret");
+    other.post(
+        "/api/sql",
+        Map.of(
+            "session",
+            "h",
+            "sql",
+            "BEGIN; UPDATE held SET v = '" + MARKUP + "x".repeat(400) + "'"));
+    var build =
+        ApiClient.send(
+            other.json(
+                "/api/sql",
+                Map.of("session", "w", "sql", "CREATE INDEX CONCURRENTLY ON held (v)")));
+    try {
+      Browser browser = workbench.open("health");
+      browser.resize(1280);
+      for (String part :
+          List.of(
+              "blocks 1",
+              MARKUP,
+              "waits for",
+              "CREATE INDEX held waiting for writers",
+              "forgotten no consumer",
+              "There are no subscriptions",
+              "No backups are scheduled")) {
+        browser.awaitText("main", part);
+      }
+      browser.awaitTrue(UNCUT);
+
+      browser.awaitText("main", "Cancel");
+      browser.click("Disconnect");
+      browser.submit("Disconnect");
+      assertFalse(ApiClient.parse(build.join()).hasNonNull("error"));
+      browser.awaitText("main", "No session is blocked");
+    } finally {
+      List.of("h", "w").forEach(name -> other.post("/api/sql/close", Map.of("session", name)));
+      workbench.sql("SELECT pg_drop_replication_slot('forgotten'); DROP TABLE held");
+    }
+  }
+
+  @Test
+  void long_advice_is_not_cut_off() {
+    Browser browser = workbench.open("advice");
+    browser.resize(1280);
+    browser.awaitText("main", "Tuning advice");
+    browser.script(
+        """
+        const advice = [{ keyspace: "k".repeat(60), change: "change it ".repeat(12), reason: "because ".repeat(40) }];
+        return import("./reports.js").then(({ adviceTable }) => document.querySelector("#page-advice .card").append(adviceTable(advice)));
+        """);
+    browser.awaitText("main", "because");
+    browser.awaitTrue(UNCUT);
   }
 }

@@ -23,8 +23,14 @@ import org.jspecify.annotations.Nullable;
 ///   database of a release without time zones, whose `timestamp` values are in UTC, until its owner
 ///   sets or resets the zone.
 /// @param formerNames in the main database, the latest names that others have given up
+/// @param system in the main database, the values of `ALTER SYSTEM`
 public record DatabaseSettings(
-    int id, String name, Map<String, String> values, boolean keepsUtc, List<String> formerNames)
+    int id,
+    String name,
+    Map<String, String> values,
+    boolean keepsUtc,
+    List<String> formerNames,
+    Map<String, String> system)
     implements Definition {
   /// The id of the main database, whose entry may be missing.
   public static final int ID = -4;
@@ -43,7 +49,7 @@ public record DatabaseSettings(
 
   /// Creates a database without settings.
   public DatabaseSettings(int id, String name) {
-    this(id, name, Map.of(), false, List.of());
+    this(id, name, Map.of(), false, List.of(), Map.of());
   }
 
   static Catalog.Key key(String name) {
@@ -100,12 +106,22 @@ public record DatabaseSettings(
 
   /// Returns a copy with other settings.
   public DatabaseSettings with(Map<String, String> changed, boolean utc) {
-    return new DatabaseSettings(id, name, changed, utc, formerNames);
+    return new DatabaseSettings(id, name, changed, utc, formerNames, system);
+  }
+
+  /// Returns a copy with other values of `ALTER SYSTEM`.
+  public DatabaseSettings withSystem(Map<String, String> changed) {
+    return new DatabaseSettings(id, name, values, keepsUtc, formerNames, changed);
+  }
+
+  /// Returns the values of `ALTER SYSTEM`.
+  public static Map<String, String> ofSystem(Catalog catalog) {
+    return of(entry(catalog, ID)).system;
   }
 
   /// Returns a copy with another name.
   public DatabaseSettings named(String newName) {
-    return new DatabaseSettings(id, newName, values, keepsUtc, formerNames);
+    return new DatabaseSettings(id, newName, values, keepsUtc, formerNames, system);
   }
 
   /// Returns a copy that a name no longer selects.
@@ -118,7 +134,8 @@ public record DatabaseSettings(
         name,
         values,
         keepsUtc,
-        names.subList(Math.max(0, names.size() - FORMER_NAMES_MAX), names.size()));
+        names.subList(Math.max(0, names.size() - FORMER_NAMES_MAX), names.size()),
+        system);
   }
 
   /// Returns a new entry for the database.
@@ -137,19 +154,26 @@ public record DatabaseSettings(
         .flag(2, keepsUtc)
         .number(3, storedId(id))
         .text(4, id == ID ? null : name)
-        .texts(5, formerNames);
+        .texts(5, formerNames)
+        .records(
+            6, system.entrySet(), (o, each) -> o.text(1, each.getKey()).text(2, each.getValue()));
+  }
+
+  private static Map<String, String> readValues(TaggedRecord.Reader in, int tag) {
+    Map<String, String> values = new TreeMap<>();
+    in.records(tag, each -> Map.entry(each.text(1), each.text(2)))
+        .forEach(each -> values.put(each.getKey(), each.getValue()));
+    return values;
   }
 
   static DatabaseSettings read(TaggedRecord.Reader in) {
-    Map<String, String> values = new TreeMap<>();
-    in.records(1, each -> Map.entry(each.text(1), each.text(2)))
-        .forEach(each -> values.put(each.getKey(), each.getValue()));
     return new DatabaseSettings(
         readId(in, 3),
         requireNonNullElse(in.optionalText(4), Parser.DATABASE),
-        values,
+        readValues(in, 1),
         in.flag(2),
-        in.texts(5));
+        in.texts(5),
+        readValues(in, 6));
   }
 
   /// Reads a database's id, which is absent for the main one.

@@ -43,6 +43,7 @@ record CatalogExecutor(DdlContext ddl) {
 
       case CatalogCommand.Rename rename -> rename(rename);
       case CatalogCommand.SetSchema set -> setSchema(set);
+      case CatalogCommand.SetSystem set -> new AlterDatabase(ddl).applyToSystem(set.change());
       case CatalogCommand.SetDatabase set -> new AlterDatabase(ddl).apply(set);
       case CatalogCommand.Access access -> new AccessExecutor(ddl).execute(access.command());
 

@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.monitor.Task;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.IndexBackfill;
 import dev.varve.sql.storage.Interrupts;
@@ -89,9 +90,11 @@ public record OnlineIndexes(SqlStore store, FunctionRegistry functions, Interrup
       alone(
           added,
           () -> {
+            report(added, "waiting for writers before build");
             awaitWriters(added);
             setDormant(added, false);
             awaitWriters(added);
+            report(added, "building index");
             if (store.derivedKind(added.index.kind()) != null) {
               store.derived(added.table, added.index).build(interrupts::check);
             } else {
@@ -107,6 +110,12 @@ public record OnlineIndexes(SqlStore store, FunctionRegistry functions, Interrup
       }
       throw e;
     }
+  }
+
+  private void report(Target added, String phase) {
+    interrupts
+        .activity()
+        .task(new Task("CREATE INDEX", added.table.id(), added.index.id(), phase, -1));
   }
 
   private void backfill(Table table, Index index) {

@@ -202,7 +202,12 @@ final class Execution {
         return null;
       }
     }
-    return environment.statement().get(scan.table(), values, columns);
+    @Nullable Object[] row = environment.statement().get(scan.table(), values, columns);
+    environment
+        .statement()
+        .countScan(scan.table(), scan.table().primaryKey())
+        .returned(row == null ? 0 : 1);
+    return row;
   }
 
   private static boolean allHold(Evaluator[] conditions) {

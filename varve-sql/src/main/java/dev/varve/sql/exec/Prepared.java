@@ -119,6 +119,7 @@ public final class Prepared {
   private final List<Integer> views;
   private final @Nullable CustomPlans variants;
   private boolean hasLiterals;
+  private @Nullable Prepared lastVariant;
   private @Nullable Execution reusable;
   private long checks;
   private volatile @Nullable Boolean streams;
@@ -527,6 +528,7 @@ public final class Prepared {
     if (explain != null) {
       return new Explanation(explain, plan.command, plan.estimates).run(context, parameters);
     }
+    lastVariant = variants == null ? null : plan;
     return plan.idle().run(context, parameters);
   }
 
@@ -551,6 +553,18 @@ public final class Prepared {
   /// Declares that the parameters stand for literals, to which `plan_cache_mode` does not apply.
   public void standsForLiterals() {
     hasLiterals = true;
+  }
+
+  /// Returns the plan that the last run has used.
+  public Prepared lastRun() {
+    return lastVariant != null ? lastVariant : this;
+  }
+
+  /// Returns the operators on one line. Each has a `>` for every level of its depth.
+  public String outline() {
+    return PlanText.lines(command).stream()
+        .map(line -> (">".repeat(line.depth()) + " " + line.title()).strip())
+        .collect(Collectors.joining(" "));
   }
 
   /// Returns the operators as text, without estimates.

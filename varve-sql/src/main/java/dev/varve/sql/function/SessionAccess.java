@@ -1,6 +1,9 @@
 package dev.varve.sql.function;
 
+import dev.varve.kv.LogStats;
+import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.monitor.ScanCounts;
 import dev.varve.sql.txn.Activities;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.txn.Channels;
@@ -19,6 +22,18 @@ public interface SessionAccess {
 
   /// Returns how many rows of a table were changed in one way.
   long changedRows(Table table, RowCounts.Kind kind);
+
+  /// Returns the counts of an index's scans, or for null those of the whole table.
+  ScanCounts scans(Table table, @Nullable Index index);
+
+  /// Starts the counts of a table and its indexes again from zero.
+  void resetCounts(Table table);
+
+  /// Returns the statistics of the store's log.
+  LogStats log();
+
+  /// Reloads the configuration, or throws and changes nothing.
+  void reload();
 
   /// Returns the replication slots.
   SlotAccess slots();

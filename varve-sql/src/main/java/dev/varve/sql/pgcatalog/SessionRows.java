@@ -24,7 +24,9 @@ import dev.varve.sql.txn.ModeLock;
 import dev.varve.sql.txn.RowCounts;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.network.Inet;
+import java.math.BigDecimal;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +51,7 @@ final class SessionRows {
     catalog.live("pg_settings", rows -> SettingTable.all().forEach(each -> setting(rows, each)));
   }
 
-  private static Activities all(Rows rows) {
+  static Activities all(Rows rows) {
     return rows.context().session().activities();
   }
 
@@ -58,7 +60,7 @@ final class SessionRows {
         || rows.context().rights().isInBuiltIn(rows.context().caller().user(), "pg_read_all_stats");
   }
 
-  private static @Nullable String databaseName(Rows rows, Activity session) {
+  static @Nullable String databaseName(Rows rows, Activity session) {
     Entry database = rows.context().rights().catalog().find(session.database());
     return database != null
         ? database.name()
@@ -156,6 +158,12 @@ final class SessionRows {
       row.set("ssl", cipher != null)
           .set("version", cipher == null ? null : "TLSv1.3")
           .set("cipher", cipher);
+      X509Certificate certificate = session.certificate();
+      if (certificate != null) {
+        row.set("client_dn", certificate.getSubjectX500Principal().getName())
+            .set("client_serial", new BigDecimal(certificate.getSerialNumber()))
+            .set("issuer_dn", certificate.getIssuerX500Principal().getName());
+      }
     }
   }
 
@@ -163,7 +171,7 @@ final class SessionRows {
     Activities.Totals totals = all(rows).totals(database.id());
     rows.add(
         "datid datname numbackends xact_commit xact_rollback conflicts deadlocks sessions"
-            + " stats_reset",
+            + " temp_files temp_bytes stats_reset",
         Oids.of(database),
         database.name(),
         all(rows).all().stream().filter(each -> each.database() == database.id()).count(),
@@ -172,7 +180,9 @@ final class SessionRows {
         0,
         totals.deadlocks(),
         totals.sessions(),
-        all(rows).started());
+        totals.tempFiles(),
+        totals.tempBytes(),
+        all(rows).countedSince(database.id()));
     SystemRow row = rows.added.getLast();
     for (RowCounts.Kind kind : RowCounts.Kind.values()) {
       row.set(
@@ -216,13 +226,14 @@ final class SessionRows {
       mode.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
     }
     return rows.add(
-        "locktype virtualtransaction pid mode granted fastpath",
+        "locktype virtualtransaction pid mode granted fastpath waitstart",
         type,
         claim.session().pid() + "/0",
         claim.session().pid(),
         mode + "Lock",
         claim.granted(),
-        false);
+        false,
+        claim.granted() ? null : claim.session().waitingSince());
   }
 
   private static void prepared(Rows rows) {
@@ -265,7 +276,9 @@ final class SessionRows {
         "",
         setting.unit() == null ? settings.show(setting) : setting.plain(value),
         setting.unit(),
-        setting.is(Setting.Trait.READ_ONLY) ? "internal" : "user",
+        setting.is(Setting.Trait.READ_ONLY)
+            ? "internal"
+            : setting.is(Setting.Trait.PRIVILEGED) ? "superuser" : "user",
         switch (value) {
           case Boolean _ -> "bool";
           case Integer _, Long _ -> "integer";
@@ -273,7 +286,11 @@ final class SessionRows {
           case Enum<?> _ -> "enum";
           default -> "string";
         },
-        !value.equals(reset) ? "session" : value.equals(setting.initial()) ? "default" : "client",
+        !value.equals(reset)
+            ? "session"
+            : settings.isOfSystem(setting)
+                ? "configuration file"
+                : value.equals(setting.initial()) ? "default" : "client",
         setting.plain(setting.initial()),
         setting.plain(reset),
         false);

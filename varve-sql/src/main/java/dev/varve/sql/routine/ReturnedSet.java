@@ -43,7 +43,9 @@ final class ReturnedSet implements Iterator<@Nullable Object> {
       return;
     }
     if (rest == null) {
-      workspace = new Workspace(owner.tuning(), owner.store(), owner::checkCancelled);
+      workspace =
+          new Workspace(owner.tuning(), owner.store(), owner::checkCancelled)
+              .meteredBy(owner.transaction().session().activity().tempFiles());
       rest = new PagedRows(workspace, List.of(type));
       scratch = new Batch(List.of(type));
       owner.cleanups().add(cleanup);

@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Role;
+import dev.varve.sql.monitor.Incident;
 import dev.varve.sql.setting.Setting;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
@@ -53,6 +54,12 @@ record Admission(SqlStore store) {
     if (limit >= 0
         && store.activities().all().stream().filter(each -> each.user().equals(user.user())).count()
             >= limit) {
+      store
+          .activities()
+          .incidents()
+          .report(
+              Incident.CONNECTION_REFUSED,
+              () -> "user " + user.user() + ": its CONNECTION LIMIT is reached");
       throw new SqlException(
           SqlState.TOO_MANY_CONNECTIONS,
           "too many connections for role " + Names.quote(user.user()));
@@ -70,12 +77,15 @@ record Admission(SqlStore store) {
     }
     values.entrySet().removeIf(each -> !mayBecome(user, each.getKey(), each.getValue()));
     settings.inherit(values, stored.keepsUtc(), home);
+    settings.follow(store.activities().defaults().values());
   }
 
   /// Throws if the client has chosen a value at login that its user could not `SET`.
   void requireAllowed(Settings settings, Caller user) {
     for (Setting<?> setting : RESTRICTED) {
-      if (settings.isChosen(setting)
+      if ((setting.is(Setting.Trait.ENFORCED)
+              ? settings.isSetAtLogin(setting)
+              : settings.isChosen(setting))
           && !isSuperuser(user)
           && (setting.is(Setting.Trait.PRIVILEGED)
               || !mayBecome(user, setting.name(), (String) settings.get(setting)))) {

@@ -92,7 +92,10 @@ final class Cursors {
   }
 
   private RowBuffer newBuffer(List<SqlType> types) {
-    return new RowBuffer(new Workspace(tuning, store, interrupts::check), types);
+    return new RowBuffer(
+        new Workspace(tuning, store, interrupts::check)
+            .meteredBy(interrupts.activity().tempFiles()),
+        types);
   }
 
   List<Activity.Cursor> list() {

@@ -6,6 +6,7 @@ import dev.varve.kv.Isolation;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Role;
@@ -77,6 +78,7 @@ public final class Database implements AutoCloseable {
       tables.serveShardsWith(new Fragments(functions)::serve);
       tables.runRoutinesWith(() -> new RoutineRunner(functions, null));
       temporary = new TemporaryObjects(tables, functions);
+      tables.activities().reload(DatabaseSettings.ofSystem(tables.schema().catalog()));
       tables.prepared.recover();
       try {
         if (!tables.isReadOnly()) {
@@ -221,6 +223,10 @@ public final class Database implements AutoCloseable {
   /// Starts to serve a coordinator as a data shard. The caller closes the result first.
   public ShardHost hostShard() {
     return new ShardHost(shared.tables, Failures::translate);
+  }
+
+  SqlStore tables() {
+    return shared.tables;
   }
 
   ShardRepair repair() {

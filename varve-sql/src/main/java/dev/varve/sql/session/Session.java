@@ -30,6 +30,7 @@ import dev.varve.sql.storage.remote.ShardSession;
 import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.txn.Activities;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.txn.Notification;
 import dev.varve.sql.type.SqlException;
@@ -72,10 +73,11 @@ public final class Session implements AutoCloseable {
   private final Consumer<Session> onClose;
   final Commands commands;
   final RoutineHost routines;
-  private final StatementTracker tracker = new StatementTracker(this);
+  final StatementTracker tracker = new StatementTracker(this);
   private final SqlMemory.Account memory;
   long lastInsertId;
   private long held;
+  private Activities.@Nullable Defaults defaults;
   private volatile boolean closed;
 
   Session(
@@ -212,6 +214,7 @@ public final class Session implements AutoCloseable {
       Cancellation cancellation,
       @Nullable List<Object[]> written) {
     if (!interrupts.isWorking()) {
+      followReload();
       interrupts.activity().startStatement(command.sql());
     }
     try {
@@ -223,6 +226,16 @@ public final class Session implements AutoCloseable {
                   tracker.start(command), dispatch(command, values, cancellation, written)));
     } finally {
       commands.releaseCurrent();
+    }
+  }
+
+  /// Adopts the default settings of the last reload, unless a transaction is open.
+  @SuppressWarnings("ReferenceEquality") // Each reload has an object of its own.
+  synchronized void followReload() {
+    Activities.Defaults latest = store.activities().defaults();
+    if (latest != defaults && transactions.open() == null) {
+      defaults = latest;
+      settings().follow(latest.values());
     }
   }
 
@@ -303,7 +316,7 @@ public final class Session implements AutoCloseable {
       return action.get();
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
       store.observeAll(interrupts);
-      throw Failures.translate(e).in(sql);
+      throw tracker.failed(Failures.translate(e)).in(sql);
     } finally {
       transactions.settle();
       interrupts.exit();
@@ -389,6 +402,7 @@ public final class Session implements AutoCloseable {
                   context,
                   context.pieces().forPlan(values),
                   plan.writes() ? Cancellation.never() : cancellation);
+          tracker.ran(plan);
           lastInsertId = context.generatedId();
           return result;
         });
@@ -403,6 +417,12 @@ public final class Session implements AutoCloseable {
       return result;
     }
     boolean alone = transactions.current() == null;
+    if (statement instanceof Ddl.OfCatalog(CatalogCommand.SetSystem _)
+        && !alone
+        && !transactions.implicit) {
+      throw new SqlException(
+          SqlState.ACTIVE_SQL_TRANSACTION, "ALTER SYSTEM cannot run inside a transaction block");
+    }
     if (statement instanceof Ddl ddl
         && alone
         && !readOnly()
@@ -496,6 +516,7 @@ public final class Session implements AutoCloseable {
 
   /// Starts a transaction, unless one is open.
   public synchronized void begin() {
+    followReload();
     requireOpen();
     transactions.begin();
   }
@@ -503,6 +524,7 @@ public final class Session implements AutoCloseable {
   /// Starts a transaction for the statements of one request, unless they would run in one anyway.
   /// [#endImplicit] ends it, unless one of those statements is `BEGIN`, `COMMIT` or `ROLLBACK`.
   public synchronized void beginImplicit() {
+    followReload();
     requireOpen();
     if (transactions.current() == null) {
       transactions.begin();
@@ -537,7 +559,11 @@ public final class Session implements AutoCloseable {
   public synchronized void commit() {
     requireOpen();
     interrupts.forgetCancelled();
-    transactions.commit();
+    try {
+      transactions.commit();
+    } catch (SqlException e) {
+      throw tracker.failed(e);
+    }
   }
 
   /// Rolls back the open transaction, if any, and closes its results.

@@ -133,7 +133,7 @@ final class StreamingResult implements SqlResult {
         exhausted = row == null;
         return loads && row != null ? loaded(row) : row;
       } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-        throw Failures.translate(e);
+        throw session.tracker.failed(Failures.translate(e));
       } finally {
         if (outside) {
           session.interrupts.exit();

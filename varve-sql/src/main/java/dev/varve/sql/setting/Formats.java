@@ -43,6 +43,17 @@ final class Formats {
       Format.of(Formats::milliseconds, value -> show(value, TIME_UNITS));
   static final Format<Long> KILOBYTES =
       Format.of(Formats::kilobytes, value -> show(value, MEMORY_UNITS));
+
+  static final Format<Long> MILLISECONDS_OR_OFF = orOff(MILLISECONDS);
+  static final Format<Long> KILOBYTES_OR_OFF = orOff(KILOBYTES);
+  static final Format<Integer> SECONDS =
+      Format.of(
+          text ->
+              (int)
+                  Math.min(
+                      Integer.MAX_VALUE,
+                      milliseconds(text.matches("\\d+") ? text + "s" : text) / 1000),
+          String::valueOf);
   static final Format<Double> COST =
       Format.of(
           Formats::cost, value -> BigDecimal.valueOf(value).stripTrailingZeros().toPlainString());
@@ -222,5 +233,10 @@ final class Formats {
       }
     }
     return Long.toString(value);
+  }
+
+  private static Format<Long> orOff(Format<Long> format) {
+    return Format.of(
+        text -> text.equals("-1") ? -1L : format.parse().apply(text, 0L), format.show());
   }
 }

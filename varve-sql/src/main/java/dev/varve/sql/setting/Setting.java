@@ -27,6 +27,8 @@ public final class Setting<T> {
     TRANSACTION_MODE,
     /// Only an administrator may change it.
     PRIVILEGED,
+    /// With [#PRIVILEGED]: others may not return to the built-in value either.
+    ENFORCED,
     /// It changes the session's user. `RESET ALL` leaves it alone.
     IDENTITY,
     /// Only a server can apply it.
@@ -74,9 +76,9 @@ public final class Setting<T> {
 
   /// Returns the unit in which [#plain] gives a quantity, or null.
   public @Nullable String unit() {
-    return format.equals(Formats.MILLISECONDS)
+    return format.equals(Formats.MILLISECONDS) || format.equals(Formats.MILLISECONDS_OR_OFF)
         ? "ms"
-        : format.equals(Formats.KILOBYTES) ? "kB" : null;
+        : format.equals(Formats.KILOBYTES) || format.equals(Formats.KILOBYTES_OR_OFF) ? "kB" : null;
   }
 
   /// Returns a value as text without a unit.

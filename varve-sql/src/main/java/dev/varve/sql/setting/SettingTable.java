@@ -295,6 +295,68 @@ public final class SettingTable {
   /// Whether `ASSERT` checks its condition.
   public static final Setting<Boolean> CHECK_ASSERTS = add("plpgsql.check_asserts", true, FLAG);
 
+  /// The duration from which a statement is logged with its plan, or -1.
+  public static final Setting<Long> LOG_MIN_DURATION =
+      add(
+          "log_min_duration_statement",
+          -1L,
+          Formats.MILLISECONDS_OR_OFF,
+          Trait.PRIVILEGED,
+          Trait.ENFORCED);
+
+  /// The values of [#LOG_STATEMENT].
+  public enum Logged {
+    NONE,
+    DDL,
+    MOD,
+    ALL
+  }
+
+  /// The statements that are logged before they run.
+  public static final Setting<Logged> LOG_STATEMENT =
+      add("log_statement", Logged.NONE, oneOf(Logged.class), Trait.PRIVILEGED, Trait.ENFORCED);
+
+  /// Whether a wait for a lock is logged once it exceeds [#DEADLOCK_TIMEOUT].
+  public static final Setting<Boolean> LOG_LOCK_WAITS =
+      add("log_lock_waits", true, FLAG, Trait.PRIVILEGED, Trait.ENFORCED);
+
+  /// The length of a long wait. A deadlock is detected at once.
+  public static final Setting<Long> DEADLOCK_TIMEOUT = add("deadlock_timeout", 1000L, MILLISECONDS);
+
+  /// The size in KiB from which a temporary file is logged, or -1.
+  public static final Setting<Long> LOG_TEMP_FILES =
+      add("log_temp_files", -1L, Formats.KILOBYTES_OR_OFF, Trait.PRIVILEGED, Trait.ENFORCED);
+
+  /// The most KiB of a session's temporary files, or -1.
+  public static final Setting<Long> TEMP_FILE_LIMIT =
+      add("temp_file_limit", -1L, Formats.KILOBYTES_OR_OFF, Trait.PRIVILEGED, Trait.ENFORCED);
+
+  /// How long a statement runs without a reply before a server watches for the loss of its client.
+  public static final Setting<Long> CONNECTION_CHECK_INTERVAL =
+      add("client_connection_check_interval", 0L, MILLISECONDS);
+
+  /// How long a server waits for its client to take a part of a reply.
+  public static final Setting<Long> TCP_USER_TIMEOUT = add("tcp_user_timeout", 0L, MILLISECONDS);
+
+  /// The silence in seconds after which a server probes its client; 0 selects the server's value.
+  public static final Setting<Integer> KEEPALIVES_IDLE =
+      add("tcp_keepalives_idle", 0, Formats.SECONDS);
+
+  /// The seconds between those probes.
+  public static final Setting<Integer> KEEPALIVES_INTERVAL =
+      add("tcp_keepalives_interval", 0, Formats.SECONDS);
+
+  /// The number of unanswered probes that ends a connection.
+  public static final Setting<Integer> KEEPALIVES_COUNT =
+      add("tcp_keepalives_count", 0, integer(0, Integer.MAX_VALUE));
+
+  /// The further connections that a server has for administrators.
+  public static final Setting<Integer> RESERVED_CONNECTIONS =
+      add("superuser_reserved_connections", 0, integer(0, Integer.MAX_VALUE), READ_ONLY);
+
+  /// Whether a server archives its log.
+  public static final Setting<Boolean> ARCHIVE_MODE = add("archive_mode", false, FLAG, READ_ONLY);
+
   static {
     fixed("default_tablespace", "", "|pg_default");
     fixed("default_table_access_method", "heap", "heap");
@@ -323,7 +385,7 @@ public final class SettingTable {
         PREPARED_TRANSACTIONS_MAX,
         integer(0, PREPARED_TRANSACTIONS_MAX),
         READ_ONLY);
-    add("superuser_reserved_connections", 0, integer(0, 0), READ_ONLY);
+
     add("track_activity_query_size", 1L, KILOBYTES, READ_ONLY);
     add("wal_level", "logical", TEXT, READ_ONLY);
     add("max_wal_senders", MAX_REPLICATION_SLOTS.initial(), integer(0, 1000), READ_ONLY);
@@ -355,7 +417,7 @@ public final class SettingTable {
     hints(20_000, integer(1, Integer.MAX_VALUE), "hnsw.max_scan_tuples");
     hints(1.0, Formats.real(1, 1000), "hnsw.scan_mem_multiplier");
     hints(32_768, integer(1, 32_768), "ivfflat.max_probes");
-    hints(1000L, MILLISECONDS, "deadlock_timeout");
+
     hints("off", oneOf("off", "on", "regress"), "force_parallel_mode debug_parallel_query");
     hints(
         true,
@@ -364,8 +426,8 @@ public final class SettingTable {
             + " enable_partition_pruning enable_self_join_elimination track_activities"
             + " track_counts");
     hints(false, FLAG, "enable_partitionwise_aggregate enable_partitionwise_join track_io_timing");
-    hints(0L, MILLISECONDS, "client_connection_check_interval tcp_user_timeout vacuum_cost_delay");
-    hints("0", TEXT, "tcp_keepalives_idle tcp_keepalives_interval tcp_keepalives_count");
+    hints(0L, MILLISECONDS, "vacuum_cost_delay");
+
     hints(16, integer(0, 1000), "effective_io_concurrency maintenance_io_concurrency");
     hints(0.1, COST, "cursor_tuple_fraction");
     hints("partition", oneOf("partition", "on", "off"), "constraint_exclusion");

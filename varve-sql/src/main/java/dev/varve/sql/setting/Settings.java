@@ -25,8 +25,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
@@ -142,6 +144,17 @@ public final class Settings implements TypeContext {
   /// The initial values before [#inherit], and the zone that it was given.
   private Snapshot uninherited = initial;
 
+  /// The values that [#follow] has applied, and the initial values without them.
+  private Map<String, String> system = Map.of();
+
+  private Snapshot inherited = initial;
+
+  /// The lower-case names that the login, the database or the role has set.
+  private final Set<String> overridden = new HashSet<>();
+
+  /// The settings that the session has set and not reset.
+  private final Set<Setting<?>> assigned = new HashSet<>();
+
   private Zone home = Zone.UTC;
   private boolean starting;
   private @Nullable RandomGenerator seeded;
@@ -219,8 +232,12 @@ public final class Settings implements TypeContext {
 
   /// Returns whether the client or the server has chosen the reported version.
   public boolean hasFixedVersion() {
-    return atLogin.stream()
-        .anyMatch(each -> each.name().equalsIgnoreCase(SettingTable.SERVER_VERSION.name()));
+    return isSetAtLogin(SettingTable.SERVER_VERSION);
+  }
+
+  /// Returns whether a parameter of the login has set a value.
+  public boolean isSetAtLogin(Setting<?> setting) {
+    return atLogin.stream().anyMatch(each -> each.name().equalsIgnoreCase(setting.name()));
   }
 
   /// Returns a setting's value as text, or null if there is no such setting.
@@ -262,7 +279,9 @@ public final class Settings implements TypeContext {
     if (mode) {
       modeCheck.accept(setting, value);
     } else if (setting.is(Trait.IDENTITY)
-        || (setting.is(Trait.PRIVILEGED) && !value.equals(setting.initial))) {
+        || (setting.is(Trait.PRIVILEGED)
+            && !value.equals(
+                setting.is(Trait.ENFORCED) ? initial.get(setting) : setting.initial))) {
       identityCheck.accept(setting, value);
       if (setting == SettingTable.SESSION_AUTHORIZATION) {
         set(SettingTable.ROLE, SettingTable.ROLE.initial, local);
@@ -299,6 +318,9 @@ public final class Settings implements TypeContext {
     Setting<?> setting = SettingTable.find(name);
     if (setting != null) {
       parseAndSet(setting, text, local);
+      if (!local) {
+        var _ = text == null ? assigned.remove(setting) : assigned.add(setting);
+      }
       chosen.add(name.toLowerCase(Locale.ROOT));
       zoneOffered &= setting != SettingTable.TIME_ZONE;
       return;
@@ -424,6 +446,15 @@ public final class Settings implements TypeContext {
   ///
   /// @param home the zone if neither the database nor the client has one
   public void inherit(Map<String, String> database, boolean keepsUtc, Zone home) {
+    follow(Map.of());
+    overridden.clear();
+    atLogin.forEach(
+        each ->
+            overridden.add(
+                each.name().equals(SettingsImage.OFFERED_ZONE)
+                    ? "timezone"
+                    : each.name().toLowerCase(Locale.ROOT)));
+    database.keySet().forEach(name -> overridden.add(name.toLowerCase(Locale.ROOT)));
     uninherited = initial;
     this.home = home;
     if (!chosen.contains("timezone") || (keepsUtc && zoneOffered)) {
@@ -440,10 +471,65 @@ public final class Settings implements TypeContext {
             }
           }
         });
+    inherited = initial;
+  }
+
+  /// Applies the defaults of the whole store, outside a transaction. All other sources override
+  /// them.
+  public void follow(Map<String, String> values) {
+    Set<String> names = new TreeSet<>(system.keySet());
+    names.addAll(values.keySet());
+    names.removeIf(name -> overridden.contains(name.toLowerCase(Locale.ROOT)));
+    system = values;
+    for (String name : names) {
+      Setting<?> setting = SettingTable.find(name);
+      try {
+        if (setting != null && !setting.is(Trait.READ_ONLY)) {
+          follow(setting, values.get(name));
+        } else if (name.contains(".")) {
+          changeDefault(
+              Objects.equals(state.lasting.custom.get(name), initial.custom.get(name)),
+              each -> each.withCustom(declare(name), values.getOrDefault(name, "")));
+        }
+      } catch (SqlException e) {
+        System.getLogger(Settings.class.getName())
+            .log(System.Logger.Level.WARNING, "a setting of the system is ignored: " + e.reason());
+      }
+    }
+  }
+
+  private <T> void follow(Setting<T> setting, @Nullable String text) {
+    T value = text == null ? inherited.get(setting) : setting.parse(text, inherited.get(setting));
+    changeDefault(
+        (setting.is(Trait.ENFORCED) || !assigned.contains(setting))
+            && state.lasting.get(setting).equals(initial.get(setting)),
+        each -> each.with(setting, value).withDefaultModes());
+  }
+
+  private void changeDefault(boolean inUse, UnaryOperator<Snapshot> change) {
+    if (inUse) {
+      changeAll(change);
+    } else {
+      initial = change.apply(initial);
+    }
+  }
+
+  /// Returns whether [#follow] has supplied the initial value.
+  public boolean isOfSystem(Setting<?> setting) {
+    return system.containsKey(setting.name())
+        && !overridden.contains(setting.name().toLowerCase(Locale.ROOT));
+  }
+
+  /// Returns whether a setting can have a default for the whole store.
+  public static boolean hasSystemDefault(Setting<?> setting) {
+    return Stream.of(Trait.READ_ONLY, Trait.LOGIN, Trait.IDENTITY, Trait.TRANSACTION_MODE)
+            .noneMatch(setting::is)
+        && setting != SettingTable.CLIENT_ENCODING;
   }
 
   /// Undoes [#inherit] and every later change.
   public void disinherit() {
+    system = Map.of();
     changeAll(_ -> uninherited);
     customNames.retainAll(uninherited.custom.keySet());
     chosen.removeIf(
@@ -489,6 +575,7 @@ public final class Settings implements TypeContext {
 
   /// Restores the initial values, except for the user and the modes of the open transaction.
   public void resetAll() {
+    assigned.clear();
     state =
         new Mark(
             initial.withModesOf(state.current).withUserOf(state.current),

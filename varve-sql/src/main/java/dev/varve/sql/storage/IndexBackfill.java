@@ -7,6 +7,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.MemoryReservation;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.monitor.Task;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Threshold;
@@ -52,6 +53,7 @@ public final class IndexBackfill implements AutoCloseable {
 
   private @Nullable InsertScan sorted;
   private @Nullable Item next;
+  private @Nullable Task task;
 
   /// Prepares to fill a committed index that is not ready yet.
   public IndexBackfill(SqlStore store, Table table, Index index, Interrupts session) {
@@ -115,8 +117,10 @@ public final class IndexBackfill implements AutoCloseable {
             ? table.allColumns()
             : current.columns().stream().distinct().mapToInt(i -> i).toArray();
     Object[] row = new Object[table.columns().size()];
+    Task scanning = begin(context, "scanning table", context.rowCount(table));
     try (RowCursor cursor = context.scan(table, columns)) {
       while (cursor.next()) {
+        scanning.advance();
         Object[] values = cursor.row();
         for (int i = 0; i < columns.length; i++) {
           row[columns[i]] = values[i];
@@ -125,8 +129,15 @@ public final class IndexBackfill implements AutoCloseable {
         keys.entries(context, row, rowKey).forEach(key -> sort(key, rowKey));
       }
     }
+    task = begin(context, "loading tuples in tree", scanning.done());
     sorted = sorter.scan(KeyRange.all(), false);
     advance();
+  }
+
+  private Task begin(StatementContext context, String phase, long rows) {
+    Task begun = new Task("CREATE INDEX", tableId, index.id(), "building index: " + phase, rows);
+    context.transaction.session().activity().task(begun);
+    return begun;
   }
 
   private void sort(byte[] key, byte[] rowKey) {
@@ -148,6 +159,7 @@ public final class IndexBackfill implements AutoCloseable {
     InsertScan scan = requireNonNull(sorted);
     next = null;
     if (scan.next()) {
+      requireNonNull(task).advance();
       int from = scan.key.offset();
       int length = scan.key.length() - (index.unique() ? scan.value.length() : 0);
       next =

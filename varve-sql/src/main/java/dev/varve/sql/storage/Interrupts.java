@@ -117,6 +117,9 @@ public final class Interrupts implements LockOwner {
   /// Stops the clock.
   public void exit() {
     activity.inCall(false);
+    if (activity.task() != null) {
+      activity.task(null);
+    }
     working = false;
     thread = null;
     if (limit != 0) {

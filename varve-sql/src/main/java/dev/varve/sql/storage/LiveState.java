@@ -1,10 +1,15 @@
 package dev.varve.sql.storage;
 
+import dev.varve.kv.LogStats;
+import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.LargeObjects;
 import dev.varve.sql.function.SessionAccess;
 import dev.varve.sql.function.SlotAccess;
+import dev.varve.sql.monitor.ScanCounts;
+import dev.varve.sql.monitor.Supervisor;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.txn.Activities;
 import dev.varve.sql.txn.Activity;
@@ -122,5 +127,33 @@ public record LiveState(StatementContext context) implements SessionAccess {
             ? context.transaction.state(table.space()).committed(key)
             : context.read(table.space(), key);
     return row == null ? TransactionIds.FROZEN : RowCodec.writer(row);
+  }
+
+  @Override
+  public ScanCounts scans(Table table, @Nullable Index index) {
+    SpaceState state = store().find(index == null ? table.space() : index.space());
+    return state == null ? new ScanCounts() : index == null ? state.tableScans : state.indexScans;
+  }
+
+  @Override
+  public void resetCounts(Table table) {
+    Optional.ofNullable(store().find(table.space())).ifPresent(state -> state.changes.reset());
+    scans(table, null).reset();
+    table.indexes().forEach(index -> scans(table, index).reset());
+  }
+
+  @Override
+  public LogStats log() {
+    return context.store().stats().log();
+  }
+
+  @Override
+  public void reload() {
+    Supervisor server = activities().supervisor();
+    if (server != null) {
+      server.reload();
+    } else {
+      activities().reload(DatabaseSettings.ofSystem(store().schema().catalog()));
+    }
   }
 }

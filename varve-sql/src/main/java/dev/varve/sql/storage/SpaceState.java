@@ -7,6 +7,7 @@ import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.Snapshot;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.monitor.ScanCounts;
 import dev.varve.sql.storage.column.MergedEntries;
 import dev.varve.sql.storage.column.SeriesEntries;
 import dev.varve.sql.storage.column.SeriesView;
@@ -34,6 +35,12 @@ import org.jspecify.annotations.Nullable;
 public final class SpaceState extends SharedSpace {
   /// The changes of a table's rows in this space since the store was opened.
   public final RowCounts changes = new RowCounts();
+
+  /// The scans of a whole table in this space.
+  public final ScanCounts tableScans = new ScanCounts();
+
+  /// The scans of the index or primary key in this space.
+  public final ScanCounts indexScans = new ScanCounts();
 
   volatile @Nullable RowRules rules;
   volatile @Nullable SequenceCounter sequence;

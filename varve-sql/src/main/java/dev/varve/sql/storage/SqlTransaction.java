@@ -314,7 +314,8 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   /// Creates a spill file, which is closed at the latest with the transaction.
   public SpillFile openSpillFile() {
-    SpillFile file = store.storage.store().createSpillFile();
+    SpillFile file =
+        interrupts.activity().tempFiles().meter(store.storage.store().createSpillFile());
     spillFiles = Lazy.add(spillFiles, file);
     return file;
   }

@@ -25,6 +25,7 @@ import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.function.SequenceAccess;
 import dev.varve.sql.function.SessionAccess;
 import dev.varve.sql.function.Variables;
+import dev.varve.sql.monitor.ScanCounts;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
@@ -781,6 +782,14 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
         .forEachRemaining(found::add);
     found.removeIf(row -> !value.equals(row.values()[position]));
     return found;
+  }
+
+  /// Counts a scan through an index, or for null of the whole table, and returns where to count its
+  /// rows.
+  public ScanCounts countScan(Table table, @Nullable Index index) {
+    ScanCounts counts = new LiveState(this).scans(table, index);
+    counts.scanned(transaction.interrupts.activity().recentMillis());
+    return counts;
   }
 
   /// Scans a whole stored table in primary key order.

@@ -50,6 +50,19 @@ public sealed interface CatalogCommand {
     }
   }
 
+  /// `ALTER SYSTEM`.
+  record SetSystem(SetDatabase change) implements CatalogCommand {
+    @Override
+    public Name name() {
+      return change.name();
+    }
+
+    @Override
+    public String tag() {
+      return "ALTER SYSTEM";
+    }
+  }
+
   /// `ALTER DATABASE ... SET` or `RESET`.
   ///
   /// @param setting null for all

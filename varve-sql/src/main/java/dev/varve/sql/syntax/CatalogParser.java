@@ -38,6 +38,11 @@ record CatalogParser(Tokens in, QueryParser queries) {
     if (in.at("create")) {
       return create();
     }
+    if (in.accept("alter", "system")) {
+      return new Ddl.OfCatalog(
+          new CatalogCommand.SetSystem(
+              new SessionParser(in).storedSetting(new Name(Parser.DATABASE, in.position()))));
+    }
     if (in.accept("alter", "database")) {
       return new Ddl.OfCatalog(new SessionParser(in).storedSetting(in.name()));
     }
@@ -318,10 +323,6 @@ record CatalogParser(Tokens in, QueryParser queries) {
       throw in.unsupported("CHECKPOINT")
           .withHint(
               "The store flushes by itself. On a server, the Redis command SAVE syncs the log.");
-    }
-    if (in.at("alter") && in.peek(1).is("system")) {
-      throw in.unsupported("ALTER SYSTEM")
-          .withHint("Use ALTER DATABASE ... SET, or the server's configuration file.");
     }
   }
 

@@ -55,7 +55,7 @@ record SessionParser(Tokens in) {
     if (in.accept("set") && set() instanceof Statement.SetOption option && !option.local()) {
       return new CatalogCommand.SetDatabase(database, option.name(), option.values());
     }
-    throw in.unsupported("this form of ALTER DATABASE or ALTER ROLE");
+    throw in.unsupported("this form of ALTER DATABASE, ALTER ROLE or ALTER SYSTEM");
   }
 
   private boolean transactionCommand(String... words) {

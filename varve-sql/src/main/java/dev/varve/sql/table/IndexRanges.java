@@ -2,6 +2,7 @@ package dev.varve.sql.table;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.monitor.ScanCounts;
 import dev.varve.sql.storage.IndexGroups;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
@@ -269,5 +270,10 @@ public record IndexRanges(
       prefixes = longer;
     }
     return prefixes;
+  }
+
+  @Override
+  public ScanCounts count(StatementContext statement) {
+    return statement.countScan(table, index);
   }
 }

@@ -2,6 +2,7 @@ package dev.varve.sql.table;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.monitor.ScanCounts;
 import dev.varve.sql.storage.StatementContext;
 
 /// The rows that a spatial, derived or plug-in index finds for `function(column, operands...)`.
@@ -16,5 +17,10 @@ public record IndexSearch(Table table, Index index, String function) implements 
                 table,
                 () -> statement.derived(table, index).matching(request.operands()),
                 request.columns()));
+  }
+
+  @Override
+  public ScanCounts count(StatementContext statement) {
+    return statement.countScan(table, index);
   }
 }

@@ -2,6 +2,8 @@ package dev.varve.sql.table;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.monitor.ScanCounts;
+import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.search.TermSearch;
 import dev.varve.sql.term.TermClasses;
 import java.util.List;
@@ -26,5 +28,10 @@ public record InvertedSearch(Table table, Index index, List<Probe> probes) imple
               .query(probe.operator(), operand, request.statement()));
     }
     return new CursorRows(search.open(request.columns()));
+  }
+
+  @Override
+  public ScanCounts count(StatementContext statement) {
+    return statement.countScan(table, index);
   }
 }

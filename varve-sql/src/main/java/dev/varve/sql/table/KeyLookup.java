@@ -1,6 +1,8 @@
 package dev.varve.sql.table;
 
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.monitor.ScanCounts;
+import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.ColumnVector;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -23,5 +25,10 @@ public record KeyLookup(Table table) implements RowSource {
         return row == null ? 0 : 1;
       }
     };
+  }
+
+  @Override
+  public ScanCounts count(StatementContext statement) {
+    return statement.countScan(table, table.primaryKey());
   }
 }

@@ -2,6 +2,7 @@ package dev.varve.sql.table;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.monitor.ScanCounts;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.row.IndexRange;
@@ -49,5 +50,10 @@ public record NewestRows(Table table, List<Integer> group) implements RowSource 
         };
     rows.continueWith(rows::following);
     return rows;
+  }
+
+  @Override
+  public ScanCounts count(StatementContext statement) {
+    return statement.countScan(table, null);
   }
 }

@@ -1,5 +1,6 @@
 package dev.varve.sql.table;
 
+import dev.varve.sql.monitor.ScanCounts;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.column.WholeSegment;
 import dev.varve.sql.storage.row.ZoneBound;
@@ -79,6 +80,11 @@ public interface RowSource {
 
   /// Starts to read.
   Rows open(Request request);
+
+  /// Counts a run for the statistics views, and returns where to count its rows, or null.
+  default @Nullable ScanCounts count(StatementContext statement) {
+    return null;
+  }
 
   /// Divides a run, or returns null if it is small or cannot be divided. It is called on the
   /// statement's thread, after [#open] for the same request and before any read, so `open` has

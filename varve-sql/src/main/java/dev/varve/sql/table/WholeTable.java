@@ -1,7 +1,9 @@
 package dev.varve.sql.table;
 
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.monitor.ScanCounts;
 import dev.varve.sql.storage.RowCursor;
+import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.row.ZoneBound;
 import dev.varve.sql.storage.statistics.KeyPieces;
 import java.util.List;
@@ -32,5 +34,10 @@ public record WholeTable(Table table, List<IndexRanges.Zone> zones) implements R
 
   private List<ZoneBound> bounds(Request request) {
     return IndexRanges.Zone.bounds(zones, request.operands(), 0);
+  }
+
+  @Override
+  public ScanCounts count(StatementContext statement) {
+    return statement.countScan(table, null);
   }
 }

@@ -1,10 +1,13 @@
 package dev.varve.sql.txn;
 
+import dev.varve.sql.monitor.IncidentLog;
+import dev.varve.sql.monitor.Supervisor;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +18,18 @@ import org.jspecify.annotations.Nullable;
 public final class Activities {
 
   /// Counts since the store's tables were opened.
-  public record Totals(long sessions, long commits, long rollbacks, long deadlocks) {}
+  public record Totals(
+      long sessions,
+      long commits,
+      long rollbacks,
+      long deadlocks,
+      long tempFiles,
+      long tempBytes) {}
 
-  private static final Totals NONE = new Totals(0, 0, 0, 0);
+  /// The default settings of all sessions, as of the last reload.
+  public record Defaults(Map<String, String> values, Instant loaded) {}
+
+  private static final Totals NONE = new Totals(0, 0, 0, 0, 0, 0);
 
   private final Map<Integer, LockOwner> open = new ConcurrentSkipListMap<>();
   private final LockWaits waits;
@@ -27,14 +39,72 @@ public final class Activities {
   private Instant lastClosed = Instant.EPOCH;
   private final Map<Integer, RowCounts> changes = new ConcurrentHashMap<>();
   private final StatementTotals statements = new StatementTotals();
+  private final Map<Integer, Instant> resets = new HashMap<>();
+  private volatile IncidentLog incidents = new IncidentLog(System::nanoTime);
+  private volatile @Nullable Supervisor supervisor;
+  private volatile Defaults defaults = new Defaults(Map.of(), started);
 
   /// Creates an empty list.
   public Activities(LockWaits waits) {
     this.waits = waits;
   }
 
+  /// Puts the sessions under a server, or with null ends that.
+  public void supervisor(@Nullable Supervisor server) {
+    supervisor = server;
+    incidents = server == null ? incidents : server.incidents();
+  }
+
+  /// Returns the server, or null.
+  public @Nullable Supervisor supervisor() {
+    return supervisor;
+  }
+
+  /// Returns the log of incidents.
+  public IncidentLog incidents() {
+    return incidents;
+  }
+
+  /// Replaces the default settings. Each session adopts them before its next transaction.
+  ///
+  /// @param altered the values of `ALTER SYSTEM`, which override the server's
+  public void reload(Map<String, String> altered) {
+    Supervisor server = supervisor;
+    Map<String, String> values = new TreeMap<>(server == null ? Map.of() : server.defaults());
+    values.putAll(altered);
+    defaults = new Defaults(values, Instant.now().truncatedTo(ChronoUnit.MICROS));
+  }
+
+  /// Returns the default settings.
+  public Defaults defaults() {
+    return defaults;
+  }
+
+  /// Starts the counts of a database again from zero.
+  public synchronized void reset(int database) {
+    closed.remove(database);
+    changes.remove(database);
+    Totals live = totals(database);
+    closed.put(
+        database,
+        new Totals(
+            -live.sessions,
+            -live.commits,
+            -live.rollbacks,
+            -live.deadlocks,
+            -live.tempFiles,
+            -live.tempBytes));
+    resets.put(database, Instant.now().truncatedTo(ChronoUnit.MICROS));
+  }
+
+  /// Returns since when a database's events are counted.
+  public synchronized Instant countedSince(int database) {
+    return resets.getOrDefault(database, started);
+  }
+
   /// Adds a session.
   public void add(LockOwner session) {
+    session.activity().all = this;
     open.put(session.activity().pid(), session);
   }
 
@@ -52,7 +122,9 @@ public final class Activities {
         sum.sessions + 1,
         sum.commits + each.commits,
         sum.rollbacks + each.rollbacks,
-        sum.deadlocks + each.deadlocks);
+        sum.deadlocks + each.deadlocks,
+        sum.tempFiles + each.tempFiles().files(),
+        sum.tempBytes + each.tempFiles().bytes());
   }
 
   /// Returns the counts of a database's sessions so far.

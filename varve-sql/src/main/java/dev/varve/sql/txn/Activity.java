@@ -2,6 +2,9 @@ package dev.varve.sql.txn;
 
 import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Role;
+import dev.varve.sql.monitor.Incident;
+import dev.varve.sql.monitor.Task;
+import dev.varve.sql.monitor.TempFiles;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
@@ -9,6 +12,7 @@ import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -84,6 +88,14 @@ public final class Activity {
   long rollbacks;
   long deadlocks;
 
+  /// Null for internal work, which is not listed.
+  volatile @Nullable Activities all;
+
+  volatile @Nullable Instant waitingSince;
+  private volatile @Nullable Task task;
+  private volatile @Nullable X509Certificate certificate;
+  private final TempFiles tempFiles;
+
   /// Creates the state of an idle session with a new process id.
   public Activity(Settings settings) {
     this(settings, LAST_PID.updateAndGet(last -> last == FIRST_CHOSEN_PID - 1 ? 1 : last + 1));
@@ -93,6 +105,74 @@ public final class Activity {
   public Activity(Settings settings, int pid) {
     this.settings = settings;
     this.pid = pid;
+    tempFiles =
+        new TempFiles(
+            settings,
+            (kind, text) -> report(kind, text == null ? null : () -> text + "; " + describe()));
+  }
+
+  Settings settings() {
+    return settings;
+  }
+
+  /// Counts an incident, and logs it unless the message is null.
+  public void report(Incident kind, @Nullable Supplier<String> message) {
+    Activities listed = all;
+    if (listed != null) {
+      listed.incidents().report(kind, message);
+    }
+  }
+
+  /// Identifies the session in a log.
+  public String label() {
+    InetSocketAddress from = client;
+    return "process "
+        + pid
+        + " ("
+        + user
+        + (from == null ? "" : "@" + from.getHostString())
+        + (application().isEmpty() ? "" : ", " + application())
+        + ")";
+  }
+
+  /// Returns the label with the running or last statement.
+  public String describe() {
+    return label() + (isActive() ? "" : ", " + state()) + ": " + query();
+  }
+
+  /// Returns the session's temporary files.
+  public TempFiles tempFiles() {
+    return tempFiles;
+  }
+
+  /// Returns since when the session waits for a lock, or null.
+  public @Nullable Instant waitingSince() {
+    return waitingSince;
+  }
+
+  /// Notes a phase of long work, or with null its end.
+  public void task(@Nullable Task value) {
+    task = value;
+  }
+
+  /// Returns the running phase of long work, or null.
+  public @Nullable Task task() {
+    return task;
+  }
+
+  /// Notes the certificate that the client has presented.
+  public void certificate(@Nullable X509Certificate value) {
+    certificate = value;
+  }
+
+  /// Returns the client's certificate, or null.
+  public @Nullable X509Certificate certificate() {
+    return certificate;
+  }
+
+  /// Returns about when the running statement began, without reading the clock.
+  public long recentMillis() {
+    return queryMillis;
   }
 
   /// Notes the two ends of a client's connection, and how to close it without blocking.

@@ -1,7 +1,10 @@
 package dev.varve.sql.txn;
 
+import dev.varve.sql.monitor.Incident;
+import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -11,10 +14,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Waits for locks, and detects deadlocks among the waiting sessions.
 public final class LockWaits {
   private static final long POLL_MILLIS = 20;
+  private static final int LOGGED_MAX = 8;
 
   private final Map<LockOwner, List<LockOwner>> waitsFor = new ConcurrentHashMap<>();
 
@@ -42,13 +48,24 @@ public final class LockWaits {
       long start,
       Supplier<List<LockOwner>> holders,
       BooleanSupplier onlyQueued) {
-    waiter.activity().noteProgress();
+    Activity activity = waiter.activity();
+    activity.noteProgress();
+    boolean reported = false;
     long timeout = waiter.lockTimeoutMillis();
     boolean working = waiter.setWorking(false);
     try {
       for (List<LockOwner> others = holders.get(); !others.isEmpty(); others = holders.get()) {
         waiter.check();
-        if (timeout > 0 && (System.nanoTime() - start) / 1_000_000 >= timeout) {
+        long millis = (System.nanoTime() - start) / 1_000_000;
+        if (activity.waitingSince == null) {
+          activity.waitingSince = Instant.ofEpochMilli(System.currentTimeMillis() - millis);
+        }
+        if (!reported && millis >= activity.settings().get(SettingTable.DEADLOCK_TIMEOUT)) {
+          reported = true;
+          report(Incident.LOCK_WAIT, activity, millis, others);
+        }
+        if (timeout > 0 && millis >= timeout) {
+          report(Incident.LOCK_TIMEOUT, activity, millis, others);
           throw new SqlException(
               SqlState.LOCK_NOT_AVAILABLE,
               "another transaction held a lock for more than "
@@ -68,9 +85,33 @@ public final class LockWaits {
       Thread.currentThread().interrupt();
       throw new SqlException(SqlState.QUERY_CANCELED, "interrupted while waiting for a lock", e);
     } finally {
+      activity.waitingSince = null;
       waiter.setWorking(working);
       remove(waiter);
     }
+  }
+
+  private static void report(Incident kind, Activity waiter, long millis, List<LockOwner> holders) {
+    waiter.report(
+        kind,
+        !waiter.settings().get(SettingTable.LOG_LOCK_WAITS)
+            ? null
+            : () ->
+                (kind == Incident.LOCK_WAIT ? "still waiting for a lock" : "lock timeout")
+                    + " after "
+                    + millis
+                    + " ms; "
+                    + describe(waiter, holders.stream()));
+  }
+
+  private static String describe(Activity waiter, Stream<LockOwner> holders) {
+    return waiter.describe()
+        + holders
+            .map(LockOwner::activity)
+            .distinct()
+            .limit(LOGGED_MAX)
+            .map(each -> "; blocked by " + each.describe())
+            .collect(Collectors.joining());
   }
 
   /// Returns the error for a request that must not wait.
@@ -123,6 +164,19 @@ public final class LockWaits {
     queued.remove(waiter);
     if (reachable(holders, false).contains(waiter)) {
       waiter.activity().deadlocks++;
+      waiter
+          .activity()
+          .report(
+              Incident.DEADLOCK,
+              () ->
+                  "deadlock detected; "
+                      + describe(
+                          waiter.activity(),
+                          reachable(holders, false).stream()
+                              .filter(
+                                  each ->
+                                      !each.equals(waiter)
+                                          && reachable(blockers(each), false).contains(waiter))));
       throw new SqlException(
           SqlState.DEADLOCK_DETECTED, "deadlock detected; roll back and retry the transaction");
     }

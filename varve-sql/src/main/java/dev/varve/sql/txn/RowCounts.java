@@ -30,4 +30,11 @@ public final class RowCounts {
   public long get(Kind kind) {
     return counter(kind).sum();
   }
+
+  /// Starts again from zero.
+  public void reset() {
+    inserted.reset();
+    updated.reset();
+    deleted.reset();
+  }
 }

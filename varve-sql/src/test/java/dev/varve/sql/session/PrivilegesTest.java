@@ -177,13 +177,7 @@ class PrivilegesTest {
   @Test
   void statements_that_administer_a_postgresql_server_are_unsupported_for_everyone() {
     try (Database database = Database.inMemory()) {
-      for (String sql :
-          List.of(
-              "CHECKPOINT",
-              "CLUSTER",
-              "CLUSTER t USING i",
-              "ALTER SYSTEM SET work_mem = 1",
-              "ALTER SYSTEM RESET ALL")) {
+      for (String sql : List.of("CHECKPOINT", "CLUSTER", "CLUSTER t USING i")) {
         assertTrue(outcome(database.session(), sql).startsWith("!0A000"), sql);
       }
     }

@@ -4,6 +4,7 @@ import dev.varve.kv.MemoryReservation;
 import dev.varve.kv.SpillFile;
 import dev.varve.kv.Store;
 import dev.varve.sql.function.FunctionContext;
+import dev.varve.sql.monitor.TempFiles;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
@@ -17,6 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The memory and temporary files of a running statement.
@@ -46,11 +48,13 @@ public final class Workspace {
   private long reserved;
   private long peakBytes;
   private long spilledBytes;
+  private UnaryOperator<SpillFile> meter = file -> file;
 
   public Workspace(Tuning tuning, Supplier<StatementContext> context) {
     this(tuning, context, () -> context.get().store(), () -> context.get().checkCancelled());
     attempt =
         (held, bytes) -> context.get().transaction().memory().shared().tryReserve(held, bytes);
+    meter = file -> context.get().transaction().session().activity().tempFiles().meter(file);
     if (INJECTS_FAULTS) {
       mayGrow = () -> context.get().transaction().passes(FaultPoint.GROWTH);
     }
@@ -158,8 +162,14 @@ public final class Workspace {
     peakBytes = Math.max(peakBytes, reserved);
   }
 
+  /// Counts the files of a workspace without a statement toward a session.
+  public Workspace meteredBy(TempFiles session) {
+    meter = session::meter;
+    return this;
+  }
+
   synchronized SpillFile createFile() {
-    SpillFile file = store.get().createSpillFile();
+    SpillFile file = meter.apply(store.get().createSpillFile());
     files.add(file);
     return file;
   }

@@ -80,6 +80,7 @@ final class RankedSearch {
     if (value == null || wanted * hitsPerRow >= hitsMax) {
       return null;
     }
+    statement.countScan(table, ranking.index());
     DerivedIndex.Reader reader = statement.derived(table, ranking.index());
     int needed = reader.candidates((int) wanted);
     long width = (long) (needed * hitsPerRow) + 1;

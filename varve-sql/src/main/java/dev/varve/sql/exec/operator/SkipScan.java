@@ -56,6 +56,7 @@ final class SkipScan extends Operator {
 
   @Override
   public void open(long expectedRows) {
+    environment.statement().countScan(table, range.index());
     values = Evaluator.values(operands);
     groups =
         Arrays.asList(values).contains(null)

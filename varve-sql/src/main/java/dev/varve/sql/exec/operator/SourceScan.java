@@ -8,6 +8,7 @@ import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Workers;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
+import dev.varve.sql.monitor.ScanCounts;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
@@ -44,6 +45,7 @@ sealed class SourceScan extends Operator {
   private boolean limited;
   private long rowsRead = Integer.MAX_VALUE;
   private int threads;
+  private @Nullable ScanCounts counts;
 
   /// Whether the last run was too short to repay deferring columns.
   private boolean isShort;
@@ -103,6 +105,7 @@ sealed class SourceScan extends Operator {
             && !environment.tuning.reaches(Threshold.DEFERRED_RANGE_ROWS, rowsRead);
     rowsRead = 0;
     limited = expectedRows != ALL_ROWS;
+    counts = source.count(run.statement());
     start(source.open(run), firstBatch(expectedRows));
   }
 
@@ -140,6 +143,7 @@ sealed class SourceScan extends Operator {
       this.pieces = pieces;
       this.lane = lane;
       withTotals(whole.totals);
+      super.counts = whole.counts;
       whole.threads = Math.max(whole.threads, lane.number + 1);
     }
 
@@ -235,6 +239,9 @@ sealed class SourceScan extends Operator {
       }
     }
     environment.scanned(out.size);
+    if (counts != null) {
+      counts.returned(out.size);
+    }
     return out;
   }
 

@@ -41,6 +41,10 @@ final class CatalogFunctions {
         STABLE);
     table.add("pg_is_wal_replay_paused() boolean", CatalogFunctions::isReplayPaused, STABLE);
     table.add(
+        "pg_get_wal_replay_pause_state() text",
+        a -> isReplayPaused(a) ? "paused" : "not paused",
+        STABLE);
+    table.add(
         "pg_show_all_settings() text",
         TableFunction.rows(
             SystemTable.named("pg_settings").table().columns().stream()

@@ -56,8 +56,7 @@ final class RelationFunctions {
                 .findAny()
                 .orElse(null),
         STABLE);
-    // Scans are not counted.
-    table.add("pg_stat_get_numscans(bigint) bigint", _ -> null);
+
     // Relations share their files.
     table.add("pg_relation_filepath(regclass) text", _ -> null);
     PartitionFunctions.addTo(table);

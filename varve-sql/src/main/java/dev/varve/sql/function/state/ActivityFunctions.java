@@ -58,8 +58,8 @@ public final class ActivityFunctions {
                 SqlType.INTEGER,
                 all(a).blockers(a.integer(0)).stream().map(each -> (long) each.pid()).toArray()),
         VOLATILE);
-    table.add(
-        "pg_postmaster_start_time pg_conf_load_time() timestamptz", a -> all(a).started(), STABLE);
+    table.add("pg_conf_load_time() timestamptz", a -> all(a).defaults().loaded(), STABLE);
+    table.add("pg_postmaster_start_time() timestamptz", a -> all(a).started(), STABLE);
     table.add(
         "pg_isolation_test_session_is_blocked(integer, integer[]) boolean",
         a ->

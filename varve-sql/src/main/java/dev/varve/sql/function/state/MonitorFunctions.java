@@ -4,19 +4,29 @@ import static dev.varve.sql.function.ScalarFunction.Trait.SIDE_EFFECT;
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
 
+import dev.varve.kv.LogStats;
+import dev.varve.sql.catalog.Distribution;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgRelation;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.Arguments;
 import dev.varve.sql.function.Builtins;
+import dev.varve.sql.function.SessionAccess;
+import dev.varve.sql.function.TableFunction;
+import dev.varve.sql.monitor.ScanCounts;
 import dev.varve.sql.txn.RowCounts;
 import dev.varve.sql.type.Lsn;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.math.BigDecimal;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// The functions that monitoring tools call.
 final class MonitorFunctions {
@@ -30,6 +40,27 @@ final class MonitorFunctions {
           STABLE);
     }
 
+    table.add("pg_stat_get_numscans(bigint) bigint", a -> scans(a, ScanCounts::scans), STABLE);
+    table.add(
+        "pg_stat_get_tuples_returned(bigint) bigint", a -> scans(a, ScanCounts::rows), STABLE);
+    table.add("pg_stat_get_lastscan(bigint) timestamptz", a -> scans(a, ScanCounts::last), STABLE);
+    table.add("pg_stat_reset() void", MonitorFunctions::resetDatabase, VOLATILE, SIDE_EFFECT);
+    table.add(
+        "pg_reload_conf() boolean",
+        a -> {
+          requireAdministrator(a, "reload the configuration");
+          a.context().session().reload();
+          return true;
+        },
+        VOLATILE,
+        SIDE_EFFECT);
+    table.add(
+        "pg_walfile_name(pg_lsn) text", a -> fileName(((Lsn) a.get(0)).position() >>> 24), STABLE);
+    table.add(
+        "pg_ls_waldir() text",
+        TableFunction.rows(
+            "name text, size bigint, modification timestamptz", MonitorFunctions::segments),
+        VOLATILE);
     table.add("pg_lsn(pg_lsn) pg_lsn", a -> a.get(0));
     // Only a standby has these.
     table.add("pg_last_wal_receive_lsn pg_last_wal_replay_lsn() pg_lsn", _ -> null, VOLATILE);
@@ -62,11 +93,7 @@ final class MonitorFunctions {
 
   /// The arguments are a user, a database and a query id. Zero stands for all.
   private static Object reset(Arguments a) {
-    if (!a.context().caller().isAdministrator()) {
-      throw new SqlException(
-          SqlState.INSUFFICIENT_PRIVILEGE,
-          "permission denied: only an administrator may reset pg_stat_statements");
-    }
+    requireAdministrator(a, "reset pg_stat_statements");
     a.context()
         .session()
         .activities()
@@ -81,5 +108,52 @@ final class MonitorFunctions {
 
   private static boolean selects(Arguments a, int argument, long value) {
     return a.count() <= argument || a.integer(argument) == 0 || a.integer(argument) == value;
+  }
+
+  private static void requireAdministrator(Arguments a, String action) {
+    if (!a.context().caller().isAdministrator()) {
+      throw new SqlException(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "permission denied: only an administrator may " + action);
+    }
+  }
+
+  /// The shards scan a distributed table, so its counts are unknown here.
+  private static @Nullable Object scans(Arguments a, Function<ScanCounts, @Nullable Object> count) {
+    PgRelation relation = PgRelation.find(a.context().schema(), a.integer(0));
+    return relation != null
+            && relation.entry().definition() instanceof Table table
+            && Distribution.of(table) == null
+        ? count.apply(a.context().session().scans(table, relation.index()))
+        : null;
+  }
+
+  private static Object resetDatabase(Arguments a) {
+    requireAdministrator(a, "reset the statistics");
+    SessionAccess session = a.context().session();
+    session.activities().reset(session.activity().database());
+    for (Entry entry : a.context().schema().entries()) {
+      if (entry.definition() instanceof Table table) {
+        session.resetCounts(table);
+      }
+    }
+    return "";
+  }
+
+  /// Returns PostgreSQL's name for a segment of its first timeline.
+  private static String fileName(long segment) {
+    return "%08X%08X%08X".formatted(1, segment >>> 8, segment & 0xFF);
+  }
+
+  /// Monitors count these rows and add up their sizes, and skip names of another form.
+  private static Iterator<@Nullable Object[]> segments(Arguments a) {
+    LogStats log = a.context().session().log();
+    return IntStream.range(0, log.segments())
+        .<@Nullable Object[]>mapToObj(
+            i ->
+                new @Nullable Object[] {
+                  fileName(i), (log.segmentBytes() + i) / log.segments(), null
+                })
+        .iterator();
   }
 }

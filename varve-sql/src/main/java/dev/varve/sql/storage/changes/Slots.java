@@ -43,6 +43,8 @@ public final class Slots {
   /// The position after which the first slot exceeds its limit.
   private volatile long deadline = Long.MAX_VALUE;
 
+  private volatile Instant limitsLoaded = Instant.EPOCH;
+
   private long trimmed;
 
   Slots(ChangeLog log) {
@@ -337,6 +339,8 @@ public final class Slots {
     Entry database = log.store.schema().catalog().find(slot.database);
     String chosen =
         database == null ? null : DatabaseSettings.of(database).values().get(setting.name());
+    chosen =
+        chosen != null ? chosen : log.store.activities().defaults().values().get(setting.name());
     if (chosen == null) {
       return slot.keptKilobytes << 10;
     }
@@ -346,7 +350,10 @@ public final class Slots {
   }
 
   void enforceLimits() {
-    if (log.visible() > deadline) {
+    // A reload may have lowered the limit.
+    Instant loaded = log.store.activities().defaults().loaded();
+    if (log.visible() > deadline || !loaded.equals(limitsLoaded)) {
+      limitsLoaded = loaded;
       tidy();
     }
   }

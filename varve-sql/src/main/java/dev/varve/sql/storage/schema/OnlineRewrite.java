@@ -2,6 +2,7 @@ package dev.varve.sql.storage.schema;
 
 import dev.varve.kv.Isolation;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.monitor.Task;
 import dev.varve.sql.storage.ChangedRows;
 import dev.varve.sql.storage.PendingSpaces;
 import dev.varve.sql.storage.ReadView;
@@ -39,10 +40,13 @@ record OnlineRewrite(
     SqlTransaction transaction = statement.transaction();
     SpaceState source = transaction.state(from.space());
     PendingSpaces.start(transaction, to);
+    report("waiting for writers");
     // A transaction that stays open would otherwise fail the statement only after the copy.
     source.awaitEarlierWriters(transaction);
     try (ChangedRows changes = new ChangedRows(transaction.store(), from.space())) {
+      report("copying rows");
       transact(changes.after(), context -> copy.accept(new SchemaEditor(context)));
+      report("copying changes");
       int rounds = 0;
       do {
         transaction.session().patiently(() -> source.awaitEarlierWriters(transaction));
@@ -50,6 +54,14 @@ record OnlineRewrite(
       exclude.run();
       var _ = catchUp(changes);
     }
+  }
+
+  private void report(String phase) {
+    statement
+        .transaction()
+        .session()
+        .activity()
+        .task(new Task("ALTER TABLE", from.id(), 0, phase, -1));
   }
 
   /// All old rows go first, so that a unique value can pass from one row to another.

@@ -16,6 +16,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableCodec;
 import dev.varve.sql.catalog.TableEngine;
+import dev.varve.sql.monitor.Task;
 import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.Sequencer;
 import dev.varve.sql.shard.ShardAccess;
@@ -547,12 +548,15 @@ public final class SchemaEditor {
   private void forEach(Table table, BiConsumer<byte[], Object[]> action) {
     excludeWriters();
     context.advance();
+    Task task = new Task("ALTER TABLE", table.id(), 0, "processing rows", context.rowCount(table));
+    transaction.session().activity().task(task);
     transaction.nesting().beginScan(table);
     try (RowCursor cursor = context.scan(table, table.allColumns()).withReferences()) {
       while (cursor.next()) {
         Object[] row = cursor.row();
         context.pieces().stream(table, row);
         action.accept(cursor.key(), row);
+        task.advance();
       }
     } finally {
       transaction.nesting().endScan();

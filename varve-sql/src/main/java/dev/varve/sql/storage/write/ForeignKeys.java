@@ -504,6 +504,7 @@ final class ForeignKeys {
     for (Index index : child.table.readableIndexes()) {
       if (exact && index.isOrdered() && Collections.indexOfSubList(index.columns(), columns) == 0) {
         for (Removal parent : parents.values()) {
+          context.countScan(child.table, index);
           KeyRange range = Keys.range(child.table, index, IndexRange.equalTo(parent.values()));
           if (range != null) {
             scanLatest(
