@@ -60,8 +60,12 @@ final class LeaderStatement extends StatementShards {
     return slots;
   }
 
+  /// A snapshot in which no data shard exists has all rows, wherever they have moved since.
   private boolean needsCut() {
-    return snapshot == null && owner.fixed && !owner.hasCut;
+    return snapshot == null
+        && owner.fixed
+        && !owner.hasCut
+        && coordinator.slotsAt(context.view()).shards().size() > 1;
   }
 
   /// Takes the one cut of a transaction whose local snapshot is older.

@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.type.SqlException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
@@ -199,6 +200,28 @@ class ShardSnapshotTest {
     while (!shards.isIdle(1) || !shards.isIdle(2)) {
       shards.sweep();
       LockSupport.parkNanos(1_000_000);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SELECT 1", "SELECT count(*) FROM fees"})
+  void a_snapshot_from_before_the_first_move_stays_fixed(String first) {
+    for (boolean moves : List.of(false, true)) {
+      try (TestShards young = new TestShards(1)) {
+        Session reader = young.session();
+        Session writer = young.session();
+        createAccounts(writer);
+        run(writer, "CREATE TABLE fees (amount int)");
+        run(reader, "BEGIN ISOLATION LEVEL REPEATABLE READ");
+        run(reader, first);
+        if (moves) {
+          young.add();
+          young.move(0, 9000, 1);
+        }
+        run(writer, "UPDATE accounts SET balance = balance + 1");
+        assertEquals(10_000, total(reader));
+        assertEquals("40001", failure(() -> add(reader, idOn(young, moves ? 1 : 0), 1)));
+      }
     }
   }
 }

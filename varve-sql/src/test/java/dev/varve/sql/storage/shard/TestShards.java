@@ -598,4 +598,10 @@ public final class TestShards implements AutoCloseable {
     elect(victim);
     return outcome;
   }
+
+  /// Adds a shard without slots.
+  void add() {
+    stores.add(Varve.inMemory());
+    elect(stores.size() - 1);
+  }
 }
