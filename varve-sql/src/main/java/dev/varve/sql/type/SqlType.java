@@ -88,8 +88,7 @@ public record SqlType(
       new IntegerType(Kind.INTEGER, new DataType.Identity("int4", 23, 1007, 4), "integer", "int")
           .type();
   public static final SqlType BIGINT =
-      new IntegerType(Kind.BIGINT, new DataType.Identity("int8", 20, 1016, 8), "bigint", "xid8")
-          .type();
+      new IntegerType(Kind.BIGINT, new DataType.Identity("int8", 20, 1016, 8), "bigint").type();
   public static final SqlType DECIMAL = new DecimalType().type();
   public static final SqlType REAL =
       new FloatType(Kind.REAL, new DataType.Identity("float4", 700, 1021, 4), "real").type();

@@ -95,6 +95,7 @@ public final class Types {
             LanguageType.REGDICTIONARY.type(),
             OpaqueType.ACLITEM,
             Lsn.TYPE,
+            FullXid.TYPE,
             OpaqueType.NODE_TREE,
             RoutineType.REFCURSOR,
             RowType.RECORD,

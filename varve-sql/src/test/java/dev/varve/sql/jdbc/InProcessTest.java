@@ -250,4 +250,19 @@ class InProcessTest {
       }
     }
   }
+
+  @Test
+  void without_strict_mode_a_transaction_id_still_works_as_a_number() throws SQLException {
+    try (Connection direct = DriverManager.getConnection("jdbc:varve:mem:");
+        Statement statement = direct.createStatement()) {
+      statement.execute("CREATE TABLE o (tx xid8, old bigint DEFAULT pg_current_xact_id())");
+      statement.execute("INSERT INTO o VALUES (5)");
+      ResultSet row =
+          statement.executeQuery(
+              "SELECT tx, tx - 1 FROM o WHERE tx > -1 AND tx < 5.5 AND pg_xact_status(old) ="
+                  + " 'committed'");
+      assertTrue(row.next());
+      assertEquals(List.of(5L, 4L), List.of(row.getObject(1), row.getObject(2)));
+    }
+  }
 }

@@ -39,8 +39,8 @@ class SignaturesTest {
 """
 WITH type AS (
   SELECT t.oid, t.typcategory::text || repeat('*', t.typispreferred::int) AS category,
-    t.typtype IN ('b', 'r', 'm') AND t.typname = ANY (?) AND t.typname !~ '^(varchar|xid8|point)$' AS listed,
-    replace(replace(regexp_replace(coalesce(b.typname, t.typname), '^_(.*)', '\\1[]'), 'xid8', 'int8'), 'varchar', 'text') AS name
+    t.typtype IN ('b', 'r', 'm') AND t.typname = ANY (?) AND t.typname !~ '^(varchar|point)$' AS listed,
+    replace(regexp_replace(coalesce(b.typname, t.typname), '^_(.*)', '\\1[]'), 'varchar', 'text') AS name
   FROM pg_type t LEFT JOIN pg_type b ON b.oid = t.typbasetype),
 callable (oid, name, types, defaults, repeated) AS (
   SELECT oid, proname, proargtypes::oid[], pronargdefaults, provariadic FROM pg_proc WHERE proname = ANY (?) AND proname !~ '^_'

@@ -25,6 +25,7 @@ COMMIT => ok
 SELECT count(*) FROM outbox WHERE pg_visible_in_snapshot(tx, pg_current_snapshot()) => 2
 SELECT pg_snapshot_xmax(s), pg_snapshot_xip(s), pg_visible_in_snapshot('13', s) FROM CAST('10:20:12,15' AS pg_snapshot) s => 20|12|t; 20|15|t
 SELECT '4294967301'::xid8::xid => 5
+SELECT pg_typeof(max(tx)), max(tx) < '18446744073709551615', '18446744073709551615'::xid8 FROM outbox => xid8|t|18446744073709551615
 SELECT '20:10:'::pg_snapshot => error 22P02
 
 ## Settings and views

@@ -9,44 +9,76 @@ import dev.varve.sql.function.ScalarFunction;
 import dev.varve.sql.function.SessionAccess;
 import dev.varve.sql.function.TableFunction;
 import dev.varve.sql.txn.TransactionIds;
+import dev.varve.sql.type.FullXid;
 import dev.varve.sql.type.SnapshotType;
 import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// The functions on transaction ids and snapshots, under their present and their older names.
 final class TransactionFunctions {
   private TransactionFunctions() {}
 
   static void addTo(Builtins f) {
-    f.add(
-        "txid_current pg_current_xact_id() bigint",
-        a -> session(a).transactionId(),
-        STABLE,
-        ScalarFunction.Trait.TRANSACTIONAL);
-    f.add(
-        "txid_current_if_assigned pg_current_xact_id_if_assigned() bigint",
-        a -> session(a).activity().transactionId() == 0 ? null : session(a).transactionId(),
-        STABLE);
-    f.add(
-        "txid_status pg_xact_status(bigint) text",
-        a -> session(a).transactionIds().status(a.integer(0)),
-        VOLATILE);
+
+    // The ids in columns of release 0.3.0 are of the type bigint.
+    f.add("txid_status pg_xact_status(bigint) text", TransactionFunctions::status, VOLATILE);
+    f.add("pg_xact_status(xid8) text", TransactionFunctions::status, VOLATILE);
+    f.add("pg_visible_in_snapshot(bigint, pg_snapshot) bool", TransactionFunctions::isVisible);
     f.add("age(xid) integer", TransactionFunctions::age, STABLE);
     for (String prefix : List.of("pg", "txid")) {
       String type = prefix + "_snapshot";
+      boolean old = prefix.equals("txid");
+      String xid = old ? "bigint" : "xid8";
+      String own = old ? "txid_current" : "pg_current_xact_id";
+      LongFunction<Object> value = old ? Long::valueOf : FullXid::new;
+      f.add(
+          own + "() " + xid,
+          a -> value.apply(session(a).transactionId()),
+          STABLE,
+          ScalarFunction.Trait.TRANSACTIONAL);
+      f.add(
+          own + "_if_assigned() " + xid,
+          a ->
+              session(a).activity().transactionId() == 0
+                  ? null
+                  : value.apply(session(a).transactionId()),
+          STABLE);
+
       f.add(prefix + "_current_snapshot() " + type, a -> current(a).toString(), STABLE);
-      f.add(type + "_xmin(" + type + ") bigint", a -> SnapshotType.Value.of(a.text(0)).min());
-      f.add(type + "_xmax(" + type + ") bigint", a -> SnapshotType.Value.of(a.text(0)).max());
       f.add(
-          type + "_xip(" + type + ") bigint",
-          TableFunction.values(a -> SnapshotType.Value.of(a.text(0)).running().iterator()));
+          type + "_xmin(" + type + ") " + xid,
+          a -> value.apply(SnapshotType.Value.of(a.text(0)).min()));
       f.add(
-          prefix + "_visible_in_snapshot(bigint, " + type + ") bool",
-          a -> SnapshotType.Value.of(a.text(1)).sees(a.integer(0)));
+          type + "_xmax(" + type + ") " + xid,
+          a -> value.apply(SnapshotType.Value.of(a.text(0)).max()));
+      f.add(
+          type + "_xip(" + type + ") " + xid,
+          TableFunction.values(
+              a ->
+                  SnapshotType.Value.of(a.text(0)).running().stream()
+                      .map(value::apply)
+                      .iterator()));
+      f.add(
+          prefix + "_visible_in_snapshot(" + xid + ", " + type + ") bool",
+          TransactionFunctions::isVisible);
     }
   }
 
   private static SessionAccess session(Arguments a) {
     return a.context().session();
+  }
+
+  private static @Nullable String status(Arguments a) {
+    return session(a).transactionIds().status(id(a));
+  }
+
+  private static boolean isVisible(Arguments a) {
+    return SnapshotType.Value.of(a.text(1)).sees(id(a));
+  }
+
+  private static long id(Arguments a) {
+    return a.get(0) instanceof FullXid full ? full.saturated() : a.integer(0);
   }
 
   private static long age(Arguments a) {

@@ -30,6 +30,7 @@ import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.TypeName;
 import dev.varve.sql.type.CastContext;
+import dev.varve.sql.type.FullXid;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.SqlException;
@@ -290,6 +291,8 @@ final class ExprBinder {
         && ExtensionKind.INTARRAY.find(binder.schema()) != null) {
       return function(operator, operands);
     }
+    operands.replaceAll(
+        each -> each.type().isSame(FullXid.TYPE) ? types.cast(each, SqlType.BIGINT) : each);
     // Arithmetic reads an array of numbers as a vector.
     operands.replaceAll(
         each ->

@@ -12,7 +12,6 @@ import dev.varve.sql.type.EnumType;
 import dev.varve.sql.type.NumberListType;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlType;
-import dev.varve.sql.type.UnsignedType;
 import dev.varve.sql.type.XmlType;
 import dev.varve.sql.type.hstore.HstoreType;
 import dev.varve.sql.type.jsonpath.JsonPathType;
@@ -70,9 +69,8 @@ public record StrictCasts(Schema schema) {
     if (declared != null) {
       return declared.appliesIn(use);
     }
-    if ((from.isArray() && to.isSame(HstoreType.HSTORE))
-        || (from.isSame(SqlType.BIGINT) && to.isSame(UnsignedType.XID))) {
-      return use == CastContext.EXPLICIT; // The signatures list neither arrays nor `xid8`.
+    if (from.isArray() && to.isSame(HstoreType.HSTORE)) {
+      return use == CastContext.EXPLICIT; // The signatures list no arrays.
     }
     if (from.isArray() && to.isArray() && !(to.definition() instanceof NumberListType)) {
       return converts(from.element(), to.element(), use);
