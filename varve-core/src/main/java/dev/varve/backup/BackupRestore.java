@@ -126,18 +126,19 @@ public final class BackupRestore {
       throws IOException {
     BackupManifest before =
         manifests.stream().filter(each -> each.number() < backup.number()).findFirst().orElse(null);
-    BackupManifest log;
-    try {
-      log = before == null ? null : directory.readArchive(before.number());
-    } catch (CorruptionException _) {
-      log = null; // The backup does not depend on it, and a check of the directory reports it.
-    }
-    return before != null
-            && log != null
+    if (before != null && (keys != null || !backup.envelope().store().cipher().isOn())) {
+      try {
+        BackupManifest log = directory.readArchive(before.number());
+        if (log != null
             && log.sequence() > backup.sequence()
-            && !log.info().made().isBefore(backup.info().made())
-        ? replay(new CommitRestore(before, log, log.sequence()), until)
-        : restore(backup);
+            && !log.info().made().isBefore(backup.info().made())) {
+          return replay(new CommitRestore(before, log, log.sequence()), until);
+        }
+      } catch (CorruptionException _) {
+        // The backup does not depend on earlier ones, and a check of the directory reports this.
+      }
+    }
+    return restore(backup);
   }
 
   private BackupReport asOf(List<BackupManifest> manifests, Instant time) throws IOException {

@@ -163,7 +163,7 @@ record Settings(
         throw SdkClientException.create(
             credentialsFile.isEmpty()
                 ? "no credentials were found; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,"
-                      + " s3-credentials-file or s3-instance-metadata"
+                    + " s3-credentials-file or s3-instance-metadata"
                 : "no credentials were found in " + credentialsFile);
       }
     };

@@ -128,7 +128,7 @@ final class S3BackupTest {
     proxy.faults =
         _ ->
             random.nextInt(3) == 0
-                ? Fault.values()[random.nextInt(Fault.values().length)]
+                ? List.of(Fault.values()).get(random.nextInt(Fault.values().length))
                 : Fault.NONE;
     Map<Instant, Integer> states = new HashMap<>();
     try (Store store = Varve.open(root.resolve("store"))) {

@@ -232,7 +232,7 @@ final class ServerFilesTest {
     Files.setLastModifiedTime(beforeRestart, FileTime.fromMillis(0));
     Path live = Files.createTempFile(own, "");
     try (Store store = Varve.inMemory();
-        SqlService _ = new SqlService(store, CONFIG, null)) {
+        SqlService _ = new SqlService(store, CONFIG)) {
       assertEquals(
           List.of(live), Stream.of(ended, beforeRestart, live).filter(Files::exists).toList());
     } finally {
@@ -243,7 +243,7 @@ final class ServerFilesTest {
   @Test
   void a_preview_has_the_types_of_the_whole_file_and_changes_nothing() {
     try (Store own = Varve.inMemory();
-        SqlService service = new SqlService(own, CONFIG, null);
+        SqlService service = new SqlService(own, CONFIG);
         Upload upload = new Upload(service, new Administrator(), "../My Parts.csv")) {
       upload.append(ByteBuffer.wrap((numbers(50) + "1.5,\n").getBytes(UTF_8)));
       FileLoader.Preview preview = upload.preview(List.of()).getFirst();

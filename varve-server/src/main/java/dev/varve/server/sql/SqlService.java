@@ -11,6 +11,7 @@ import dev.varve.server.config.Setting;
 import dev.varve.server.forward.ServedTunnel;
 import dev.varve.server.forward.Tunnel;
 import dev.varve.server.forward.Tunnels;
+import dev.varve.server.maintenance.Maintenance;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.shard.NotCommittedException;
 import dev.varve.server.shard.Vitals;
@@ -27,6 +28,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.wire.Host;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -96,6 +98,15 @@ public final class SqlService implements AutoCloseable {
   private volatile @Nullable Tables tables;
   private String lastFailure = "";
   private boolean closed;
+
+  /// Creates a service without a server.
+  public SqlService(Store store, ServerConfig config) {
+    this(
+        store,
+        new Administration(config, new Maintenance(store, config), () -> {}),
+        new ServerStats(List.of()),
+        null);
+  }
 
   /// Creates the service. `cluster` is null on a standalone server.
   public SqlService(

@@ -128,7 +128,7 @@ final class ReloadTest {
     Programs.run(
         "",
         ("openssl req -x509 -newkey rsa:2048 -nodes -days 2 -addext subjectAltName=IP:127.0.0.1"
-             + " -subj /CN="
+                + " -subj /CN="
                 + subject
                 + " -out "
                 + pem(name)
