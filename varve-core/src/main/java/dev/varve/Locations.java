@@ -1,8 +1,9 @@
 package dev.varve;
 
 import dev.varve.fs.ObjectStorage;
+import dev.varve.fs.OsFileSystem;
 import dev.varve.kv.UsageException;
-import java.io.File;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.ServiceLoader;
@@ -21,7 +22,7 @@ import java.util.regex.Pattern;
 public final class Locations {
   private static final Pattern URL = Pattern.compile("([A-Za-z][A-Za-z0-9+.-]+)://");
 
-  private static final Set<File> WARNED = ConcurrentHashMap.newKeySet();
+  private static final Set<Path> WARNED = ConcurrentHashMap.newKeySet();
 
   private Locations() {}
 
@@ -81,17 +82,20 @@ public final class Locations {
 
   /// Releases up to 0.3.0 took a URL for a relative path, and what they stored there stays in use.
   private static boolean existsLocally(String url) {
-    File file = new File(url);
-    if (!file.exists()) {
+    Path file;
+    try {
+      file = Path.of(url).toAbsolutePath();
+    } catch (InvalidPathException _) {
+      return false;
+    }
+    if (!OsFileSystem.INSTANCE.exists(file)) {
       return false;
     }
     if (WARNED.add(file)) {
       System.getLogger(Locations.class.getName())
           .log(
               System.Logger.Level.WARNING,
-              "Using the local path "
-                  + file.getAbsolutePath()
-                  + " and not the URL; move it away to change that");
+              "Using the local path " + file + " and not the URL; move it away to change that");
     }
     return true;
   }

@@ -3,6 +3,7 @@ package dev.varve.backup;
 import dev.varve.fs.DirectoryLock;
 import dev.varve.fs.ObjectStorage;
 import dev.varve.fs.PendingFile;
+import dev.varve.kv.FormatException;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
@@ -11,7 +12,15 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// A backup directory in object storage.
-record ObjectMedium(ObjectStorage storage, Path path) implements BackupMedium {
+final class ObjectMedium implements BackupMedium {
+  private final ObjectStorage storage;
+  private final Path path;
+  private boolean created;
+
+  ObjectMedium(ObjectStorage storage, Path path) {
+    this.storage = storage;
+    this.path = path;
+  }
 
   @Override
   public boolean checksWrites() {
@@ -20,7 +29,7 @@ record ObjectMedium(ObjectStorage storage, Path path) implements BackupMedium {
 
   @Override
   public void createDirectory() {
-    // It appears with its first file.
+    created = true; // It appears with its first file.
   }
 
   @Override
@@ -30,7 +39,11 @@ record ObjectMedium(ObjectStorage storage, Path path) implements BackupMedium {
 
   @Override
   public List<String> list() throws IOException {
-    return storage.list(path);
+    List<String> names = storage.list(path);
+    if (names.isEmpty() && !created) {
+      throw new FormatException(path, "there are no backups in " + path + ": no such prefix");
+    }
+    return names;
   }
 
   @Override

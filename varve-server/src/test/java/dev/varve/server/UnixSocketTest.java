@@ -178,7 +178,7 @@ public final class UnixSocketTest {
 
   @Test
   void socket_clients_count_towards_max_clients() throws Exception {
-    try (TestServer server = serve("max-clients=1");
+    try (TestServer server = serve("max-clients=1", "reserved-clients=0");
         RespClient first = RespClient.connect(redis())) {
       assertTrue(call(first, "PING").contains("PONG"));
       try (RespClient second = RespClient.connect(redis())) {

@@ -18,6 +18,7 @@ import dev.varve.fs.PendingFile;
 import dev.varve.kv.BackupOptions;
 import dev.varve.kv.BackupRetention;
 import dev.varve.kv.EncryptionKey;
+import dev.varve.kv.FormatException;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.RestorePoint;
 import dev.varve.kv.Store;
@@ -333,7 +334,9 @@ final class S3BackupTest {
                       .getMessage();
               assertTrue(message.contains(error), message);
             });
+    assertThrows(FormatException.class, () -> Varve.backups(backups).check(ProgressListener.NONE));
     proxy.close();
+    backups = path(proxy.port(), Lease.TERM);
     assertTrue(
         assertThrows(StoreIoException.class, () -> Varve.backups(backups).list())
             .getMessage()

@@ -213,7 +213,11 @@ final class PgSecurityTest {
   void connections_count_toward_both_limits_and_the_statistics() throws Exception {
     try (TestServer server =
         new TestServer(
-            "pg-port=0", "max-clients=3", "max-sql-clients=1", "slowlog-log-slower-than=0")) {
+            "pg-port=0",
+            "max-clients=3",
+            "reserved-clients=0",
+            "max-sql-clients=1",
+            "slowlog-log-slower-than=0")) {
       TestClient redis = server.connect();
       try (Connection first = connect(server)) {
         run(first, "SELECT 42");
